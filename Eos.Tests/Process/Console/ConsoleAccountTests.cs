@@ -55,12 +55,9 @@ public sealed class ConsoleAccountTests(ConsoleInstance eos)
         await using var tab = await eos.LogInAsync();
         await tab.GoAsync($"#files?path={top}");
         await tab.SeesAsync("This directory is empty");
-        await (await tab.Page.QuerySelectorAsync("input[webkitdirectory]")).UploadFileAsync(local.Of("tree"));
-        await Eventually.Is(
-            () => tab.TextOfAsync(".upload .badge"),
-            text => text == "uploaded\nuploaded",
-            "two uploads"
-        );
+        await tab.UploadFolderAsync(local.Of("tree"));
+        Assert.Equal("uploaded", await tab.SeesAsync("uploaded", ".upload .badge"));
+        await tab.SeesAsync("2 of 2 files", ".upload");
 
         using var client = await eos.ClientAsync(ConsoleInstance.User);
         await using var zip = new ZipArchive(
@@ -73,7 +70,7 @@ public sealed class ConsoleAccountTests(ConsoleInstance eos)
         await tab.SeesAsync("<b>longer text</b>", "dialog pre");
         await tab.ClickAsync("Close");
         await tab.ClickAsync("Size");
-        Assert.Equal("sub/\na.html", await tab.TextOfAsync("[data-route=files] td.text"));
+        Assert.Equal("sub/\na.html", await tab.TextOfAsync("[data-route=files] td.text a"));
         await tab.Page.ClickAsync("[aria-label='Select all']");
         await tab.ClickAsync("Delete selected");
         await tab.SubmitAsync();

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Eos.Tests.Support;
+using PuppeteerSharp;
 
 namespace Eos.Tests.Processes;
 
@@ -68,6 +69,28 @@ public sealed partial class GuideNode : IAsyncLifetime
     internal Task LogInAsync(string user, string password) =>
         RunAsync($"link=$(sudo eos user invite {user}); {As(user, $"echo '{password}' | eos login \"$link\"")}");
 
+    /// <summary>Accepts a new invitation of a user in a browser tab, which then shows the user's home.</summary>
+    internal async Task<BrowserTab> AcceptInvitationAsync(IBrowser browser, string user, string password)
+    {
+        var tab = await BrowserTab.OpenAsync(browser, (await RunAsync($"sudo eos user invite {user}")).Trim());
+        await tab.SeesAsync($"Accept the invitation for {user}");
+        await tab.Page.TypeAsync("[name=password]", password);
+        await tab.Page.TypeAsync("[name=repeated]", $"{password}\n");
+        await tab.SeesAsync("Home", ".trail");
+        return tab;
+    }
+
+    /// <summary>Logs Ann in at the bare address of the node, as the guide does.</summary>
+    internal async Task<BrowserTab> OpenConsoleAsync(IBrowser browser)
+    {
+        var tab = await BrowserTab.OpenAsync(browser, $"https://{_placeholders["host1:8443"]}");
+        await tab.SeesAsync("Log in with password");
+        await tab.Page.TypeAsync("[name=user]", "ann");
+        await tab.Page.TypeAsync("[name=password]", "the password of Ann\n");
+        await tab.SeesAsync("Home", ".trail");
+        return tab;
+    }
+
     /// <summary>Wraps a script so that it uses the login of another user.</summary>
     internal static string As(string user, string script) => $"(XDG_CONFIG_HOME=~/logins/{user}\n{script}\n)";
 
@@ -100,7 +123,9 @@ public sealed partial class GuideNode : IAsyncLifetime
 
     private string Home(string name) => _machine.Of($"/home/{name}");
 
-    private async Task RestartAsync()
+    internal Task KillAsync() => _machine.KillAsync();
+
+    internal async Task RestartAsync()
     {
         await _machine.StopAsync();
         await _machine.StartAsync();

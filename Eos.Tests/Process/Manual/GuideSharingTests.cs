@@ -67,9 +67,9 @@ public sealed class GuideSharingTests(GuideNode node) : IClassFixture<GuideNode>
         await node.RunAsync($"eos mkdir -p {Home}/paper/figures; echo draft | eos cp - {Home}/paper/draft.txt");
         await node.RunAsync($"eos cp notes.txt {Home}/paper/page; eos mv {Home}/paper/page '{Home}/paper/{Hostile}'");
         await using var browser = await Chromium.StartAsync(acceptsAnyCertificate: true);
-        await using var ann = await LogInAsync(browser, "ann", "the password of Ann");
-        await using var bob = await AcceptInvitationAsync(browser, "bob");
-        await using var cem = await AcceptInvitationAsync(browser, "cem");
+        await using var ann = await node.OpenConsoleAsync(browser);
+        await using var bob = await node.AcceptInvitationAsync(browser, "bob", Password);
+        await using var cem = await node.AcceptInvitationAsync(browser, "cem", Password);
         Assert.Matches("^Home\nphysics\nShared with me\n", await ann.TextOfAsync(".places a"));
         Assert.Matches("^Home\nShared with me\n", await cem.TextOfAsync(".places a"));
         await ann.SeesAsync("left", "aside .usage");
@@ -82,8 +82,9 @@ public sealed class GuideSharingTests(GuideNode node) : IClassFixture<GuideNode>
         await ann.SeesAsync("Team physics", "dialog tbody");
         await ann.ClickAsync("Create a link");
         var link = await ann.SeesAsync("https://", "dialog .url");
+        await ann.CaptureAsync("console-sharing");
         await ann.ClickAsync("Close");
-        Assert.Contains("public link", await ann.SeesAsync("shared with", "td .marks"));
+        Assert.Contains("shared with", await ann.SeesAsync("public link", "[data-key$=paper] .marks"));
 
         await OpenSharedPaperAsync(cem);
         await cem.ClickAsync("⋯", "draft.txt");
@@ -119,20 +120,22 @@ public sealed class GuideSharingTests(GuideNode node) : IClassFixture<GuideNode>
     {
         await node.RunAsync($"eos cp notes.txt {Home}/settings");
         await using var browser = await Chromium.StartAsync(acceptsAnyCertificate: true);
-        await using var ann = await LogInAsync(browser, "ann", "the password of Ann");
+        await using var ann = await node.OpenConsoleAsync(browser);
         await ann.ClickAsync("Account");
 
         var login = (await ann.SeesAsync("eos login", "[aria-label=Mount] pre")).Split('\n')[0];
         var read = $"echo 'the password of Ann' | {login} >&2; eos cat {Home}/settings";
         Assert.Equal(GuideNode.Notes, await node.RunAsync(GuideNode.As("laptop", read)));
 
+        await ann.SeesAsync("eos mount ~/eos --my");
+        await ann.CaptureAsync("account");
         var url = await ann.TextOfAsync("[aria-label=WebDAV] pre");
         await ann.ClickAsync("Create a WebDAV password");
         await ann.SubmitAsync(("label", "laptop"));
         var password = await ann.TextOfAsync("dialog textarea");
         await ann.ClickAsync("Close");
         const string curl = "curl -fsS --cacert ~/.config/eos/ca.pem";
-        Assert.Equal(GuideNode.Notes, await node.RunAsync($"{curl} -u 'ann:{password}' {url}/settings"));
+        Assert.Equal(GuideNode.Notes, await node.RunAsync($"{curl} -u 'ann:{password}' {url}home/settings"));
 
         await ann.ClickAsync("Create an S3 key");
         var settings = await ann.SeesAsync("AWS_SECRET_ACCESS_KEY", "dialog pre");
@@ -202,26 +205,5 @@ public sealed class GuideSharingTests(GuideNode node) : IClassFixture<GuideNode>
         await tab.ClickAsync("Shared with me");
         await tab.ClickAsync("paper/", "ann");
         await tab.SeesAsync(Hostile, "[data-route=files] tbody");
-    }
-
-    /// <summary>Opens the bare address of the node, as the guide does.</summary>
-    private async Task<BrowserTab> LogInAsync(IBrowser browser, string user, string password)
-    {
-        var tab = await BrowserTab.OpenAsync(browser, (await node.RunAsync("echo https://host1:8443")).Trim());
-        await tab.SeesAsync("Log in with password");
-        await tab.Page.TypeAsync("[name=user]", user);
-        await tab.Page.TypeAsync("[name=password]", $"{password}\n");
-        await tab.SeesAsync("Home", ".trail");
-        return tab;
-    }
-
-    private async Task<BrowserTab> AcceptInvitationAsync(IBrowser browser, string user)
-    {
-        var tab = await BrowserTab.OpenAsync(browser, (await node.RunAsync($"sudo eos user invite {user}")).Trim());
-        await tab.SeesAsync($"Accept the invitation for {user}");
-        await tab.Page.TypeAsync("[name=password]", Password);
-        await tab.Page.TypeAsync("[name=repeated]", $"{Password}\n");
-        await tab.SeesAsync("Home", ".trail");
-        return tab;
     }
 }

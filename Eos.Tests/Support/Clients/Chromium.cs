@@ -153,5 +153,18 @@ internal sealed class BrowserTab : IAsyncDisposable
             records
         );
 
+    /// <summary>Picks a local folder as "Upload a folder" does.</summary>
+    public async Task UploadFolderAsync(string folder) =>
+        await (await Page.QuerySelectorAsync("input[webkitdirectory]")).UploadFileAsync(folder);
+
+    /// <summary>Saves a screenshot for review if <c>EOS_SCREENSHOTS</c> names a directory.</summary>
+    public async Task CaptureAsync(string name)
+    {
+        if (Environment.GetEnvironmentVariable("EOS_SCREENSHOTS") is not { Length: > 0 } folder)
+            return;
+        Directory.CreateDirectory(folder);
+        await Page.ScreenshotAsync(Path.Combine(folder, $"{name}.png"));
+    }
+
     public async ValueTask DisposeAsync() => await _context.CloseAsync();
 }

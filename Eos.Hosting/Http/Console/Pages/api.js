@@ -14,6 +14,9 @@ export const hasAccount = () => session.caller.uid !== 99 && session.caller.proo
 
 export const isAdministrator = () => session.caller.right !== "everybody";
 
+/** Sudoers have the rights of root in the console. */
+export const isRoot = () => session.caller.right === "root";
+
 let paths = {};
 
 export class ApiError extends Error {

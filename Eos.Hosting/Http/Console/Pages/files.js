@@ -1,4 +1,4 @@
-import { hasAccount, isAdministrator, session, urlOf } from "./api.js";
+import { hasAccount, isAdministrator, isRoot, session, urlOf } from "./api.js";
 import { action, ask } from "./actions.js";
 import { badge, button, bytes, go, h, hashOf, link, name, number, properties, table, time, update } from "./dom.js";
 import { menuButton } from "./menu.js";
@@ -9,7 +9,7 @@ import { startPath, trail, withSidebar } from "./places.js";
 import { preview } from "./preview.js";
 import { searchForm } from "./search.js";
 import { selection } from "./selection.js";
-import { mayShare, shareDialog, shareMarks, sharesCovering } from "./shares.js";
+import { makePrivateButton, mayShare, shareDialog, shareMarks, sharesCovering } from "./shares.js";
 import { replaceButton, takeDrops, uploadButtons, uploadList } from "./uploads.js";
 
 /** The node asks about each entry to find the marks, so they are polled less often than the listing. */
@@ -18,9 +18,11 @@ const MARKS_PAUSE_MS = 30_000;
 /** The node looks at every snapshot to find an entry's states. */
 const HISTORY_PAUSE_MS = 60_000;
 
+/** Every team directory has this ACL, which only lets the members issue tokens and share. */
+const TEAM_RULE = /^g:[^:,]+:t$/;
+
 const octal = (mode) => (mode & 0o7777).toString(8).padStart(3, "0");
 const letters = (mode) => [..."rwxrwxrwx"].map((letter, bit) => (mode & (0o400 >> bit) ? letter : "-")).join("");
-const isRoot = () => session.caller.right === "root";
 
 /** Returns an object that follows an entry's `acl`, and whether it is `readable` and `writable` for the user. */
 function watchRights(path, onChange) {
@@ -37,7 +39,12 @@ function watchRights(path, onChange) {
 export function files(query) {
     const path = query.get("path") || startPath();
     const after = query.get("after") ?? "";
-    const itemOf = (entry) => ({ ...entry, path: join(path, entry.name), isDirectory: entry.type === "directory" });
+    const itemOf = (entry) => ({
+        ...entry,
+        path: join(path, entry.name),
+        isDirectory: entry.type === "directory",
+        visibility: view.access.get(entry.name)?.visibility,
+    });
     const view = { itemOf, redraw, selected: selection(path, itemOf, redraw), access: new Map(), renamed: null };
     view.rights = watchRights(join(path, ""), redraw);
 
@@ -64,7 +71,7 @@ export function files(query) {
     }
 
     function redraw() {
-        const item = { path, isDirectory: true, user: view.access.get("")?.user };
+        const item = { ...view.access.get(""), path, isDirectory: true };
         writing.hidden = !view.rights.writable;
         update(sharing, mayShare(item) && button("Share", () => shareDialog(item)));
         update(marks, marksOf(sharesCovering(path, true), view.access.get("")));
@@ -102,8 +109,8 @@ function justBefore(text) {
 const marksOf = (shares, access) =>
     h(
         "span.marks",
-        shareMarks(shares),
-        access?.acl && h("span.badge.busy", { title: access.acl }, "ACL"),
+        shareMarks(shares, access?.visibility),
+        access?.acl && !TEAM_RULE.test(access.acl) && h("span.badge.busy", { title: access.acl }, "ACL"),
         access?.open && badge("warning", "open to all"),
     );
 
@@ -170,6 +177,7 @@ function actionsOf(item, { readable, movable, rename, done }) {
         look: readable && !isDirectory && button("Preview", () => preview(path, item.size)),
         download: readable && h("a.choice", { href: download, download: true }, "Download"),
         share: readable && mayShare(item) && button("Share", () => shareDialog(item)),
+        close: readable && mayShare(item) && item.visibility !== "private" && makePrivateButton(path),
         rename: movable && button("Rename", rename),
         move: movable && button("Move", () => transfer("Move", [item], done)),
         copy: readable && hasAccount() && button("Copy", () => transfer("Copy", [item])),
@@ -211,6 +219,7 @@ export function entry(query) {
                     route: "files/versions",
                     values: { path },
                     draw: (all) => versions(path, all, own.writable),
+                    denied: "You have no access to the previous versions of this file.",
                     pause: 10_000,
                 }),
             );

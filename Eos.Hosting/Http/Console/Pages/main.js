@@ -1,5 +1,5 @@
 // Selects the page from the URL, and monitors the session and the node.
-import { act, hasAccount, isAdministrator, loadRoutes, may, read, session } from "./api.js";
+import { act, hasAccount, isAdministrator, isRoot, loadRoutes, may, read, session } from "./api.js";
 import { confirm, notify } from "./actions.js";
 import { h, hashOf, link, name, quiet, update } from "./dom.js";
 import { closePanels } from "./panels.js";
@@ -15,7 +15,7 @@ import { readPlaces } from "./places.js";
 import { profile } from "./profile.js";
 import { search } from "./search.js";
 import { services } from "./services.js";
-import { sharedByMe, sharedWithMe } from "./shares.js";
+import { allShares, sharedByMe, sharedWithMe } from "./shared.js";
 
 const NOBODY = { user: "nobody", uid: 99, right: "everybody" };
 const HEARTBEAT_MS = 2000;
@@ -35,6 +35,7 @@ const PAGES = {
     search: { title: "Search", draw: search, below: "files" },
     shared: { title: "Shared with me", draw: sharedWithMe, below: "files", needs: hasAccount },
     sharing: { title: "Shared by me", draw: sharedByMe, below: "files", needs: hasAccount },
+    shares: { title: "All shares", draw: allShares, below: "files", needs: isRoot },
     bin: { title: "Recycle bin", draw: bin, below: "files" },
     buckets: { title: "Buckets", draw: buckets, needs: hasAccount },
     people: { title: "People", draw: people, needs: isAdministrator },

@@ -49,9 +49,10 @@ export function watch({ route, values, pause = PAUSE_MS }, take) {
 /**
  * Returns a section that shows a route's records, or null if the user lacks permission.
  * draw(records, response) renders the content. section.redraw() renders it again without a new request.
+ * `denied` is a text that replaces the error if the node denies access.
  * @param {Record<string, any>} options
  */
-export function panel({ title, route, values, tools, draw, fixed, pause, wide = true }) {
+export function panel({ title, route, values, tools, draw, fixed, denied, pause, wide = true }) {
     if (!may(route)) return null;
     const body = h("div", quiet("Loading…"));
     const problem = h("p.problem", { role: "alert" });
@@ -65,12 +66,13 @@ export function panel({ title, route, values, tools, draw, fixed, pause, wide = 
 
     watch({ route, values, pause }, (outcome) => {
         const hasFailed = outcome instanceof Error;
-        section.classList.toggle("stale", hasFailed);
-        update(problem, hasFailed && outcome.message);
+        const note = outcome.status === 403 && denied;
+        section.classList.toggle("stale", hasFailed && !note);
+        update(problem, hasFailed && !note && outcome.message);
         if (!hasFailed) response = outcome;
         else if (outcome.status >= 400 && outcome.status < 500) response = undefined;
         if (response) section.redraw();
-        else update(body);
+        else update(body, note && quiet(note));
     });
     return section;
 }

@@ -1,5 +1,5 @@
 // The places of the current user: the home, the teams and the shares. The sidebar and the path trail show them.
-import { hasAccount, read, session } from "./api.js";
+import { hasAccount, isRoot, read, session } from "./api.js";
 import { bar, bytes, h, hashOf, link, name, number, update } from "./dom.js";
 import { watch } from "./panels.js";
 import { baseName, isWithin, join, namesOf } from "./paths.js";
@@ -115,6 +115,7 @@ function sidebar({ page, path }) {
             own.map((place) => item(name(place.title), hashOf("files", { path: place.path }), place === here)),
             item("Shared with me", hashOf("shared"), page === "shared" || isShared),
             item("Shared by me", hashOf("sharing"), page === "sharing"),
+            isRoot() && item("All shares", hashOf("shares"), page === "shares"),
             item("Recycle bin", hashOf("bin"), page === "bin"),
             item("All files", hashOf("files", { path: top }), path !== undefined && !here && !isShared),
         ),

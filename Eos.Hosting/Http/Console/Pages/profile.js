@@ -70,7 +70,7 @@ function mount(addresses) {
         script(
             `eos login ${quote(url)} --user ${quote(session.caller.user)}`,
             "mkdir -p ~/eos",
-            `eos mount ~/eos --path ${quote(startPath())}`,
+            session.caller.home ? "eos mount ~/eos --my" : `eos mount ~/eos --path ${quote(startPath())}`,
         ),
     );
 }
@@ -78,7 +78,8 @@ function mount(addresses) {
 /** @param {Addresses} addresses */
 function webdav(addresses) {
     if (!addresses.webdav) return null;
-    const url = addresses.webdav + startPath().split("/").map(encodeURIComponent).join("/");
+    const top = session.caller.home ? "/my/" : startPath().split("/").map(encodeURIComponent).join("/");
+    const url = addresses.webdav + top;
     const create = action("Create a WebDAV password", "credentials/password", {
         keep: "This password is shown only once:",
     });

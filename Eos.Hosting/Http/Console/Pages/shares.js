@@ -1,10 +1,10 @@
-// The Share dialog, the marks on shared entries, and the lists of shares.
-import { copyButton, notify, show } from "./actions.js";
-import { act, commandOf, hasAccount, read, session, urlOf } from "./api.js";
-import { badge, button, h, link, name, quiet, table, time, update } from "./dom.js";
-import { panel, refreshPanels } from "./panels.js";
-import { baseName, isSame, isWithin, parentOf } from "./paths.js";
-import { places, sharedPlaces, trail, withSidebar } from "./places.js";
+// The Share dialog, and the marks on shared entries.
+import { action, copyButton, show } from "./actions.js";
+import { act, commandOf, hasAccount, isRoot, read, session } from "./api.js";
+import { badge, button, bytes, h, name, quiet, table, time, update } from "./dom.js";
+import { refreshPanels } from "./panels.js";
+import { baseName, isSame, isWithin } from "./paths.js";
+import { places, sharedPlaces } from "./places.js";
 
 /**
  * @typedef {object} Share A record of `eos share ls`.
@@ -14,29 +14,54 @@ import { places, sharedPlaces, trail, withSidebar } from "./places.js";
  * @property {string} owner
  * @property {string} with
  * @property {"user" | "team" | "link"} kind
- * @property {"read" | "write"} access
+ * @property {string} access
  * @property {number} expires 0 means never.
  * @property {"out" | "in"} direction
  * @property {"active" | "inactive" | "deleted"} state
  * @property {string} [url]
+ * @property {"yes" | "no"} [password]
+ * @property {number} [limit] The bytes that an upload link accepts.
  */
 
-const PAUSE_MS = 10_000;
+/**
+ * A record of `eos permissions who`. Only shares and links have an id.
+ * @typedef {Omit<Share, "kind"> & { kind: string, reason?: string }} Holder
+ */
+
 const MAX_MARKS = 2;
-const ACCESS = { read: "can view", write: "can edit" };
+const GRANTS = { read: "can view", write: "can edit" };
+
+/** @type {Record<string, string>} */
+const ACCESS = { ...GRANTS, upload: "can upload", "write-only": "can write but not view", none: "no access" };
+
+/** @type {Record<string, string>} */
+const KINDS = {
+    team: "Team ",
+    group: "Group ",
+    key: "Key ",
+    link: "Anyone with the link",
+    users: "Every user",
+    anonymous: "Anyone, without logging in",
+};
+
+/** @type {Record<string, string>} */
+const REASONS = { owner: "as the owner", team: "as the team", mode: "by the mode", acl: "by an ACL" };
+
 const LIFETIMES = [
     ["1d", "in 1 day"],
     ["7d", "in 7 days"],
     ["28d", "in 4 weeks"],
     ["90d", "in 90 days"],
 ];
+const UPLOAD_LIMITS = Object.entries({ "100M": "100 MB", "1G": "1 GB", "10G": "10 GB", "100G": "100 GB" });
 
-/** @param {{ path: string, user?: string, type?: string }} item */
-export function mayShare({ path, user, type }) {
+/** @param {{ path: string, user?: string, type?: string, visibility?: string }} item */
+export function mayShare({ path, user, type, visibility }) {
     if (!hasAccount() || type === "link") return false;
+    if (visibility) return true; // The node reports it only to those who may share the entry.
     const isInTeam = places.spaces.some((space) => space.kind === "team" && isWithin(path, space.path));
     const isReceived = sharedPlaces().some((place) => isWithin(path, place.path));
-    return session.caller.right === "root" || isInTeam || (user === session.caller.user && !isReceived);
+    return isRoot() || isInTeam || (user === session.caller.user && !isReceived);
 }
 
 /**
@@ -52,25 +77,38 @@ export const sharesCovering = (path, includesParents) =>
             (includesParents ? isWithin : isSame)(path, share.path),
     );
 
-/** @param {Share[]} shares */
-export function shareMarks(shares) {
-    const names = [...new Set(shares.filter(({ kind }) => kind !== "link").map((share) => share.with))];
+/**
+ * Marks an entry as private, shared or public. The user's own shares add the details.
+ * @param {Share[]} shares
+ * @param {string} [visibility] The node's answer, which also covers the shares of others, teams, modes and ACLs.
+ */
+export function shareMarks(shares, visibility) {
+    const readers = visibility === "private" ? [] : shares.filter(({ access }) => access !== "upload");
+    const names = [...new Set(readers.filter(({ kind }) => kind !== "link").map((share) => share.with))];
     const shown = names.length > MAX_MARKS ? `${names[0]} and ${names.length - 1} more` : names.join(", ");
+    const hasLink = readers.some(({ kind }) => kind === "link");
     return [
-        names.length > 0 && badge("busy", name(`shared with ${shown}`)),
-        shares.some(({ kind }) => kind === "link") && badge("warning", "public link"),
+        visibility === "private" && badge("off", "private"),
+        (shown || visibility === "shared") && badge("busy", name(shown ? `shared with ${shown}` : "shared")),
+        (hasLink || visibility === "public") && badge("warning", hasLink ? "public link" : "public"),
+        shares.some(({ access }) => access === "upload") && badge("busy", "upload link"),
     ];
 }
 
-/** @param {Share} share */
-const recipientOf = (share) =>
-    share.kind === "link" ? "Anyone with the link" : [share.kind === "team" && "Team ", name(share.with)];
+/** @param {string} path @param {() => unknown} [done] */
+export const makePrivateButton = (path, done) =>
+    action("Make private", "shares/close", { title: "Make private", about: path, given: { path }, done });
 
-/** @param {Share} share */
-const termsOf = (share) => [
+/** @param {Holder} holder */
+export const recipientOf = (holder) => [KINDS[holder.kind], name(holder.with)];
+
+/** @param {Holder} share */
+export const termsOf = (share) => [
     ACCESS[share.access],
+    Number(share.limit) > 0 && ` up to ${bytes(share.limit)}`,
+    share.password === "yes" && " with a password",
     share.expires > 0 && h("span", { title: time(share.expires) }, ` until ${time(share.expires).split(" ")[0]}`),
-    share.direction === "out" && share.owner !== session.caller.user && [", shared by ", name(share.owner)],
+    share.id && share.direction !== "in" && share.owner !== session.caller.user && [", shared by ", name(share.owner)],
 ];
 
 /** @param {string} field @param {string[][]} options Pairs of a value and its text. @param {string} [chosen] */
@@ -99,24 +137,25 @@ function suggestions() {
 }
 
 /**
- * Opens the dialog that lists, adds and removes the shares of an entry.
- * @param {{ path: string }} item
+ * Opens the dialog that lists who has access to an entry, and adds and removes its shares.
+ * @param {{ path: string, isDirectory: boolean }} item
  */
-export function shareDialog({ path }) {
+export function shareDialog({ path, isDirectory }) {
     const list = h("div", quiet("Loading…"));
     const problem = h("p.problem", { role: "alert" });
     const notes = h("div", { role: "status" });
-    const command = h("code.command", commandOf("shares", { path }));
+    const command = h("code.command", commandOf("shares/who", { path }));
 
     async function refresh() {
-        /** @type {Share[]} */
-        const shares = (await read("shares", { path })).records;
-        const own = shares.filter((share) => share.direction === "out");
-        const above = sharesCovering(parentOf(path), true);
+        const [direct, everybody] = await Promise.all(
+            ["shares", "shares/who"].map((route) => read(route, { path }).catch((error) => error)),
+        );
+        const shares = direct.records ?? [];
+        const failure = [direct, everybody].find((outcome) => outcome instanceof Error);
         update(
             list,
-            (own.length > 0 || above.length === 0) && shareTable(own, (share) => change("shares/remove", { share })),
-            above.length > 0 && h("p.quiet", "Through a directory above:", h("span.marks", shareMarks(above))),
+            h("p.problem", failure && `This list is incomplete: ${failure.message}`),
+            holderTable(everybody.records ?? shares, shares, (share) => change("shares/remove", { share })),
         );
     }
 
@@ -140,9 +179,11 @@ export function shareDialog({ path }) {
         }
     }
 
-    const forms = [recipientForm(path, change), linkForm(path, change)];
-    show(`Share ${baseName(path)}`, forms, problem, notes, h("h3", "Who has access"), list, command);
-    refresh().catch((error) => update(list, h("p.problem", error.message)));
+    const forms = [recipientForm(path, change), linkForm(path, isDirectory, change)];
+    const head = h("div.head.holders", h("h3", "Who has access"), makePrivateButton(path, refresh));
+    const unlisted = h("small.quiet", "Tokens and direct links (eos file share) cannot be listed.");
+    show(`Share ${baseName(path)}`, forms, problem, notes, head, list, unlisted, command);
+    refresh();
 }
 
 /** @typedef {(route: string, values: Record<string, string>) => Promise<boolean>} Change */
@@ -156,7 +197,7 @@ function recipientForm(path, change) {
         autocomplete: "off",
         autocapitalize: "off",
     });
-    const access = select("access", Object.entries(ACCESS));
+    const access = select("access", Object.entries(GRANTS));
     const until = select("until", [["", "never"], ...LIFETIMES]);
 
     /** @param {SubmitEvent} event */
@@ -177,106 +218,77 @@ function recipientForm(path, change) {
     );
 }
 
-/** @param {string} path @param {Change} change */
-function linkForm(path, change) {
+/** @param {string} path @param {boolean} isDirectory @param {Change} change */
+function linkForm(path, isDirectory, change) {
+    const purpose = select("purpose", Object.entries({ read: ACCESS.read, upload: "can only upload" }));
+    const size = select("size", UPLOAD_LIMITS, "1G");
+    const limit = h("label", { hidden: true }, "Up to", size);
     const lifetime = select("lifetime", LIFETIMES, "28d");
+    const password = h("input", { name: "password", type: "password", minlength: 8, autocomplete: "new-password" });
+    purpose.addEventListener("change", () => (limit.hidden = purpose.value !== "upload"));
+
+    /** @param {SubmitEvent} event */
+    async function onsubmit(event) {
+        event.preventDefault();
+        const values = { path, lifetime: lifetime.value, password: password.value };
+        await change("shares/link", { ...values, size: purpose.value === "upload" ? size.value : "" });
+    }
+
     return h(
-        "div.grant.by-link",
-        h("p.quiet", "People without an account can view and download by a link."),
+        "form.grant.by-link",
+        { onsubmit },
+        h("p.quiet", "A link is for people without an account."),
+        h("label", "Password (optional)", password),
+        isDirectory && [h("label", "Access", purpose), limit],
         h("label", "Expires", lifetime),
-        button("Create a link", () => change("shares/link", { path, lifetime: lifetime.value })),
+        h("button", "Create a link"),
     );
 }
 
 /**
- * Returns a note if the output of a command says that private entries stay closed.
+ * Returns the notes in the output of a command. The one about private entries gets a button.
  * @param {string} message
  * @param {() => void} open Opens those entries.
  */
-function notesOf(message, open) {
-    const example = message.match(/^note: private entries such as (.*) stay closed;/m)?.[1];
-    if (!example) return [];
-    const text = ["Private entries such as ", name(baseName(example)), " stay closed. "];
-    return h("p.caution", text, button("Share them too", open));
-}
-
-/** @param {Share[]} shares @param {(id: string) => void} remove */
-function shareTable(shares, remove) {
-    /** @type {[string, (share: Share) => unknown, string?][]} */
-    const columns = [
-        [
-            "Who",
-            (share) => [recipientOf(share), h("small.quiet", termsOf(share)), share.url && h("small.url", share.url)],
-            "text",
-        ],
-        ["", (share) => [share.url && copyButton(share.url), button("Remove", () => remove(share.id))], "actions"],
-    ];
-    return table(columns, shares, "You have not shared this with anyone.");
-}
-
-/** @param {Share} share */
-function titleOf({ path, type, state }) {
-    if (state !== "active") return h("span.quiet", name(baseName(path)), ` (${state})`);
-    return link([name(baseName(path)), type === "directory" && "/"], type === "directory" ? "files" : "entry", {
-        path,
+const notesOf = (message, open) =>
+    [...message.matchAll(/^(?:note|warning): (.*)/gm)].map(([, note]) => {
+        const example = note.match(/^private entries such as (.*) stay closed;/)?.[1];
+        if (!example) return h("p.caution", "Note: ", name(note));
+        const text = ["Private entries such as ", name(baseName(example)), " stay closed. "];
+        return h("p.caution", text, button("Open them to everybody below", open));
     });
-}
 
 /**
- * @param {string} page
- * @param {string} title
- * @param {Share["direction"]} direction
- * @param {[string, (share: Share) => unknown, string?][]} columns
- * @param {string} none The text for an empty list.
+ * @param {Holder[]} holders
+ * @param {Share[]} shares The shares of the entry itself. Only they can be removed here, and only they have a URL.
+ * @param {(id: string) => void} remove
  */
-function sharePage(page, title, direction, columns, none) {
-    /** @param {Share[]} all */
-    const draw = (all) =>
-        table(
-            columns,
-            all.filter((share) => share.direction === direction),
-            none,
-            Infinity,
-        );
-    return withSidebar({ page }, panel({ title, route: "shares", draw, pause: PAUSE_MS }));
-}
+function holderTable(holders, shares, remove) {
+    const direct = new Map(shares.map((share) => [share.id, share]));
 
-export function sharedWithMe() {
-    /** @param {Share} share */
-    function download({ path, type }) {
-        const href = urlOf(type === "directory" ? "files/archive" : "files/contents", { path });
-        return h("a.choice", { href, download: true }, "Download");
+    /** @param {Holder} holder */
+    function reasonOf({ id, path, reason = "", state }) {
+        if (!id) return `, ${REASONS[reason] ?? `by ${reason}`}`;
+        return [!direct.has(id) && [", through ", name(path)], state !== "active" && ` (${state})`];
     }
-    return sharePage(
-        "shared",
-        "Shared with me",
-        "in",
-        [
-            ["Name", titleOf, "text"],
-            [
-                "From",
-                (share) => [name(share.owner), share.kind === "team" && h("small.quiet", "to team ", name(share.with))],
-            ],
-            ["Access", termsOf, "text"],
-            ["", download, "actions.minor"],
-        ],
-        "Nobody has shared anything with you.",
-    );
-}
 
-export function sharedByMe() {
-    /** @param {Share} share */
-    const remove = (share) =>
-        act("shares/remove", { share: share.id }).then(refreshPanels, (error) => notify(error.message));
-    return sharePage(
-        "sharing",
-        "Shared by me",
-        "out",
+    /** @param {Holder} holder */
+    const describe = (holder) => [
+        recipientOf(holder),
+        h("small.quiet", termsOf(holder), reasonOf(holder)),
+        holder.url && h("small.url", holder.url),
+    ];
+
+    /** @param {Holder} holder */
+    const actions = ({ id, url }) => [url && copyButton(url), direct.has(id) && button("Remove", () => remove(id))];
+
+    return table(
         [
-            ["Name", (share) => [titleOf(share), share.path && h("small.minor", trail(parentOf(share.path)))], "text"],
-            ["With", (share) => [recipientOf(share), h("small.quiet", termsOf(share))], "text"],
-            ["", (share) => [share.url && copyButton(share.url), button("Remove", () => remove(share))], "actions"],
+            ["Who", describe, "text"],
+            ["", actions, "actions"],
         ],
-        "You have not shared anything. Use the Share button next to a file or directory.",
+        holders.map((holder) => ({ ...direct.get(holder.id), ...holder })),
+        "",
+        Infinity,
     );
 }

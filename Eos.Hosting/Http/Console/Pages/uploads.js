@@ -20,6 +20,11 @@ const MAX_RETRIES = 10;
 const RETRY_MS = 1000;
 const MAX_SHOWN_FAILURES = 20;
 
+const TRANSIENT_STATUSES = new Set([0, 408, 429, 500, 502, 503, 504]);
+
+/** EBUSY, and ENOSPC, which is also the error while too few disks are online. */
+const TRANSIENT_ERRNOS = new Set([16, 28]);
+
 const rows = h("div");
 const head = h("div.head", h("h2", "Uploads"), button("Clear", clearEnded));
 export const uploadList = h("section.wide", { hidden: true }, head, rows);
@@ -271,7 +276,7 @@ class Batch {
     }
 }
 
-const isTransient = (error) => [0, 408, 429, 500, 502, 503, 504].includes(error.status);
+const isTransient = ({ status, errno }) => TRANSIENT_STATUSES.has(status) || TRANSIENT_ERRNOS.has(errno);
 
 /** Returns an entry's metadata, or null if the user sees no such entry. */
 const find = (path) =>
@@ -309,5 +314,6 @@ async function isStored({ path, file }, signal) {
 function errorOf(request) {
     const isJson = request.getResponseHeader("Content-Type")?.includes("json");
     const text = isJson ? JSON.parse(request.responseText).error : request.responseText;
-    return new ApiError(request.status, text || "The connection was lost.");
+    const errno = Number(request.getResponseHeader("X-Eos-Errno"));
+    return Object.assign(new ApiError(request.status, text || "The connection was lost."), { errno });
 }

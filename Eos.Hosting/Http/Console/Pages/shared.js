@@ -1,0 +1,79 @@
+// The pages that list shares: those with the user, those by the user, and for administrators all of them.
+import { action, copyButton, notify } from "./actions.js";
+import { act, urlOf } from "./api.js";
+import { button, h, link, name, searchField, table } from "./dom.js";
+import { panel, refreshPanels } from "./panels.js";
+import { baseName, parentOf } from "./paths.js";
+import { trail, withSidebar } from "./places.js";
+import { recipientOf, termsOf } from "./shares.js";
+
+/** @typedef {import("./shares.js").Share} Share */
+/** @typedef {[string, (share: Share) => unknown, string?][]} Columns */
+
+const PAUSE_MS = 10_000;
+
+/** @param {Share} share */
+function titleOf({ path, type, state }) {
+    if (state !== "active") return h("span.quiet", name(baseName(path)), ` (${state})`);
+    const isDirectory = type === "directory";
+    return link([name(baseName(path)), isDirectory && "/"], isDirectory ? "files" : "entry", { path });
+}
+
+/** @param {Share} share */
+function download({ path, type }) {
+    const href = urlOf(type === "directory" ? "files/archive" : "files/contents", { path });
+    return h("a.choice.minor", { href, download: true }, "Download");
+}
+
+/** @param {Share} share */
+const leave = ({ id, path }) => action("Leave", "shares/leave", { about: path, given: { id } });
+
+/** @param {Share} share */
+const remove = ({ id }) => act("shares/remove", { share: id }).then(refreshPanels, (error) => notify(error.message));
+
+/** @type {Columns} */
+const RECEIVED = [
+    ["Name", titleOf, "text"],
+    ["From", (share) => [name(share.owner), share.kind === "team" && h("small.quiet", "to team ", name(share.with))]],
+    ["Access", termsOf, "text"],
+    ["", (share) => [download(share), leave(share)], "actions"],
+];
+
+/** @type {Columns} */
+const GIVEN = [
+    ["Name", (share) => [titleOf(share), share.path && h("small.minor", trail(parentOf(share.path)))], "text"],
+    ["With", (share) => [recipientOf(share), h("small.quiet", termsOf({ ...share, direction: "out" }))], "text"],
+    ["", (share) => [share.url && copyButton(share.url), button("Remove", () => remove(share))], "actions"],
+];
+
+/**
+ * @param {string} page
+ * @param {string} title
+ * @param {Share["direction"] | "all"} direction
+ * @param {string} none The text for an empty list.
+ */
+function sharePage(page, title, direction, none) {
+    const search = searchField("Search the shares", () => {
+        section.redraw();
+    });
+
+    /** @param {Share[]} all */
+    function draw(all) {
+        const shares = all.filter((share) => direction === "all" || share.direction === direction);
+        const found = shares.filter((share) => search.finds(share.path, share.owner, share.with, share.kind));
+        const columns = direction === "in" ? RECEIVED : GIVEN;
+        return table(columns, found, shares.length > 0 ? "No share matches." : none, Infinity);
+    }
+
+    const route = direction === "all" ? "shares/all" : "shares";
+    /** @type {any} */
+    const section = panel({ title, route, tools: search, draw, pause: PAUSE_MS });
+    return withSidebar({ page }, section);
+}
+
+export const sharedWithMe = () => sharePage("shared", "Shared with me", "in", "Nobody has shared anything with you.");
+
+export const sharedByMe = () =>
+    sharePage("sharing", "Shared by me", "out", "You have not shared anything. Use the Share button of an entry.");
+
+export const allShares = () => sharePage("shares", "All shares", "all", "There are no shares or links.");
