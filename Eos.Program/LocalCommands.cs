@@ -62,8 +62,9 @@ internal static class LocalCommands
         ),
     ];
 
-    /// <summary>The text that <c>eos --help</c> prints before the client commands.</summary>
-    public static string Usage => string.Concat(HelpTexts.Select(command => UsageOf(command) + "\n"));
+    /// <summary>The usage lines that <c>eos --help</c> prints after the client commands.</summary>
+    public static string Usage =>
+        string.Concat(HelpTexts.Select(command => $"{Home.ForCurrentUser.Command} {command.Line}\n"));
 
     public static bool Has(string arg) =>
         arg

@@ -9,7 +9,10 @@ foreach (var warning in IneffectiveVariables.WarningsFor(args.FirstOrDefault(), 
 // Most invocations are client commands, which do not load any server code.
 if (args is [var first, .. var rest] && LocalCommands.Has(first))
     return await LocalCommands.RunAsync(first, rest);
-if (args is ["--help" or "-h"])
-    Console.WriteLine(LocalCommands.Usage);
+if (args is ["help", var topic] && LocalCommands.Has(topic))
+    return await LocalCommands.RunAsync(topic, ["--help"]);
 var hint = LocalInstanceDiscovery.ConfigureClient(Home.ForCurrentUser);
-return await ClientProgram.RunAsync(args is ["-h"] ? ["--help"] : args, hint);
+var code = await ClientProgram.RunAsync(args is ["-h"] ? ["--help"] : args, hint);
+if (args is ["--help" or "-h" or "help"])
+    Console.Write($"\nMounting, and running nodes:\n{LocalCommands.Usage}");
+return code;

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using Eos.Cli.Commands;
+using Eos.Cli.Render;
 using Eos.Client;
 using Eos.Kernel;
 
@@ -106,7 +107,12 @@ internal sealed class CommandLine
             }
             if (inShell)
                 await _globals.RequireSameInstanceAsync(parsed, _session, cancel);
-            if (inShell && parsed.CommandResult.Command == _root && parsed.Action is not HelpAction)
+            if (parsed.CommandResult.Command == _root && parsed.Action is HelpAction)
+            {
+                HelpOverview.Write(_root, _session.Out);
+                return 0;
+            }
+            if (inShell && parsed.CommandResult.Command == _root)
                 throw new EosException(Errno.Invalid, "no command was specified");
             WarnOfIneffectiveOptions(parsed, inShell);
             return await parsed.InvokeAsync(

@@ -16,6 +16,8 @@ internal static class CommandSyntaxErrors
     {
         if (parsed.Action is HelpAction)
             return null;
+        if (DescribeTypo(parsed, args) is { } typo)
+            return typo;
         var options = args.TakeWhile(arg => arg != "--")
             .Where(arg => arg.Length > 1 && arg[0] == '-' && !EosSyntax.IsNumber(arg))
             .ToHashSet(StringComparer.Ordinal);
@@ -39,6 +41,19 @@ internal static class CommandSyntaxErrors
         if (result.Command.Action is null)
             return $"{verb} requires a subcommand: {SubcommandNames(result.Command)}";
         return $"usage: {CommandReference.Usage(result.Command, verb)}";
+    }
+
+    /// <summary>Reports a mistyped command, which the parser skips, so that its other errors would mislead.</summary>
+    private static string? DescribeTypo(ParseResult parsed, IReadOnlyList<string> args)
+    {
+        if (parsed.UnmatchedTokens is not [[not '-', ..] typed, ..])
+            return null;
+        var isFirst = typed == args.ElementAtOrDefault(EosSyntax.IndexOfCommand(args));
+        var parent = isFirst ? parsed.RootCommandResult : parsed.CommandResult;
+        if (CommandSuggestions.For(typed, parent.Command) is not [_, ..] names)
+            return null;
+        var problem = isFirst ? "unknown command" : $"{Verb(parent)} has no command";
+        return $"{problem} '{typed}'; did you mean '{string.Join("' or '", names)}'?";
     }
 
     private static string DescribeUnmatched(string arg, CommandResult result, string verb)

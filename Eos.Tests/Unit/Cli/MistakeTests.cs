@@ -145,6 +145,11 @@ public class MistakeTests
     // Invalid commands, options and values.
     [Theory]
     [InlineData("nonsense /eos/dev", 22, "unknown command 'nonsense'; run 'eos help' for a list of commands")]
+    [InlineData("sahre ls", 22, "unknown command 'sahre'; did you mean 'share'?")]
+    [InlineData("-j permision who /eos --all", 22, "unknown command 'permision'; did you mean 'permissions'?")]
+    [InlineData("mout here", 22, "did you mean 'mount'?")]
+    [InlineData("share ad /eos/dev --with bob", 22, "share has no command 'ad'; did you mean 'add'?")]
+    [InlineData("recycle restor /eos/dev/f", 22, "recycle has no command 'restor'; did you mean 'restore'?")]
     [InlineData("ls --nonsense /eos/dev", 22, "ls has no option --nonsense")]
     [InlineData("stat", 22, "usage: stat [options] <path>")]
     [InlineData(
