@@ -31,6 +31,8 @@ internal abstract class RecycleBinsOperation(AdminFacts admin, RecycleSelection 
     /// <summary>Checks whether an item is selected, and the caller may access it.</summary>
     protected bool IsAccessible(RecycleItem item)
     {
+        if (admin.Has("path") && !Scopes.IsWithin(admin.Option("path"), item.Path))
+            return false;
         if (item.Origin.Bin is not { } bin)
             return !_isOwnOnly || RecycleBin.IsOwn(Who, item.Owner);
         if (selection.Account is { } wanted && !(IsSameAccount(bin, wanted) && item.Origin.IsFromAccountDirectory))

@@ -33,21 +33,7 @@ internal static class RecycleCommand
                     new Option<string>("--key", "-k") { Description = "Purge only the entry with this restore key." },
                 ]
             ),
-            Reports.Verb(
-                session,
-                "recycle",
-                "restore",
-                "Restore a deleted file or directory tree.",
-                [new Argument<string>("key")],
-                [
-                    new Option<bool>("--force", "-f")
-                    {
-                        Description = "If the original path is in use, rename the existing entry.",
-                    },
-                    new Option<bool>("--parents", "-p") { Description = "Create missing parent directories." },
-                    new Option<bool>("--versions", "-r") { Description = "Also restore the file's versions." },
-                ]
-            ),
+            RecycleRestoreCommand.Build(session),
             ProjectVerb(session),
             Config(session),
         };

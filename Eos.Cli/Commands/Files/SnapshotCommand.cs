@@ -119,7 +119,10 @@ internal static class SnapshotCommand
             {
                 var values = arguments
                     .SelectMany(argument => parsed.GetResult(argument)?.Tokens ?? [])
-                    .Select((token, i) => i == 0 ? session.Path(token.Value) : token.Value);
+                    .Select(token => token.Value)
+                    .ToList();
+                if (values.Count > 0)
+                    values[0] = await session.ResolvePathAsync(values[0], cancel);
                 var report = await session.Client.AdministerAsync(
                     Noun,
                     verb,
@@ -155,7 +158,8 @@ internal static class SnapshotCommand
             {
                 var options = Reports.OptionsOf(parsed, [limit]).ToList();
                 await session.Client.AdministerAsync(Noun, "check", [], options, cancel);
-                var path = await EnableAsync(session, parsed.GetValue(directory)!, options, cancel);
+                var target = await session.ResolvePathAsync(parsed.GetValue(directory)!, cancel);
+                var path = await EnableAsync(session, target, options, cancel);
                 Reports.WriteLines(session.Out, [$"success: {path} can now have snapshots"]);
                 return 0;
             }
@@ -190,7 +194,8 @@ internal static class SnapshotCommand
         command.SetAction(
             async (parsed, cancel) =>
             {
-                var (path, counts) = (session.Path(parsed.GetValue(directory)!), parsed.GetValue(periods)!);
+                var path = await session.ResolvePathAsync(parsed.GetValue(directory)!, cancel);
+                var counts = parsed.GetValue(periods)!;
                 var options = Reports.OptionsOf(parsed, [locked]).ToList();
                 await session.Client.AdministerAsync(Noun, "check", counts, options, cancel);
                 if (counts is not ["off"])

@@ -21,7 +21,8 @@ internal static class SnapshotPurgeCommand
         command.SetAction(
             async (parsed, cancel) =>
             {
-                var (target, form) = (session.Path(parsed.GetValue(path)!), printing.Form(parsed, session));
+                var form = printing.Form(parsed, session);
+                var target = await session.ResolvePathAsync(parsed.GetValue(path)!, cancel);
                 var client = session.Client.WithoutTimeout();
                 var plan = await client.AdministerAsync("snapshot", "purge", [target], null, cancel);
                 Reports.Print(session, form, plan with { Lines = [] });

@@ -35,15 +35,15 @@ internal static class SnapshotRestoreCommand
             yes,
         };
         command.SetAction(
-            (parsed, cancel) =>
+            async (parsed, cancel) =>
             {
-                var original = session.Path(parsed.GetValue(path)!);
+                var original = await session.ResolvePathAsync(parsed.GetValue(path)!, cancel);
                 var snapshot = parsed.GetValue(name)!;
-                var copy = parsed.GetValue(to) is { } target ? session.Path(target) : null;
+                var copy = parsed.GetValue(to) is { } target ? await session.ResolvePathAsync(target, cancel) : null;
                 if (!parsed.GetValue(exact))
                     return parsed.GetValue(dryRun) || parsed.GetValue(yes)
                         ? throw new EosException(Errno.Invalid, "--dry-run and --yes need --exact")
-                        : new SnapshotRestore(session, parsed.GetValue(force), cancel).RunAsync(
+                        : await new SnapshotRestore(session, parsed.GetValue(force), cancel).RunAsync(
                             original,
                             snapshot,
                             copy
@@ -51,7 +51,7 @@ internal static class SnapshotRestoreCommand
                 if (copy is not null)
                     throw new EosException(Errno.Invalid, "--exact restores in place, so it cannot be used with --to");
 
-                return new ExactRestore(session, new RestoreCopier(), cancel)
+                return await new ExactRestore(session, new RestoreCopier(), cancel)
                 {
                     IsDryRun = parsed.GetValue(dryRun),
                     IsConfirmed = parsed.GetValue(yes),
