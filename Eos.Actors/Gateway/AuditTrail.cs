@@ -124,6 +124,8 @@ internal sealed class AuditTrail(IActorRef? log)
             Administer { Noun: "recycle" or "file", Verb: "purge" } command => OfCommand("PURGE", command),
             Administer { Noun: "snapshot", Verb: "apply" } command => OfCommand("RESTORE", command),
             Administer { Noun: "file", Verb: "grab" } command => OfCommand("RESTORE", command),
+            Administer { Noun: "share", Verb: "add" or "open" } command => OfCommand("SHARE", command),
+            Administer { Noun: "share", Verb: "rm" or "close" or "leave" } command => OfCommand("UNSHARE", command),
             List { After.Length: 0 } => Of(AuditRecord.List),
             ChangeMode change => Of("CHMOD", ("mode", Convert.ToString(change.Mode, 8))),
             ChangeOwner change => Of("CHOWN", ("user", change.User), ("group", change.Group)),
@@ -139,7 +141,7 @@ internal sealed class AuditTrail(IActorRef? log)
                 operation,
                 [
                     ("command", string.Join(' ', [command.Noun, command.Verb, .. command.Arguments])),
-                    .. command.Options.Select(pair => (pair.Key, pair.Value)),
+                    .. command.Options.Select(pair => (pair.Key, pair.Key == "password" ? "" : pair.Value)),
                 ]
             ) with
             {

@@ -38,6 +38,10 @@ public sealed class UserBook
     /// <summary>The instance's own users and teams, which take precedence over system accounts.</summary>
     internal AccountTable Accounts { get; private init; } = AccountTable.Empty;
 
+    /// <summary>The uids of the instance's users, and of the system accounts that this node knows.</summary>
+    internal IEnumerable<uint> Uids =>
+        Accounts.UsersWithRemoved.Where(user => !user.IsRemoved).Select(user => user.Uid).Union(_userNames.Keys);
+
     /// <summary>Parses both files. Skips malformed lines. For a duplicate name or id, the first line wins.</summary>
     public static UserBook Parse(string passwd, string group)
     {

@@ -130,15 +130,8 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
     private Refused? ValidateEntry(FoundEntry found)
     {
         var path = found.Path;
-        if (path.Role == EntryRole.HardLinkTarget)
-            return Refuse(Errno.NotSupported, $"{Admin.Word(0)}: has hard links; share its directory instead");
-        if (
-            path.IsRoot
-            || IsRemovedForHolders(path)
-            || path.Role.IsUnfinished()
-            || path.Role == EntryRole.VersionDirectory
-        )
-            return Refuse(Errno.Invalid, $"{path}: the root directory, versions and deleted entries cannot be shared");
+        if (CheckShareable(path) is { } unshareable)
+            return Refuse(unshareable.At(Admin.Word(0)));
         if (Decide(EntryAction.AddShare, found).Denial is { } denied)
             return Refuse(denied, path);
         if (Admin.Has("upload") && found is FoundFile)
@@ -224,7 +217,8 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
             );
         if (hasEnded[false].Count() >= ShareTable.MaxShares)
             return Revision.Refuse(Errno.QuotaExceeded, $"an instance can have at most {ShareTable.MaxShares} shares");
-        var added = Revision.Set(ShareTable.Section, id, share.Write()) with { Note = $"share add {id} by {Who.Name}" };
+        var note = ShareLog.Describe("add", [share with { Id = id }], Who, Admin.Users);
+        var added = Revision.Set(ShareTable.Section, id, share.Write()) with { Note = note };
         return ShareRemoval.AddTo(added, [.. hasEnded[true]], instance, Facts);
     }
 

@@ -19,7 +19,7 @@ internal sealed class ListSharesOperation(AdminFacts admin, OperationFacts facts
     {
         if (Caller.Token is not null)
             return Refuse(Errno.NotPermitted, "share ls: a token does not allow listing shares");
-        if (Admin.Has("all") && !Who.IsSudoer)
+        if (Admin.Has("all") && !Caller.IsPrivileged)
             return Refuse(Errno.NotPermitted, "share ls: only administrators can list the shares of all users");
 
         var (shares, seesAll) = (CurrentShares, Admin.Has("all"));

@@ -25,7 +25,7 @@ internal sealed class RemoveShareOperation(AdminFacts admin, OperationFacts fact
                 ? ShareRemoval.AddTo(
                     Revision.None with
                     {
-                        Note = $"share rm {string.Join(' ', shares.Select(share => share.Id))} by {Who.Name}",
+                        Note = ShareLog.Describe("rm", shares, Who, Admin.Users),
                     },
                     shares,
                     now,

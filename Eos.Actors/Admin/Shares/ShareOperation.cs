@@ -50,6 +50,20 @@ internal abstract class ShareOperation(AdminFacts admin, OperationFacts facts)
             ? Decide(action, found.Path, file.Above, file.Entry)
             : Decide(action, found.Path, ((FoundDirectory)found).Record, null);
 
+    /// <summary>Returns an error if nobody can share the entry at a resolved path, or else null.</summary>
+    protected Refusal? CheckShareable(EosPath path)
+    {
+        if (path.Role == EntryRole.HardLinkTarget)
+            return new(Errno.NotSupported, "has hard links; share its directory instead");
+        var isInternal = path.Role.IsUnfinished() || path.Role == EntryRole.VersionDirectory;
+        return path.IsRoot || isInternal || IsRemovedForHolders(path)
+            ? new(Errno.Invalid, "the root directory, versions and deleted entries cannot be shared")
+            : null;
+    }
+
+    protected Task<bool> ReadsWithoutShareAsync(VirtualIdentity user, EosPath path) =>
+        new OwnerView(admin.Request.Head, user, Facts, Context).MayReadAsync(path);
+
     /// <summary>Returns the recipient that <c>--with</c> or <c>--link</c> names.</summary>
     protected Result<(ShareKind Kind, uint Id)> FindRecipient()
     {
@@ -81,7 +95,7 @@ internal abstract class ShareOperation(AdminFacts admin, OperationFacts facts)
             if (
                 path.Role != EntryRole.HardLinkTarget
                 && ShareWalk.FindOwner(share, Who.Host, Facts) is { } owner
-                && await new OwnerView(admin.Request.Head, owner, Facts, Context).MayReadAsync(path)
+                && await ReadsWithoutShareAsync(owner, path)
             )
                 return new("active", path);
             state = new("inactive", null);

@@ -1,4 +1,3 @@
-using Eos.Gateway;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Operations;
@@ -6,7 +5,7 @@ using static Eos.Admin.AdminVerdict;
 
 namespace Eos.Admin;
 
-/// <summary>Defines <c>share add|ls|rm|open|link</c>.</summary>
+/// <summary>Defines the <c>share</c> commands.</summary>
 internal static class ShareVerbs
 {
     public static readonly AdminVerb[] All =
@@ -14,6 +13,7 @@ internal static class ShareVerbs
         ChangeVerb("add", (f, facts) => new AddShareOperation(f, facts)),
         ChangeVerb("leave", (f, facts) => new LeaveShareOperation(f, facts)),
         ChangeVerb("rm", (f, facts) => new RemoveShareOperation(f, facts)),
+        ChangeVerb("close", (f, facts) => new CloseToSharesOperation(f, facts)),
         ChangeVerb("open", (f, facts) => new OpenToSharesOperation(f, facts)),
         UserVerbs.ReadOnlyVerb("share", "ls", f => Run(facts => new ListSharesOperation(f, facts))),
         UserVerbs.ReadOnlyVerb("share", "top", f => Run(facts => new TopFolderOperation(f, facts))),
@@ -28,25 +28,4 @@ internal static class ShareVerbs
             : f.Format < Levels.SharesFormat
                 ? Refuse(Errno.NotSupported, $"'share {verb}' needs 'eos upgrade finish' first")
             : Run(facts => create(f, facts)));
-}
-
-/// <summary>Implements <c>share open PATH [--all]</c>.</summary>
-internal sealed class OpenToSharesOperation(AdminFacts admin, OperationFacts facts)
-    : Operation(admin.Request.Head, admin.Who, facts)
-{
-    protected override async Task<GatewayProtocol.IFinal> RunAsync()
-    {
-        var (path, end) = await ParseAsync(admin.Word(0));
-        if (end is not null)
-            return end;
-        var opener = new TreeOpener(admin.Request.Head, Who, Facts, Context)
-        {
-            Handling = admin.Has("all") ? PrivateHandling.OpenAll : PrivateHandling.OpenTop,
-        };
-        if (await opener.RunAsync(path) is { } failed)
-            return failed;
-        return opener.Error is { } error
-            ? Refuse(error)
-            : new GatewayProtocol.Report(Op, [], [$"success: opened {path}", .. ShareOperation.NoteOf(opener, path)]);
-    }
 }

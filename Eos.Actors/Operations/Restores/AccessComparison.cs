@@ -21,7 +21,7 @@ internal sealed record AccessSite(
 internal sealed class AccessComparison(Caller caller, OperationFacts facts)
 {
     /// <summary>An id that no permission names.</summary>
-    private const uint Stranger = uint.MaxValue - 1;
+    public const uint Stranger = uint.MaxValue - 1;
 
     private const uint OwnerBits = 0x1c0;
 
@@ -72,7 +72,8 @@ internal sealed class AccessComparison(Caller caller, OperationFacts facts)
             [site.File is null ? null : site.File with { InSnapshot = null }, .. site.File?.InSnapshot?.Files ?? []]
         );
 
-    private static IEnumerable<(AclSubject Kind, uint Id, string Name)> SubjectsOf(
+    /// <summary>Returns an entry's owner and group, and those whom its ACLs name.</summary>
+    public static IEnumerable<(AclSubject Kind, uint Id, string Name)> SubjectsOf(
         Owner owner,
         ImmutableSortedDictionary<string, string> attributes
     ) =>

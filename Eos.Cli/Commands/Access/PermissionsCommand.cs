@@ -1,11 +1,18 @@
 using System.CommandLine;
 using Eos.Client;
+using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
 
 /// <summary>The <c>permissions</c> command, which explains access and switches a tree to POSIX rules.</summary>
 internal static class PermissionsCommand
 {
+    private static readonly string[] Notes =
+    [
+        "note: administrators can read everything",
+        "note: tokens and the URLs of 'eos file share' cannot be listed",
+    ];
+
     public static Command Build(Session session)
     {
         var path = new Argument<string>("path");
@@ -22,7 +29,7 @@ internal static class PermissionsCommand
             async (parsed, cancel) =>
             {
                 var form = printing.Form(parsed, session);
-                var top = session.Path(parsed.GetValue(path)!);
+                var top = await session.ResolvePathAsync(parsed.GetValue(path)!, cancel);
                 var changes = await session.Client.AdministerAsync("permissions", "preview", [top], cancel: cancel);
                 Reports.Print(session, form, changes);
                 if (changes.Records.IsEmpty && form == Form.Human)
@@ -44,40 +51,59 @@ internal static class PermissionsCommand
                 return 0;
             }
         );
-        return new Command("permissions", "Explain access, or choose the permission rules of a directory tree.")
+        var user = new Option<string>("--user") { Description = "The user's name or uid (default: you)." };
+        return new Command("permissions", "Show who has access and why, or choose the permission rules of a tree.")
         {
-            Explain(session),
+            Query(session, "who", "List everybody who can read or write a file or directory, and why."),
+            Query(session, "explain", "Show what a user may do with an entry, and which rule decides.", user),
             posix,
         };
     }
 
-    private static Command Explain(Session session)
+    private static Command Query(Session session, string verb, string description, params Option[] flags)
     {
         var path = new Argument<string>("path");
-        var user = new Option<string>("--user") { Description = "The user's name or uid (default: you)." };
-        var explain = new Command(
-            "explain",
-            "Show what a user may do with a file or directory, and which rule decides."
-        )
-        {
-            path,
-            user,
-        };
-        var printing = Printing.OptionsOf(explain);
-        explain.SetAction(
+        var command = new Command(verb, description) { path };
+        Array.ForEach(flags, command.Add);
+        var printing = Printing.OptionsOf(command);
+        command.SetAction(
             async (parsed, cancel) =>
             {
-                var report = await session.Client.AdministerAsync(
-                    "permissions",
-                    "explain",
-                    [session.Path(parsed.GetValue(path)!)],
-                    parsed.GetValue(user) is { } name ? [new("user", name)] : [],
-                    cancel
-                );
-                Reports.Print(session, printing.Form(parsed, session), report);
+                var form = printing.Form(parsed, session);
+                var target = await session.ResolvePathAsync(parsed.GetValue(path)!, cancel);
+                var options = Reports.OptionsOf(parsed, flags);
+                var report = await session.Client.AdministerAsync("permissions", verb, [target], options, cancel);
+                if (form == Form.Human)
+                    report = report with { Records = [.. report.Records.Select(ForPeople)] };
+                Reports.Print(session, form, report);
+                if (form == Form.Human && verb == "who")
+                    Reports.WriteLines(session.Out, Notes);
                 return 0;
             }
         );
-        return explain;
+        return command;
+    }
+
+    /// <summary>Shortens a row about who has access to three columns.</summary>
+    private static AdminRecord ForPeople(AdminRecord row)
+    {
+        var (kind, reason) = (row.ValueOf("kind"), row.ValueOf("reason"));
+        if (kind.Length == 0)
+            return row;
+
+        if (row.ValueOf("id") is [_, ..] id)
+            reason += $" {id} of {row.ValueOf("path")} by {row.ValueOf("owner")}";
+        if (row.ValueOf("expires") != "0")
+            reason += $" until {ShareCommand.DateOf(row.ValueOf("expires"))}";
+        if (row.ValueOf("state") is not ("" or "active"))
+            reason += $" ({row.ValueOf("state")})";
+        var who = kind switch
+        {
+            "anonymous" => "anyone, without a login",
+            "users" => "all users",
+            "link" or "key" => $"anyone with the {kind}",
+            _ => $"{kind} {row.ValueOf("with")}",
+        };
+        return AdminRecord.Empty.Add("who", who).Add("access", row.ValueOf("access")).Add("reason", reason);
     }
 }

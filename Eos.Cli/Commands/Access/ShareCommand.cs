@@ -63,6 +63,12 @@ internal static class ShareCommand
                 new("path"),
                 Flag("--all", "Also open the private entries below it.")
             ),
+            Verb(
+                session,
+                "close",
+                "Make an entry of yours private, and end its shares and links, and yours below it.",
+                new("path")
+            ),
         };
 
     private static Option<bool> Flag(string name, string description) => new(name) { Description = description };
@@ -87,7 +93,7 @@ internal static class ShareCommand
             {
                 var form = printing.Form(parsed, session);
                 string[] arguments = parsed.GetValue(operand) is { } text
-                    ? [verb is "rm" or "leave" && IsId(text) ? text : session.Path(text)]
+                    ? [verb is "rm" or "leave" && IsId(text) ? text : await session.ResolvePathAsync(text, cancel)]
                     : [];
                 var requests = RequestsOf(session, parsed, options);
                 Report? report = null;
@@ -161,7 +167,7 @@ internal static class ShareCommand
 
     private static string NoteOf(string state) => state == "active" ? "" : $" ({state})";
 
-    private static string DateOf(string seconds) =>
+    public static string DateOf(string seconds) =>
         seconds == "0"
             ? "never"
             : DateTimeOffset

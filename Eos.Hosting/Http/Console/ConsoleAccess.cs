@@ -42,7 +42,8 @@ internal static class ConsoleAccess
             names.User(self.Attributes.Owner.Uid),
             Readable: true,
             await MayAsync(stranger, top, RightsToRead(self), call.Cancel),
-            await AclOfAsync(call, top)
+            WithoutTeamRule(await AclOfAsync(call, top)),
+            await FindVisibilityAsync(call, top)
         );
         var mayDiffer = !directory.Open && await MayAsync(stranger, top, Rights.Enter, call.Cancel);
 
@@ -57,13 +58,14 @@ internal static class ConsoleAccess
         async Task<Access> DescribeAsync(Entry entry)
         {
             var path = NamespaceCall.Join(top, entry.Name);
-            var acl = entry.Attributes.Extended ? await AclOfAsync(call, path) : "";
+            var acl = entry.Attributes.Extended ? WithoutTeamRule(await AclOfAsync(call, path)) : "";
             return new Access(
                 entry.Name,
                 names.User(entry.Attributes.Owner.Uid),
                 await MayReadAsync(call.Client, path, entry, call.Cancel),
                 Open: mayDiffer && await MayAsync(stranger, path, RightsToRead(entry), call.Cancel),
-                acl == directory.Acl ? "" : acl
+                acl == directory.Acl ? "" : acl,
+                await FindVisibilityAsync(call, path)
             );
         }
     }
@@ -126,10 +128,28 @@ internal static class ConsoleAccess
         }
     }
 
+    /// <summary>Removes the rule that every team's directory has, which only lets the members issue tokens.</summary>
+    private static string WithoutTeamRule(string acl) =>
+        string.Join(',', acl.Split(',').Where(rule => rule.Split(':') is not ["g", _, "t"]));
+
+    private static async Task<string> FindVisibilityAsync(ConsoleCall call, string path)
+    {
+        try
+        {
+            var options = NoOptions.Add("summary", "");
+            return (await call.Client.AdministerAsync("permissions", "who", [path], options, call.Cancel)).Lines[0];
+        }
+        catch (EosException error) when (IsDenial(error) || error.Why is Errno.Invalid or Errno.NotSupported)
+        {
+            return ""; // The caller may not ask, or the gateway is of an earlier release.
+        }
+    }
+
     private static bool IsDenial(EosException error) =>
         error.Why is Errno.AccessDenied or Errno.NotPermitted or Errno.NoEntry or Errno.ReadOnly;
 
     /// <param name="Readable">Whether the caller can read the entry.</param>
     /// <param name="Open">Whether every user can read it.</param>
-    private sealed record Access(string Name, string User, bool Readable, bool Open, string Acl);
+    /// <param name="Visibility"><c>private</c>, <c>shared</c> or <c>public</c>, or empty if it is unknown.</param>
+    private sealed record Access(string Name, string User, bool Readable, bool Open, string Acl, string Visibility);
 }

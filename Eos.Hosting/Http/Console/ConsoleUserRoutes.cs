@@ -1,3 +1,4 @@
+using Eos.Admin;
 using static Eos.Host.Http.ConsoleRoutes;
 
 namespace Eos.Host.Http;
@@ -37,6 +38,16 @@ internal static class ConsoleUserRoutes
     public static ConsoleRoute[] Shares() =>
         [
             new(Get, "shares", "List your shares and those that others made with you", "share ls", "{path?}"),
+            new(Get, "shares/all", "List the shares and links of all users", "share ls")
+            {
+                Options = "--all",
+                RightOverride = AdminRight.Root,
+            },
+            new(Get, "shares/who", "List who has access to an entry, and why", "permissions who", "{path}"),
+            new(Post, "shares/close", "Make private", "share close", "{path}")
+            {
+                Warning = "Only its owner keeps access. Its shares and links end, and the owner's inside it too.",
+            },
             new(Post, "shares/add", "Let a user or team view", "share add", "{path}")
             {
                 Options = "--with={recipient} --expires={until?}",

@@ -112,6 +112,11 @@ public sealed class ConsoleFileTests(ConsoleInstance eos)
             [" true false ", "open true true ", "ruled true false u:4712:rx", "theirs false false "],
             await MarksAsync()
         );
+        var listed = (await user.GetAsync($"files/access?path={top}")).Records;
+        Assert.Equal(["private", "", "shared", ""], listed.Select(one => $"{one!["visibility"]}"));
+        var holders = (await user.GetAsync($"shares/who?path={top}/ruled")).Records;
+        Assert.Equal(["write owner", "read acl"], holders.Select(one => $"{one!["access"]} {one["reason"]}"));
+        Assert.Equal(HttpStatusCode.Forbidden, (await user.GetAsync("shares/all")).Status);
         await eos.EosAsync("chmod", "700", top);
         await Eventually.Is(MarksAsync, marks => marks[1] == "open true false ", "a closed parent closes its entries");
 

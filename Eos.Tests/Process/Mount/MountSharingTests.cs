@@ -17,6 +17,20 @@ public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<Mount
             """
         );
 
+    [FuseFact]
+    public Task Commands_accept_paths_on_a_mount() =>
+        eos.RunAsync(
+            """
+            mkdir $A/d; eos recycle config --add-bin $E; echo kept > $A/d/f; ln -s $A/d short
+            is "$(eos permissions who $E/d/f)" "$(eos permissions who short/f)"
+            eos share add $A/d/f --with daemon > said; grep "shared $E/d/f with" said
+            cd $A/d; is "success: unshared $E/d/f" "$(eos share rm f)"
+            eos rm $E/d/f; eos recycle restore ./f; is kept "$(eos cat $E/d/f)"
+            is "$(eos snapshot history $E/d/gone/x 2>&1 || :)" "$(eos snapshot history gone/x 2>&1 || :)"
+            fails "no such file" eos permissions who $L/said
+            """
+        );
+
     [FuseFact("curl")]
     public Task Writes_to_an_open_file_that_has_become_an_S3_version_stay_in_the_spool() =>
         eos.RunAsync(

@@ -1,0 +1,101 @@
+using Eos.Identity;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Operations;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>Implements <c>share open PATH [--all]</c>, and reports to whom the entries are now open.</summary>
+internal sealed class OpenToSharesOperation(AdminFacts admin, OperationFacts facts) : AccessOperation(admin, facts)
+{
+    protected override async Task<IFinal> RunAsync()
+    {
+        var (path, end) = await ParseAsync(Admin.Word(0));
+        if (end is not null)
+            return end;
+        var opener = new TreeOpener(Admin.Request.Head, Requester, Facts, Context)
+        {
+            Handling = Admin.Has("all") ? PrivateHandling.OpenAll : PrivateHandling.OpenTop,
+        };
+        if (await opener.RunAsync(path) is { } failed)
+            return failed;
+        if (opener.Error is { } error)
+            return Refuse(error);
+
+        var readers = await NameReadersAsync();
+        return new Report(Op, [], [$"success: opened {path}", $"note: open to {readers}", .. NoteOf(opener, path)]);
+    }
+
+    private async Task<string> NameReadersAsync()
+    {
+        var (probe, end) = await FindProbeAsync();
+        if (end is not null || !MaySeeHolders(probe))
+            return "everybody with whom its directory is shared, links included";
+
+        var others = await ListOthersAsync(probe);
+        if (Admin.Has("all"))
+        {
+            // The share of a subdirectory now covers what was private in it.
+            var ofTrees = CurrentShares.Where(share => share is { Entry.IsFile: false, IsUpload: false });
+            var below = await FindWithinAsync(probe, ofTrees.Where(share => probe.PathOf(share) is null));
+            others.AddRange(below.Select(share => AccessHolder.Of(share, default, Admin.Users)));
+        }
+
+        return others.Count > 0 ? Summarize(others) : "nobody else until it is shared";
+    }
+}
+
+/// <summary>
+/// Implements <c>share close PATH</c>, which makes an entry private, and ends its shares and those of its owner below
+/// it. The shares of other users below it become inactive, because they can no longer enter. Safe to repeat.
+/// </summary>
+internal sealed class CloseToSharesOperation(AdminFacts admin, OperationFacts facts) : AccessOperation(admin, facts)
+{
+    private const uint OwnerBits = 0x1c0;
+
+    protected override async Task<IFinal> RunAsync()
+    {
+        var (probe, end) = await FindProbeAsync();
+        if (end is not null)
+            return end;
+        if (!MaySeeHolders(probe))
+            return Refuse(Errno.NotPermitted, $"{probe.Real}: you can close only what you can share");
+        if (probe.File is { } file && !PosixRules.ModeApplies(probe.Directory, file))
+            return Refuse(Errno.NotSupported, $"{probe.Real}: has no permissions of its own; close its directory");
+
+        var chmod = new ChangeMode(Admin.Request.Head, $"{probe.Real}", PrivateModeOf(probe));
+        var changed = await new OwnershipOperation(chmod, Requester, Facts).RunAsync(Context);
+        if (changed is not Done)
+            return changed;
+
+        var below = await FindWithinAsync(probe, CurrentShares.Where(share => share.Owner == probe.Owner.Uid));
+        var entry = EntryOf(probe.Found);
+        if (await ChangeInstanceAsync(now => EndShares(now, IsEnded)) is { } failed)
+            return failed;
+
+        // This node may not have received the new configuration yet.
+        var others = (await ListOthersAsync(probe)).FindAll(holder => holder.Share is null || !IsEnded(holder.Share));
+        string[] note = others.Count > 0 ? [$"note: still open to {Summarize(others)}; see 'eos permissions who'"] : [];
+        return new Report(Op, [], [$"success: closed {probe.Real}", .. note]);
+
+        bool IsEnded(Share share) => share.Entry == entry || below.Exists(one => one.Id == share.Id);
+    }
+
+    private static uint PrivateModeOf(AccessProbe probe)
+    {
+        if (probe.File is { } file)
+            return file.Mode & OwnerBits;
+        var mode = probe.Directory.Mode;
+        var inheritance = (mode & Permission.Inherit) == 0 ? OwnershipRules.NoInheritance : 0;
+        return (mode & (OwnerBits | Permission.Sticky)) | inheritance;
+    }
+
+    private Revision EndShares(InstanceState instance, Func<Share, bool> isEnded)
+    {
+        var shares = ShareTable.Of(instance).All.Where(isEnded).ToList();
+        var logged = Revision.None with { Note = ShareLog.Describe("rm", shares, Requester, Admin.Users) };
+        return shares.Count == 0 ? Revision.None : ShareRemoval.AddTo(logged, shares, instance, Facts);
+    }
+}

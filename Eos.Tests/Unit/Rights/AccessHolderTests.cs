@@ -1,0 +1,204 @@
+using Eos.Api;
+using Eos.Gateway;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Operations;
+using Eos.Tests.Support;
+using static Eos.Gateway.GatewayProtocol;
+using static Eos.Tests.Support.LabInMemory;
+
+namespace Eos.Tests.Unit.Rights;
+
+/// <summary>Tests <c>permissions who</c>, and the other commands that report or end access.</summary>
+public sealed class AccessHolderTests
+{
+    private const string Data = $"{Lab}/data",
+        Top = $"{Homes}/ann/top",
+        Sub = $"{Top}/sub";
+
+    private readonly LabInMemory _lab = new();
+
+    public AccessHolderTests()
+    {
+        _lab.Run(Root, "space config default space.token.generation=1");
+        foreach (var directory in new[] { Data, Top, Sub })
+        {
+            _lab.Mkdir(Ann, directory);
+            _lab.Put(Ann, $"{directory}/f");
+        }
+    }
+
+    [Theory]
+    [InlineData("who")]
+    [InlineData("explain")]
+    public void A_teammates_link_above_a_file_is_named_without_its_code(string verb)
+    {
+        var signature = SignatureOf(_lab.Run(Bob, $"share add {Data} --link"));
+
+        Assert.All([Ann, Bob, Root], uid =>
+        {
+            var rows = _lab.Run(uid, $"permissions {verb} {Data}/f").Records;
+            var link = Assert.Single(rows, row => row["kind"] == "link");
+            Assert.Equal($"read {Data} bob active", $"{link["access"]} {link["path"]} {link["owner"]} {link["state"]}");
+            Assert.All(rows.SelectMany(row => row.Pairs), pair => Assert.DoesNotContain(signature, pair.Value));
+        });
+    }
+
+    [Fact]
+    public void Every_holder_has_a_reason_and_a_denied_member_is_an_exception()
+    {
+        _lab.Run(Ann, $"share add {Data} --with=cem");
+        Assert.Equal(["user ann write owner", "user cem read share", "team lab write team"], Holders($"{Data}/f"));
+
+        _lab.Eos.Must(h => new ChangeAttributes(h, $"{Data}/f", NoOptions.Add("sys.acl", $"u:{Bob}:!w"), "", false));
+
+        Assert.Equal("user bob read acl", Holders($"{Data}/f")[^1]);
+    }
+
+    [Fact]
+    public void Inactive_shares_and_those_above_a_private_entry_are_listed_without_access()
+    {
+        _lab.Run(Bob, $"share add {Data} --link");
+        _lab.Run(Root, "user disable bob");
+        _lab.Run(Ann, $"share add {Top} --with=cem");
+        _lab.Chmod($"{Top}/f", "600");
+
+        Assert.Contains(_lab.Run(Ann, $"permissions who {Data}/f").Records, row =>
+            (row["kind"], row["access"], row["state"]) == ("link", "none", "inactive")
+        );
+        Assert.Equal(["user ann write owner", "user cem none share"], Holders($"{Top}/f"));
+    }
+
+    [Theory]
+    [InlineData(null, "private")]
+    [InlineData("--upload=1M", "private")]
+    [InlineData("--with=cem", "shared")]
+    [InlineData("--with=lab", "shared")]
+    [InlineData("--link", "public")]
+    public void The_summary_tells_private_from_shared_and_public(string? option, string visibility)
+    {
+        _lab.Mkdir(Ann, $"{Top}/closed", "700");
+        if (option is not null)
+            _lab.Run(Ann, $"share add {Top} {option}");
+
+        Assert.Equal([visibility, visibility, "private"], new[] { Top, Sub, $"{Top}/closed" }.Select(VisibilityOf));
+    }
+
+    [Fact]
+    public void Bucket_policies_and_grants_are_listed()
+    {
+        var bucket = new BucketInMemory();
+        bucket.Put("k");
+        bucket.Eos.Must(h => new ChangeMode(h, BucketInMemory.Path, 0x1c0));
+        bucket.Configure(GrantRules.BucketKey, "4712:WRITE");
+        bucket.Configure(
+            BucketPolicy.Key,
+            """{"Statement":[{"Effect":"Allow","Principal":"*","Action":"s3:GetObject","Resource":"arn:aws:s3:::b/k"}]}"""
+        );
+
+        var rows = RowsOf(bucket.Eos.Do(h => Request(h, $"permissions who {BucketInMemory.Path}/k")));
+
+        Assert.Equal(["anonymous  read policy", "users  read policy", "user 4712 write grant"], rows[1..]);
+    }
+
+    [Theory]
+    [InlineData("permissions who")]
+    [InlineData("permissions explain")]
+    [InlineData("share close")]
+    public void A_recipient_is_refused_even_for_his_own_entry(string command)
+    {
+        _lab.Run(Ann, $"share add {Top} --with=cem --write");
+        _lab.Mkdir(Cem, $"{Top}/own");
+        _lab.Put(Cem, $"{Top}/own/f");
+
+        Assert.All([Top, $"{Top}/f", $"{Top}/own", $"{Top}/own/f"], path =>
+            Assert.Equal(Errno.NotPermitted, _lab.Fails(Cem, $"{command} {path}"))
+        );
+    }
+
+    [Fact]
+    public void An_administrator_sees_everything_but_changes_nothing_as_root()
+    {
+        _lab.Run(Ann, $"share add {Top} --link");
+        _lab.Chmod(Sub, "700");
+
+        Assert.Equal("", Assert.Single(_lab.Run(Caller.AdminUser, "share ls --all").Records)["url"]);
+        Assert.Equal(Holders(Top), RowsOf(_lab.Try(Caller.AdminUser, $"permissions who {Top}")));
+        Assert.Equal(Errno.AccessDenied, _lab.Fails(Caller.AdminUser, $"share close {Top}"));
+        Assert.Equal(Errno.AccessDenied, _lab.Fails(Caller.AdminUser, $"share open {Sub}"));
+    }
+
+    [Fact]
+    public void Opening_names_the_shares_above_and_the_links_below()
+    {
+        _lab.Chmod($"{Sub}/f", "600");
+        _lab.Run(Ann, $"share add {Homes}/ann --with=cem");
+        _lab.Run(Ann, $"share add {Sub} --link");
+
+        Assert.Equal("note: open to cem", _lab.Run(Ann, $"share open {Top}").Lines[1]);
+        Assert.Equal("note: open to anyone with a link, cem", _lab.Run(Ann, $"share open {Top} --all").Lines[1]);
+    }
+
+    [Fact]
+    public void Closing_ends_the_shares_on_and_below_an_entry_and_keeps_those_above()
+    {
+        _lab.Run(Ann, $"share add {Top} --with=cem");
+        _lab.Run(Ann, $"share add {Sub} --link");
+        _lab.Run(Ann, $"share add {Sub}/f --with=bob");
+
+        Assert.Equal($"success: closed {Sub}", Assert.Single(_lab.Run(Ann, $"share close {Sub}").Lines));
+
+        Assert.Equal("private", VisibilityOf(Sub));
+        Assert.Equal([true, false, false], new[] { Ann, Bob, Cem }.Select(uid => _lab.Reads(uid, $"{Sub}/f")));
+        Assert.Equal(Top, Assert.Single(_lab.Run(Ann, "share ls").Records)["path"]);
+    }
+
+    [Fact]
+    public void Only_the_owner_closes_a_teams_entry_and_learns_whom_an_ACL_still_admits()
+    {
+        _lab.Eos.Must(h => new ChangeAttributes(h, $"{Data}/f", NoOptions.Add("sys.acl", $"u:{Bob}:r"), "", false));
+
+        Assert.Equal(Errno.NotPermitted, _lab.Fails(Bob, $"share close {Data}/f"));
+        Assert.StartsWith("note: still open to bob;", _lab.Run(Ann, $"share close {Data}/f").Lines[^1]);
+    }
+
+    [Fact]
+    public void The_change_log_has_who_shared_what_with_whom_but_no_code()
+    {
+        var id = _lab.Run(Ann, $"share add {Top} --with=lab --write").Records[0]["id"];
+        var signature = SignatureOf(_lab.Run(Bob, $"share add {Data} --link"));
+        _lab.Run(Root, $"share rm {id}");
+
+        var log = string.Join('\n', _lab.Run(Root, "config changelog").Lines);
+
+        Assert.Contains($"share add {id} by ann: {Top} with team lab (write)", log);
+        Assert.Contains($"by bob: {Data} with anyone with a link (read)", log);
+        Assert.Matches($"share rm {id} by .*: {Top} with team lab", log);
+        Assert.DoesNotContain(signature, log);
+    }
+
+    [Theory]
+    [InlineData("share add /eos/a --with=bob", "SHARE /eos/a [with, bob]")]
+    [InlineData("share add /eos/a --password=secret", "SHARE /eos/a [password, ]")]
+    [InlineData("share rm /eos/a --link", "UNSHARE /eos/a [link, ]")]
+    [InlineData("share link --code=secret", null)]
+    public void The_audit_log_has_shares_but_no_secret(string command, string? expected)
+    {
+        var record = AuditTrail.RecordOf(Request(_lab.Eos.Head(), command), RecycleBin.Keeper);
+
+        Assert.Equal(expected, record is null ? null : $"{record.Operation} {record.Path} {record.After[^1]}");
+    }
+
+    private static string SignatureOf(Report added) => added.Records[0]["url"]![^10..];
+
+    private static List<string> RowsOf(IFinal answer) =>
+        [
+            .. Assert
+                .IsType<Report>(answer)
+                .Records.Select(row => $"{row["kind"]} {row["with"]} {row["access"]} {row["reason"]}"),
+        ];
+
+    private List<string> Holders(string path) => RowsOf(_lab.Try(Ann, $"permissions who {path}"));
+
+    private string VisibilityOf(string path) => Assert.Single(_lab.Run(Ann, $"permissions who {path} --summary").Lines);
+}
