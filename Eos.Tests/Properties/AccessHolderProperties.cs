@@ -15,7 +15,8 @@ public sealed class AccessHolderProperties
         {
             var lab = new LabInMemory();
             lab.Run(Root, "space config default space.token.generation=1");
-            var top = Choose(chance, Lab, $"{Homes}/ann", "/eos/dev") + "/top";
+            lab.Mkdir(Root, "/eos/dev/open", "777");
+            var top = Choose(chance, Lab, $"{Homes}/ann", "/eos/dev/open") + "/top";
             string[] paths = [top, $"{top}/sub", $"{top}/sub/file"];
             lab.Mkdir(Ann, paths[0]);
             lab.Mkdir(Ann, paths[1]);

@@ -259,7 +259,8 @@ internal sealed class AccessHolders(
             .SelectMany(key => GrantRules.Parse(attributes.GetValueOrDefault(key, "")))
             .Select(grant => grant.Grantee)
             .Concat(isGroup[false])
-            .Append(attributes.GetValueOrDefault(AttributeKeys.ShareOwner, ""));
+            .Append(attributes.GetValueOrDefault(AttributeKeys.ShareOwner, ""))
+            .Append($"{RecipientEntries.SharerOf(owner, attributes)}");
         return
         [
             .. AccessComparison.SubjectsOf(owner, attributes),

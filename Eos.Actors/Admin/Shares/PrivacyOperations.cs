@@ -70,6 +70,10 @@ internal sealed class CloseToSharesOperation(AdminFacts admin, OperationFacts fa
         if (changed is not Done)
             return changed;
 
+        // Closing what a recipient has created takes it over.
+        (probe, end) = await FindProbeAsync();
+        if (end is not null)
+            return end;
         var below = await FindWithinAsync(probe, CurrentShares.Where(share => share.Owner == probe.Owner.Uid));
         var entry = EntryOf(probe.Found);
         if (await ChangeInstanceAsync(now => EndShares(now, IsEnded)) is { } failed)

@@ -41,7 +41,7 @@ internal static class ConsoleUserRoutes
             new(Get, "shares/all", "List the shares and links of all users", "share ls")
             {
                 Options = "--all",
-                RightOverride = AdminRight.Root,
+                RightOverride = AdminRight.Administrator,
             },
             new(Get, "shares/who", "List who has access to an entry, and why", "permissions who", "{path}"),
             new(Post, "shares/close", "Make private", "share close", "{path}")
