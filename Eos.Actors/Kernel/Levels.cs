@@ -87,11 +87,17 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format in which replicas take over the files of parts and drafts.</summary>
     public const int SegmentsFormat = 7;
 
+    /// <summary>The format from which a share's link can have a password, or be for uploads.</summary>
+    public const int LinkOptionsFormat = 7;
+
     /// <summary>The first format in which snapshots keep the last permissions of entries, and can be purged.</summary>
     public const int SnapshotPrivacyFormat = 7;
 
     /// <summary>The first format with shares, and with a mark on inherited modes.</summary>
     public const int SharesFormat = 6;
+
+    /// <summary>The first format in which a member can leave a share with a team.</summary>
+    public const int LeftSharesFormat = 7;
 
     /// <summary>The first format in which gateways store and read small files themselves.</summary>
     public const int InlineFormat = 6;
