@@ -18,9 +18,6 @@ const MARKS_PAUSE_MS = 30_000;
 /** The node looks at every snapshot to find an entry's states. */
 const HISTORY_PAUSE_MS = 60_000;
 
-/** Every team directory has this ACL, which only lets the members issue tokens and share. */
-const TEAM_RULE = /^g:[^:,]+:t$/;
-
 const octal = (mode) => (mode & 0o7777).toString(8).padStart(3, "0");
 const letters = (mode) => [..."rwxrwxrwx"].map((letter, bit) => (mode & (0o400 >> bit) ? letter : "-")).join("");
 
@@ -110,7 +107,7 @@ const marksOf = (shares, access) =>
     h(
         "span.marks",
         shareMarks(shares, access?.visibility),
-        access?.acl && !TEAM_RULE.test(access.acl) && h("span.badge.busy", { title: access.acl }, "ACL"),
+        access?.acl && h("span.badge.busy", { title: access.acl }, "ACL"),
         access?.open && badge("warning", "open to all"),
     );
 

@@ -26,7 +26,7 @@ function download({ path, type }) {
 }
 
 /** @param {Share} share */
-const leave = ({ id, path }) => action("Leave", "shares/leave", { about: path, given: { id } });
+const leave = ({ id, path }) => action("Leave", "shares/leave", { about: path, given: { share: id } });
 
 /** @param {Share} share */
 const remove = ({ id }) => act("shares/remove", { share: id }).then(refreshPanels, (error) => notify(error.message));

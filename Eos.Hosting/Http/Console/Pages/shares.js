@@ -45,7 +45,13 @@ const KINDS = {
 };
 
 /** @type {Record<string, string>} */
-const REASONS = { owner: "as the owner", team: "as the team", mode: "by the mode", acl: "by an ACL" };
+const REASONS = {
+    owner: "as the owner",
+    team: "as the team",
+    mode: "by the mode",
+    acl: "by an ACL",
+    parent: "because a directory above is closed",
+};
 
 const LIFETIMES = [
     ["1d", "in 1 day"],
@@ -163,7 +169,7 @@ export function shareDialog({ path, isDirectory }) {
     async function change(route, values) {
         update(problem);
         update(notes);
-        update(command, commandOf(route, values));
+        update(command, commandOf(route, values), values.password && " --password");
         try {
             const { message } = await act(route, values);
             update(
@@ -181,7 +187,7 @@ export function shareDialog({ path, isDirectory }) {
 
     const forms = [recipientForm(path, change), linkForm(path, isDirectory, change)];
     const head = h("div.head.holders", h("h3", "Who has access"), makePrivateButton(path, refresh));
-    const unlisted = h("small.quiet", "Tokens and direct links (eos file share) cannot be listed.");
+    const unlisted = h("small.quiet", "Administrators can read everything. Tokens and direct links cannot be listed.");
     show(`Share ${baseName(path)}`, forms, problem, notes, head, list, unlisted, command);
     refresh();
 }
@@ -255,7 +261,7 @@ const notesOf = (message, open) =>
         const example = note.match(/^private entries such as (.*) stay closed;/)?.[1];
         if (!example) return h("p.caution", "Note: ", name(note));
         const text = ["Private entries such as ", name(baseName(example)), " stay closed. "];
-        return h("p.caution", text, button("Open them to everybody below", open));
+        return h("p.caution", text, button("Share them too", open));
     });
 
 /**
