@@ -62,10 +62,11 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         _startedAt = parts.Clock.Now;
         _instance = parts.Instance.IsNobody() ? InstanceState.Empty : null;
         _cache = new PathCache(settings.PathCacheTtl, settings.PathCacheGrace, settings.PathCacheSize);
-        _operationContext = CreateOperationContext(parts);
+        var accountLog = Logging.GetLogger(Context.System, "accounts");
+        _operationContext = CreateOperationContext(parts) with { LogAccess = line => accountLog.Info("{0}", line) };
         _renewals = new LoginRenewals(_ops.Next);
         _audit = new AuditTrail(parts.Audit);
-        _accountLog = new AccountLog(parts.Clock, Logging.GetLogger(Context.System, "accounts"));
+        _accountLog = new AccountLog(parts.Clock, accountLog);
         _admission = new RequestTurns(parts, this, StartRequest);
         _idPools = Enum.GetValues<IdProtocol.Counter>()
             .ToDictionary(c => c, _ => (new NumberStock((uint)settings.IdBlock), new Queue<IActorRef>()));

@@ -46,6 +46,7 @@ public static class RecycleNames
     public const string VersionKey = "sys.recycle.version.key";
 
     /// <summary>The attribute that marks a recycled directory whose entries were recycled separately first.</summary>
+    /// <remarks>From format 7 on, its value is the id of the original directory.</remarks>
     internal const string EmptiedKey = "sys.recycle.emptied";
 
     private const string EncodedSlash = "#:#";

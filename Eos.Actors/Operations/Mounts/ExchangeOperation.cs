@@ -96,11 +96,15 @@ internal sealed class ExchangeOperation(Head head, Rename request, VirtualIdenti
             return Refuse(refusal, one.Path);
         var warnings = (string?[])[await AfterMoveAsync(one, other), await AfterMoveAsync(other, one)];
         foreach (var (from, to) in ((Side, Side)[])[(one, other), (other, one)])
+        {
+            await new TeamMoves(new(Facts, Context), Who, Facts).LogAsync(from.Path, to.Path);
             await new TreeOpener(request.Head, Who, Facts, Context).AfterMoveAsync(
                 to.Path,
                 from.Found.Self,
                 to.Found.Self
             );
+        }
+
         return new Done(Op) { Warning = warnings[0] ?? warnings[1] ?? "" };
     }
 

@@ -6,9 +6,17 @@ namespace Eos.Cli.Commands;
 internal static partial class SymbolicMode
 {
     private const uint AllExecute = 0x49, // 0111
+        GroupAndOthersRead = 0x24, // 0044
         Sticky = 0x200; // 01000
 
     public static bool IsValid(string text) => text.Split(',').All(Clause().IsMatch);
+
+    /// <summary>Checks that a change would take nothing from the group and others, even if they could read.</summary>
+    public static bool KeepsOthers(string text, uint mode)
+    {
+        var open = mode | GroupAndOthersRead;
+        return (open & ~Apply(text, open, isDirectory: false) & ~MaskOf('u')) == 0;
+    }
 
     /// <summary>Returns the changed mode. Bits other than the permissions and the sticky bit are kept.</summary>
     public static uint Apply(string text, uint mode, bool isDirectory)

@@ -42,6 +42,18 @@ public sealed class ProtocolModelTests
         Assert.True(outcome.Code == 0, outcome.Output + outcome.Error);
     }
 
+    [FuseFact("python3", "setpriv", "rsync", "vim")]
+    public Task Saves_by_vim_sed_rsync_and_WebDAV_change_no_access() => SaveAsync("vim sed rsync");
+
+    [FuseFact("python3", "setpriv", "soffice")]
+    public Task A_share_survives_a_save_by_LibreOffice() => SaveAsync("soffice");
+
+    private static async Task SaveAsync(string programs)
+    {
+        var outcome = await ProtocolModel.RunSavesAsync(programs);
+        Assert.True(outcome.Code == 0, outcome.Output + outcome.Error);
+    }
+
     private static Task RunAsync(int seeds) =>
         Seeds.RunAsync(async seed =>
         {

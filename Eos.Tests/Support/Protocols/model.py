@@ -14,6 +14,8 @@ STEPS = 40
 ACTIONS = dict(write=8, write_parts=3, append=3, remove=3, rename=3, read=4, save=2, link=2, unlink=1, deny=1, share=1)
 ACTIONS |= dict(move_folder=1, prune=1, undo=0.4, replace_tree=0.5, guess=0.5, skip=0.5, ban=0.3, expire=0.2)
 ACTIONS |= dict(discard=0.7, hide=1, forbid=0.5, disable=0.3, join=0.6, grant=0.6, revoke=0.4, hold=2, buffer=2)
+ACTIONS |= dict(share_and_save=1.5, save_private=1, use_team_bin=0.6)
+GUEST, MEMBER, TEAM = 2004, 2005, "/eos/dev/teams/crew"
 
 
 class Fault(Exception):
@@ -90,7 +92,7 @@ class Run:
         if "lifecycle" in on:
             rule = "<Rule><Status>Enabled</Status><Filter/><Expiration><Days>1</Days></Expiration></Rule>"
             s3.call(OWNER, "PUT", top + "/", f"<LifecycleConfiguration>{rule}</LifecycleConfiguration>", "lifecycle")
-        commands = {
+        self.settings = {
             "eos-versions": [f"attr set sys.versioning=100 {top}"],
             "bin": [f"recycle config --add-bin {top}"],
             "quota": [f"quota set -g 99 -v 1G -p {top}"],
@@ -103,7 +105,7 @@ class Run:
         }
         made = admin(
             f"attr set sys.acl=u:{OWNER}:rwx,u:{COLLEAGUE}:rwx {top}",
-            *[command for feature in sorted(on) for command in commands.get(feature, [])],
+            *[command for feature in sorted(on) for command in self.settings.get(feature, [])],
             f"mkdir -p {top}/d {self.outside}",
             *[f"chown {OWNER}:{OWNER} {path}" for path in (f"{top}/d", self.outside)],
             f"chmod 700 {self.outside}",
@@ -264,6 +266,65 @@ class Run:
         if "eos-versions" in self.on and "s3-versions" not in self.on:
             require(len(self.version_paths(key)) == before + 1, "a save loses versions")
             self.require_kept(key, old.data)
+
+    def save_over(self, by, key, data):
+        """As sed and most WebDAV clients do it."""
+        self.write(by, OWNER, key + ".new", None, data)
+        self.rename(by, OWNER, key + ".new", key, None)
+
+    def share_and_save(self, _, __, key, other, data):
+        """A file's share survives a save, and opens neither another file nor a version."""
+        if key not in self.files or self.has_links(key):
+            return
+        path, by = self.path(key), random.Random(data).choice(["dav", "a", "eos", "vim"])
+        if isinstance(answer := attempt(run, "eos", "share", "add", path, "--with", "guest", "--write"), Refused):
+            require("links" in self.on and "has hard links" in str(answer), f"cannot be shared: {answer}")
+            return
+        if by == "vim":
+            self.save("a", OWNER, key, None, data)
+        elif "lock" not in self.on:
+            self.save_over(by, key, data)
+        require(attempt(self.dav.read, GUEST, path) == self.files[key].data, f"a save by {by} ends a share")
+        for closed in [self.path(other), *self.version_paths(key)[-1:]]:
+            self.expect(False, self.dav.read, GUEST, closed)
+            self.expect(False, self.dav.remove, GUEST, closed)
+        admin(f"share rm {path}")
+        self.expect(False, self.dav.read, GUEST, path)
+
+    def save_private(self, _, __, key, ___, data):
+        """A private file stays out of its directory's share when WebDAV saves it."""
+        if "posix" not in self.on or "lock" in self.on:
+            return
+        # A name of its own keeps the private history apart from the files that other users write.
+        key += f".{time.monotonic_ns()}"
+        self.write("dav", OWNER, key, None, data * 2)
+        path = self.path(key)
+        folder = os.path.dirname(path)
+        admin(f"chmod 600 {path}", f"share add {folder} --with guest")
+        self.save_over("dav", key, data)
+        self.expect(False, self.dav.read, GUEST, path)
+        admin(f"chmod 644 {path}")
+        self.expect(True, self.dav.read, GUEST, path)
+        admin(f"share rm {folder}")
+
+    def use_team_bin(self, _, __, ___, ____, data):
+        """A member restores what another has saved and deleted, and the team can write there again."""
+        top = f"{TEAM}/{time.monotonic_ns()}"
+        path, by = f"{top}/d/f", self.by[random.Random(data).choice(["dav", "eos"])]
+        features = sorted(self.on & {"eos-versions", "erasure", "min-size"})
+        settings = [line for name in features for line in self.settings[name]]
+        admin(f"mkdir {top}", *[line.replace(self.top, top) for line in settings], f"mkdir {top}/d")
+        by.write(GUEST, path + ".new", data)
+        by.rename(GUEST, path + ".new", path)
+        by.remove(GUEST, path)
+        self.dav.remove(GUEST, f"{top}/d")
+        listed = run("eos", "-r", MEMBER, MEMBER, "recycle", "ls", "-m").decode()
+        keys = re.findall(rf"restore-path={path} restore-key=(\S+)", listed)
+        require(len(keys) == 1, "the team's bin lacks a file")
+        for user in STRANGER, MEMBER:
+            self.expect(user == MEMBER, run, "eos", "-r", user, user, "recycle", "restore", "--parents", keys[0])
+        require(self.dav.read(GUEST, path) == data, "a restored file has other bytes")
+        self.expect(True, self.dav.write, GUEST, f"{top}/d/other", data)
 
     def link(self, by, _, key, *__):
         name = f"{self.outside}/{len(self.links)}.{time.monotonic_ns()}"
@@ -569,6 +630,9 @@ def shrink(node, interfaces, features, fault, steps):
 
 
 def search(node, first, amount, goes_on):
+    for name, uid in ("guest", GUEST), ("member", MEMBER):
+        admin(f"user add {name} --uid {uid} --gid {uid}", f"vid set map -https key:of-{uid} vuid:{uid} vgid:{uid}")
+    admin("team add crew guest member")
     interfaces = dict(s3=S3(node), http=Http(node, "http"), dav=Http(node, "dav"), root=XRootD(node), eos=Command())
     interfaces |= dict(a=Mount(node.mounts[0]), b=Mount(node.mounts[1]), streams=Streams(node))
     deadline = time.monotonic() + 60 * float(amount[:-1]) if amount.endswith("m") else None

@@ -105,6 +105,19 @@ public sealed class TurnStepTests
         Assert.Empty(State.Entries.All);
     }
 
+    [Fact, Trait(Step, "SaveRules.Add")]
+    public void A_new_file_takes_the_share_id_of_the_file_that_it_replaces()
+    {
+        const ulong id = SaveRules.SurvivesSaves + 1;
+        _eos.Put(F);
+        _eos.Must(h => new ChangeAttributes(h, F, NoOptions.Add(AttributeKeys.ShareId, $"{id}"), "", false));
+        _eos.Put($"{D}/new");
+
+        _eos.Must(h => new Rename(h, $"{D}/new", F, true));
+
+        Assert.Equal(id, Assert.IsType<FileEntry>(State.Entries.Find("f")).File.ShareId);
+    }
+
     [Fact, Trait(Step, "EscapedKeys.Add")]
     public void An_object_gets_its_plain_name_when_the_directory_of_that_name_is_removed()
     {

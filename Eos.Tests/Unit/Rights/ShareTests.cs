@@ -116,22 +116,6 @@ public sealed class ShareTests
         Assert.Equal(["f"], Eos.Ls(Top));
     }
 
-    [Fact]
-    public void A_recipient_uses_his_own_private_entries_which_the_owner_can_only_delete()
-    {
-        _lab.Run(Ann, $"share add {Top} --with=cem --write");
-        _lab.Mkdir(Cem, $"{Sub}/closed", "700");
-        _lab.Put(Cem, $"{Sub}/closed/f");
-        _lab.Put(Cem, $"{Sub}/own", "600");
-
-        _lab.Put(Cem, $"{Sub}/own");
-
-        Assert.All([$"{Sub}/closed/f", $"{Sub}/own"], path =>
-            Assert.Equal((true, false), (_lab.Reads(Cem, path), _lab.Reads(Ann, path)))
-        );
-        _lab.Remove(Ann, Sub);
-    }
-
     [Theory]
     [InlineData(Bob, "user rm ann --to=bob", $"{Homes}/bob/from-ann/way/top/sub")]
     [InlineData(Bob, null, $"{Lab}/sub")]
@@ -238,6 +222,7 @@ public sealed class ShareTests
         _lab.Put(Ann, $"{Way}/f");
         Assert.Equal([$"{Sub}/g"], Readable(Cem, $"{Sub}/g"));
 
+        Eos.Now += TimeSpan.FromSeconds(31);
         Eos.Must(h => new Rename(h, $"{Sub}/f", $"{Sub}/g", true), Ann);
         Assert.Empty(Readable(Cem, $"{Sub}/g"));
         Assert.Equal("deleted", Assert.Single(_lab.Run(Ann, "share ls").Records)["state"]);

@@ -1,4 +1,4 @@
-import { hasAccount, isAdministrator, session, urlOf } from "./api.js";
+import { hasAccount, isAdministrator, isRoot, session, urlOf } from "./api.js";
 import { action, ask } from "./actions.js";
 import { badge, button, bytes, go, h, hashOf, link, name, number, properties, table, time, update } from "./dom.js";
 import { menuButton } from "./menu.js";
@@ -9,8 +9,8 @@ import { startPath, trail, withSidebar } from "./places.js";
 import { preview } from "./preview.js";
 import { searchForm } from "./search.js";
 import { selection } from "./selection.js";
-import { mayShare, shareDialog, shareMarks, sharesCovering } from "./shares.js";
-import { uploader } from "./uploads.js";
+import { makePrivateButton, mayShare, shareDialog, shareMarks, sharesCovering } from "./shares.js";
+import { replaceButton, takeDrops, uploadButtons, uploadList } from "./uploads.js";
 
 /** The node asks about each entry to find the marks, so they are polled less often than the listing. */
 const MARKS_PAUSE_MS = 30_000;
@@ -20,7 +20,6 @@ const HISTORY_PAUSE_MS = 60_000;
 
 const octal = (mode) => (mode & 0o7777).toString(8).padStart(3, "0");
 const letters = (mode) => [..."rwxrwxrwx"].map((letter, bit) => (mode & (0o400 >> bit) ? letter : "-")).join("");
-const isRoot = () => session.caller.right === "root";
 
 /** Returns an object that follows an entry's `acl`, and whether it is `readable` and `writable` for the user. */
 function watchRights(path, onChange) {
@@ -37,14 +36,18 @@ function watchRights(path, onChange) {
 export function files(query) {
     const path = query.get("path") || startPath();
     const after = query.get("after") ?? "";
-    const uploads = uploader(path);
-    const itemOf = (entry) => ({ ...entry, path: join(path, entry.name), isDirectory: entry.type === "directory" });
+    const itemOf = (entry) => ({
+        ...entry,
+        path: join(path, entry.name),
+        isDirectory: entry.type === "directory",
+        visibility: view.access.get(entry.name)?.visibility,
+    });
     const view = { itemOf, redraw, selected: selection(path, itemOf, redraw), access: new Map(), renamed: null };
     view.rights = watchRights(join(path, ""), redraw);
 
     const inHere = { title: "Name", description: "", send: (typed) => join(path, typed) };
     const mkdir = action("New directory", "files/mkdir", { about: path, fields: { path: inHere } });
-    const writing = h("div.contents", { hidden: !view.rights.writable }, uploads.button, mkdir);
+    const writing = h("div.contents", { hidden: !view.rights.writable }, uploadButtons(path), mkdir);
     const sharing = h("div.contents");
     const tools = [searchForm(path), writing, sharing, h("a.choice", { href: hashOf("entry", { path }) }, "Details")];
     const marks = h("span");
@@ -65,7 +68,7 @@ export function files(query) {
     }
 
     function redraw() {
-        const item = { path, isDirectory: true, user: view.access.get("")?.user };
+        const item = { ...view.access.get(""), path, isDirectory: true };
         writing.hidden = !view.rights.writable;
         update(sharing, mayShare(item) && button("Share", () => shareDialog(item)));
         update(marks, marksOf(sharesCovering(path, true), view.access.get("")));
@@ -79,9 +82,9 @@ export function files(query) {
         view.access = new Map(records.map((record) => [record.name, record]));
         redraw();
     });
-    uploads.takeDropsOn(section);
+    takeDrops(section, path);
     redraw();
-    return withSidebar({ path, onShares: redraw }, uploads.list, section);
+    return withSidebar({ path, onShares: redraw }, uploadList, section);
 }
 
 /** Entering a name opens the page that starts at that name. */
@@ -103,7 +106,7 @@ function justBefore(text) {
 const marksOf = (shares, access) =>
     h(
         "span.marks",
-        shareMarks(shares),
+        shareMarks(shares, access?.visibility),
         access?.acl && h("span.badge.busy", { title: access.acl }, "ACL"),
         access?.open && badge("warning", "open to all"),
     );
@@ -171,6 +174,7 @@ function actionsOf(item, { readable, movable, rename, done }) {
         look: readable && !isDirectory && button("Preview", () => preview(path, item.size)),
         download: readable && h("a.choice", { href: download, download: true }, "Download"),
         share: readable && mayShare(item) && button("Share", () => shareDialog(item)),
+        close: readable && mayShare(item) && item.visibility !== "private" && makePrivateButton(path),
         rename: movable && button("Rename", rename),
         move: movable && button("Move", () => transfer("Move", [item], done)),
         copy: readable && hasAccount() && button("Copy", () => transfer("Copy", [item])),
@@ -212,6 +216,7 @@ export function entry(query) {
                     route: "files/versions",
                     values: { path },
                     draw: (all) => versions(path, all, own.writable),
+                    denied: "You have no access to the previous versions of this file.",
                     pause: 10_000,
                 }),
             );
@@ -223,6 +228,7 @@ export function entry(query) {
                 "div.tools",
                 Object.values(actionsOf(item, { readable: own.readable, movable: parent.writable, rename, done })),
                 isFile && isOwner(info) && downloadLink(path),
+                isFile && !info.target && own.writable && replaceButton(path),
             ),
             summary(info, isFile),
             h("h3", "Permissions"),
@@ -241,7 +247,7 @@ export function entry(query) {
         ];
     };
     const section = panel({ title: trail(path, false), route: "files/info", values: { path }, draw, pause: 5000 });
-    return withSidebar({ path, onShares: redraw }, section, filePanels, history);
+    return withSidebar({ path, onShares: redraw }, uploadList, section, filePanels, history);
 }
 
 const isOwner = (info) => isAdministrator() || Number(info.uid) === Number(session.caller.uid);

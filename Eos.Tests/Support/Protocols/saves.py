@@ -1,0 +1,90 @@
+"""
+Real programs save a shared document on a mount, and a WebDAV client a private one. Nobody's access changes.
+
+    saves.py PROGRAM...
+"""
+import io
+import json
+import os
+import re
+import subprocess
+import sys
+import tempfile
+import zipfile
+
+from interfaces import OWNER, STRANGER, Http, Node, Refused, admin, request, run
+from model import attempt, require
+from shares import HOME, eos
+
+SAVES = {
+    "sed": 'sed -i s/first/second/ "$1"',
+    "rsync": 'rsync -a ~/doc.txt "$1"',
+    "vim": "vim -Nes -u NONE -c 'set writebackup backupcopy=no backupskip=' -c s/first/second/ -c wq \"$1\"",
+    "soffice": 'soffice --headless --convert-to txt:Text --outdir "$(dirname "$1")" ~/doc.txt',
+}
+
+
+def as_owner(node: Node, script: str, path: str = "") -> None:
+    user = "setpriv", "--reuid", OWNER, "--regid", OWNER, "--clear-groups"
+    shell = "env", "-i", "PATH=/usr/bin:/bin", f"HOME={node.folder}/local", "sh", "-c", f"cd && {script}", "sh"
+    run(*user, *shell, node.mounts[0] + path.removeprefix("/eos"))
+
+
+def check_program(node: Node, name: str) -> None:
+    dav, path = Http(node, "dav"), f"{HOME}/{name}/doc.txt"
+    eos("mkdir", f"{HOME}/{name}")
+    dav.write(OWNER, path, b"first\n")
+    eos("share", "add", path, "--with", "stranger")
+    as_owner(node, SAVES[name], path)
+    require(b"second" in dav.read(STRANGER, path), f"{name} has not saved the document")
+
+
+def list_archive(node: Node, path: str) -> list[str]:
+    code = re.findall(r"#login=([^&\s]+)", run("eos", "-r", STRANGER, STRANGER, "console").decode())[0]
+    body, headers = json.dumps({"code": code}), {"Content-Type": "application/json"}
+    login = request(node.at["http"], "POST", "/console/api/session/login", body, headers)
+    headers = {"Cookie": login.headers["Set-Cookie"].split(";")[0]}
+    answer = request(node.at["http"], "GET", f"/console/api/files/archive?path={path}", None, headers)
+    return zipfile.ZipFile(io.BytesIO(answer.body)).namelist()
+
+
+def check_folder(node: Node) -> None:
+    dav, top = Http(node, "dav"), f"{HOME}/folder"
+    for name in "open", "closed":
+        eos("mkdir", "-p", f"{top}/{name}")
+    for name in "open/f", "closed/f", "private", "new":
+        dav.write(OWNER, f"{top}/{name}", b"text")
+    admin(f"chmod 600 {top}/private", f"chmod 700 {top}/closed")
+    eos("share", "add", top, "--with", "stranger")
+
+    dav.rename(OWNER, f"{top}/new", f"{top}/private")
+    eos("chmod", "-r", "--files", "u+w", top)
+    eos("sync", top, f"{node.folder}/copy")
+    eos("sync", f"{node.folder}/copy", top)
+
+    require(isinstance(attempt(dav.read, STRANGER, f"{top}/private"), Refused), "a save has opened a private file")
+    names = list_archive(node, top)
+    require(names == ["open/", "open/f"], f"the archive has {names}")
+
+
+def main() -> None:
+    folder = tempfile.mkdtemp(prefix="eos-saves-", dir="/tmp")
+    os.chmod(folder, 0o755)
+    os.umask(0o022)
+    os.mkdir(f"{folder}/local")
+    os.chown(f"{folder}/local", OWNER, OWNER)
+    node = Node(folder)
+    try:
+        node.start(mounts=("a",))
+        admin(f"user add owner --uid {OWNER} --gid {OWNER}", f"user add stranger --uid {STRANGER} --gid {STRANGER}")
+        as_owner(node, "echo second > doc.txt")
+        for name in sys.argv[1:]:
+            check_program(node, name)
+        check_folder(node)
+    finally:
+        node.stop()
+        subprocess.run(["rm", "-rf", "--one-file-system", folder], check=False)
+
+
+if __name__ == "__main__":
+    main()
