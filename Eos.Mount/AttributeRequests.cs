@@ -170,7 +170,7 @@ internal sealed class AttributeRequests(MountContext mount, OpenFiles files)
 
         try
         {
-            var home = node.IsSynthetic ? mount.Top?.Find(Api.TopFolder.Home)?.Path : null;
+            var home = node.IsSynthetic ? (await mount.Top!.GetAsync()).Find(Api.TopFolder.Home)?.Path : null;
             return await client.AskAsync<Room>(head => new AskRoom(head, home ?? Address.Of(directory).Path), default);
         }
         catch (EosException closed)

@@ -19,7 +19,7 @@ internal sealed class FileSystem
         parts.Channel.BeforeResponse = Save;
         parts.Nodes.OnNameChanged = parts.Names.OnNameChanged;
         _evictor = new NodeEvictor(parts);
-        _top = parts.Options.IsTopFolder ? new TopFolderRequests(parts) : null;
+        _top = parts.Top is { } top ? new TopFolderRequests(parts, top) : null;
         _files = new OpenFiles(parts);
         var opens = new FileRequests(parts, _files);
         var names = new NameRequests(parts, _files, opens);

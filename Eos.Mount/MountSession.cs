@@ -86,10 +86,11 @@ internal sealed class MountSession(
     )
     {
         CheckSpool(options.Spool);
-        var items = options.IsTopFolder ? await WithTimeoutAsync(TopFolderRequests.ReadAsync(client)) : null;
-        var top = options.IsTopFolder
-            ? TopFolderRequests.Root
-            : await WithTimeoutAsync(NodeLocator.StatAsync(client, NodeTable.Join(options.Path, "")));
+        var top = await WithTimeoutAsync(
+            options.IsTopFolder
+                ? TopFolderRequests.StatRootAsync(client)
+                : NodeLocator.StatAsync(client, NodeTable.Join(options.Path, ""))
+        );
         var distrust = options.AllowsOthers ? await WithTimeoutAsync(CheckImpersonationAsync(client)) : null;
         if (distrust is not null && logins is null)
             throw distrust;
@@ -104,7 +105,6 @@ internal sealed class MountSession(
         var parts = assemble(mount, channel, new NodeTable(top with { Entry = ids.ToLocal(top.Entry) }));
         journal.Put(Table.Mount, 0, MountCodec, mount);
         parts.Leases.HasOpenState = hasOpenState;
-        parts.Top = items;
         parts.Save();
         supervisor.Send(MessageKind.Device, device);
         return parts;

@@ -12,17 +12,19 @@ namespace Eos.Mount;
 /// item is an ordinary node with a <see cref="Node.FullPath"/>. The kernel allows a directory only one name, so an item
 /// inside another is a symbolic link.
 /// </summary>
-internal sealed class TopFolderRequests(MountContext mount)
+internal sealed class TopFolderRequests(MountContext mount, TopFolderCache cache)
 {
     private static readonly Instant StartedAt = SystemClock.Instance.Now;
 
-    private Instant _readAt = BootClock.Instance.Now;
+    /// <summary>The last lookup of each directory item, by its path.</summary>
+    private readonly Dictionary<string, (ulong Node, RequestStamp Asked)> _lookups = [];
 
-    /// <summary>The mount's root. Items can be anywhere, so its path is that of the root directory.</summary>
-    public static Status Root => Describe("");
-
-    public static async Task<TopFolder> ReadAsync(EosClient client) =>
-        TopFolder.Of(await client.AdministerAsync("share", "top", []));
+    /// <summary>Describes the mount's root. Fails if the caller has no top folder.</summary>
+    public static async Task<Status> StatRootAsync(EosClient client)
+    {
+        await client.AdministerAsync("share", "top", [TopFolder.Home]);
+        return Describe("");
+    }
 
     public bool Handles(FuseRequest request) =>
         mount.Nodes.Find(request.Node) is { IsSynthetic: true }
@@ -97,53 +99,71 @@ internal sealed class TopFolderRequests(MountContext mount)
     }
 
     /// <param name="refreshes">Whether to read the items again if they are older than the cache lifetime.</param>
-    private async Task<TopFolder> GetAsync(bool refreshes)
-    {
-        if (mount.Top is { } known && !(refreshes && BootClock.Instance.Now - _readAt >= mount.Options.Cache))
-            return known;
-
-        var top = await ReadAsync(mount.Client);
-        _readAt = BootClock.Instance.Now;
-        return mount.Top = top;
-    }
+    private Task<TopFolder> GetAsync(bool refreshes) => cache.GetAsync(refreshes ? mount.Options.Cache : null);
 
     /// <summary>Reads the items only for a name that fails, because a user may have received many shares.</summary>
     private async Task LookupAsync(FuseRequest request, string folder)
     {
         var name = $"{folder}/{request.ReadName()}";
-        var node = await FindAsync(name, refreshes: false);
-        if (node is null && (folder.Length > 0 || name == TopFolder.Home))
-            node = await FindAsync(name, refreshes: true);
-        if (node is null)
-        {
-            request.Fail(Errno.NoEntry);
-            return;
-        }
+        var found = await FindAsync(name, refreshes: false);
+        if (found is null && (folder.Length > 0 || name == TopFolder.Home))
+            found = await FindAsync(name, refreshes: true);
 
-        // A file has no name here that the mount could invalidate when it is replaced.
-        var life = node.IsDirectory ? mount.Options.Cache : TimeSpan.Zero;
-        if (!request.Respond(new FuseResponse().Entry(node.Id, node.Attributes, life)))
+        if (found is not var (node, life))
+            request.Fail(Errno.NoEntry);
+        else if (!request.Respond(new FuseResponse().Entry(node.Id, node.Attributes, life)))
             mount.Nodes.Forget(node.Id, 1);
     }
 
-    private async Task<Node?> FindAsync(string name, bool refreshes)
+    private async Task<(Node Node, TimeSpan Life)?> FindAsync(string name, bool refreshes)
     {
         var top = await GetAsync(refreshes);
-        var askedAt = mount.Nodes.Tick();
+        var asked = mount.Leases.Stamp(mount.Client);
         if (top.Find(name) is not { } item)
-            return top.IsFolder(name) ? mount.Nodes.Add(Describe(name), askedAt) : null;
+            return top.IsFolder(name) ? (mount.Nodes.Add(Describe(name), asked.Tick), mount.Options.Cache) : null;
+
+        var outer = top.NameOf(item.Path)!;
+        if (outer == name && FindLeased(item) is { } leased)
+            return leased;
         if (await StatAsync(item, mayBeStale: !refreshes) is not { } found)
             return null;
-        if (top.NameOf(item.Path) is { } outer && outer != name)
-        {
-            var up = string.Concat(name.Split('/').Skip(2).Select(_ => "../"));
-            return mount.Nodes.Add(Describe(name, up + outer[1..]), askedAt);
-        }
 
-        var node = mount.Nodes.Add(found, askedAt);
+        // A file has no name here that the mount could invalidate when it is replaced.
+        if (outer == name)
+            return (AddItem(item, found, asked), item.IsFile ? TimeSpan.Zero : mount.Options.Cache);
+
+        var up = string.Concat(name.Split('/').Skip(2).Select(_ => "../"));
+        return (mount.Nodes.Add(Describe(name, up + outer[1..]), asked.Tick), TimeSpan.Zero);
+    }
+
+    private (Node Node, TimeSpan Life)? FindLeased(TopFolderItem item)
+    {
+        if (
+            !_lookups.TryGetValue(item.Path, out var last)
+            || mount.Nodes.Find(last.Node) is not { } node
+            || node.FullPath != item.Path
+            || !mount.Leases.IsCurrent(node, last.Asked, mount.Client)
+            || mount.Leases.TtlOf(node, last.Asked, mount.Client) is not { } life
+        )
+            return null;
+
+        mount.Nodes.CountLookup(node);
+        return (node, life);
+    }
+
+    private Node AddItem(TopFolderItem item, Status found, RequestStamp asked)
+    {
+        var node = mount.Nodes.Add(found, asked.Tick);
         if (node.FullPath != found.Path)
             mount.Nodes.Relocate(node, found.Path);
-        node.IsAccountDirectory = !TopFolder.IsWithin(name, TopFolder.Shared);
+        if (!node.IsDirectory)
+            return node;
+
+        // A home or a team's directory is leased like the root of a mount.
+        node.ItemPath = TopFolder.IsWithin(item.Name, TopFolder.Shared) ? found.Entry.AccessPath : [found.Entry.Id];
+        mount.Leases.RecordLookup(node, asked);
+        mount.Leases.AcquirePath(node, asked, isUrgent: false);
+        _lookups[item.Path] = (node.Id, asked);
         return node;
     }
 
@@ -152,12 +172,12 @@ internal sealed class TopFolderRequests(MountContext mount)
     {
         try
         {
-            var needs = mayBeStale && !item.IsFile ? Rights.Enter : Rights.None;
-            return await NodeLocator.FindAsync(mount.Client, item.Path, needs);
+            return await NodeLocator.FindAsync(mount.Client, item.Path, item.IsFile ? Rights.None : Rights.Enter);
         }
-        catch (EosException denied) when (mayBeStale && denied.Why == Errno.AccessDenied)
+        catch (EosException denied) when (denied.Why is Errno.AccessDenied or Errno.NotPermitted)
         {
-            return null;
+            // The owner must still reach a directory that she has closed, to change its mode.
+            return mayBeStale ? null : await NodeLocator.FindAsync(mount.Client, item.Path, Rights.None);
         }
     }
 }

@@ -14,14 +14,14 @@ internal static class EntryListing
     /// <summary>Adds the directories that a mount must lease to cache a file with links in several of them.</summary>
     /// <param name="walked">The directories on the paths to the link and the home, if access was checked.</param>
     public static Entry WithHome(this Entry entry, DirectoryId home, IReadOnlyCollection<DirectoryId> walked) =>
-        entry.IsSpread
-            ? entry with
-            {
-                Home = home.Value,
-                AccessPath =
-                    walked.Count <= MaxAccessPath && walked.Contains(home) ? [.. walked.Select(id => id.Value)] : [],
-            }
-            : entry;
+        entry.IsSpread ? entry.WithAccessPath(home, walked) with { Home = home.Value } : entry;
+
+    /// <summary>Adds the directories that a request has walked to reach <paramref name="last"/>.</summary>
+    public static Entry WithAccessPath(this Entry entry, DirectoryId last, IReadOnlyCollection<DirectoryId> walked) =>
+        entry with
+        {
+            AccessPath = walked.Count <= MaxAccessPath && walked.Contains(last) ? [.. walked.Select(id => id.Value)] : [],
+        };
 
     public static Entry ToEntry(string name, FileRecord file) =>
         new(

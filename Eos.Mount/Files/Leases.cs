@@ -136,9 +136,10 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
         if (!(directory.LastPathRequest?.Tick > asked.Tick))
             directory.LastPathRequest = asked;
         Acquire(Configuration, null, asked);
-        foreach (var above in NodeTable.AncestorsOf(directory) ?? [])
+        var ancestors = NodeTable.AncestorsOf(directory) ?? [];
+        foreach (var above in ancestors)
             Acquire(above, asked);
-        foreach (var id in asked.Dependencies)
+        foreach (var id in asked.Dependencies.AddRange(ancestors.LastOrDefault(directory).ItemPath))
             Acquire(id, asked);
         if (isUrgent && _toAcquire.Count > 0)
             RequestRenewal();
@@ -319,7 +320,9 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
     }
 
     private bool CoversPath(Node directory, RequestStamp asked) =>
-        NodeTable.AncestorsOf(directory)?.TrueForAll(above => Covers(above, asked)) == true;
+        NodeTable.AncestorsOf(directory) is { } ancestors
+        && ancestors.TrueForAll(above => Covers(above, asked))
+        && ancestors.LastOrDefault(directory).ItemPath.All(id => Covers(id, asked));
 
     private bool Covers(Node directory, RequestStamp asked) => Covers(directory.Stored.Id, asked);
 

@@ -1,4 +1,3 @@
-using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
@@ -9,8 +8,8 @@ namespace Eos.Mount;
 /// <param name="Folder">The local mount point.</param>
 internal sealed record MountOptions(string Folder)
 {
-    /// <summary>The <see cref="Path"/> that selects the user's top folder.</summary>
-    public const string TopFolderPath = "my";
+    /// <summary>The <see cref="Path"/> that selects the user's top folder. It is also the source in fstab.</summary>
+    public const string TopFolderPath = "eos:my";
 
     /// <summary>The Eos directory to mount.</summary>
     public string Path { get; init; } = "/eos";
@@ -58,7 +57,7 @@ internal sealed record MountContext(
             PendingRequests.Running.Any(request => request.Node == directory.Id)
         );
 
-    public NodeLocator Locator => field ??= new NodeLocator(Nodes, Leases, NotifyKernelOfMove);
+    public NodeLocator Locator => field ??= new NodeLocator(Nodes, Leases, Top, NotifyKernelOfMove);
 
     public DirectoryWalker Walker => field ??= new DirectoryWalker(Nodes, Locator, Names);
 
@@ -72,8 +71,8 @@ internal sealed record MountContext(
 
     public LeasedOpens LeasedOpens => field ??= new LeasedOpens(this);
 
-    /// <summary>The top folder as last read, or null if this worker has read none.</summary>
-    public TopFolder? Top { get; set; }
+    /// <summary>The mounted top folder, or null if a directory is mounted.</summary>
+    public TopFolderCache? Top { get; } = Options.IsTopFolder ? new(Client) : null;
 
     public InlineUploadPolicy InlineUploads { get; } = new();
 
@@ -105,7 +104,7 @@ internal sealed record MountContext(
     private void NotifyKernelOfMove(string path)
     {
         var top = Nodes.Root.FullPath!.TrimEnd('/');
-        if (Nodes.IsInside(path) && (Options.IsTopFolder ? Top?.NameOf(path) : path[top.Length..]) is { } name)
+        if (Nodes.IsInside(path) && (Top is null ? path[top.Length..] : Top.Last?.NameOf(path)) is { } name)
             _ = Task.Run(() => Libc.OpenPathOnly(NodeTable.Join(Options.Folder, name)).Dispose());
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
@@ -131,11 +132,14 @@ internal sealed class Node(ulong id, Entry stored)
     /// <summary>Whether the node is a folder or link of a top folder, and exists only in this mount.</summary>
     public bool IsSynthetic => TreeSnapshotIds.SlotOf(Stored.Id) == SyntheticSlot && FullPath == "/";
 
-    /// <summary>Whether a top folder shows the node as the home or as a team's directory.</summary>
-    public bool IsAccountDirectory { get; set; }
+    /// <summary>
+    /// For a top folder's item, the directories that leases must cover in place of its ancestors, otherwise empty. Those
+    /// above a share decide whether it is active.
+    /// </summary>
+    public ImmutableArray<ulong> ItemPath { get; set; } = [];
 
-    /// <summary>Whether leases need not cover the ancestors. Those of a share decide whether it is active.</summary>
-    public bool IsLeaseRoot => Id == NodeTable.RootId || (IsAccountDirectory && FullPath is not null);
+    /// <summary>Whether leases can cover the path to the node although it has no known parent.</summary>
+    public bool IsLeaseRoot => Id == NodeTable.RootId || (!ItemPath.IsEmpty && FullPath is not null);
 
     public bool IsDirectory => Stored.Kind == EntryKind.Directory;
 

@@ -6,8 +6,9 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Mount;
 
 /// <summary>Sends requests about nodes to the server, and locates nodes again after they are renamed.</summary>
+/// <param name="top">The mounted top folder, or null if a directory is mounted.</param>
 /// <param name="moved">Called with the new path of a renamed directory.</param>
-internal sealed class NodeLocator(NodeTable nodes, Leases leases, Action<string> moved)
+internal sealed class NodeLocator(NodeTable nodes, Leases leases, TopFolderCache? top, Action<string> moved)
 {
     /// <summary>The max number of renames that one request follows.</summary>
     public const int MaxMoves = 10;
@@ -113,6 +114,8 @@ internal sealed class NodeLocator(NodeTable nodes, Leases leases, Action<string>
     /// <summary>Checks whether a path is in the mounted directory, which may itself have been renamed.</summary>
     public async Task<bool> IsInsideAsync(string path, EosClient client)
     {
+        if (top is not null)
+            return await top.ContainsAsync(path);
         if (!nodes.IsInside(path))
             await LocateAsync(nodes.Root, client);
         return nodes.IsInside(path);

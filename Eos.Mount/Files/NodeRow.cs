@@ -15,7 +15,8 @@ internal sealed record NodeRow(
     ulong? Successor,
     bool IsRemoved,
     bool IsRemovedElsewhere,
-    uint Generation
+    uint Generation,
+    ImmutableArray<ulong> ItemPath
 )
 {
     private static readonly Shape<(ulong Parent, string Name)> NameCodec = new(
@@ -40,6 +41,7 @@ internal sealed record NodeRow(
             w.Flag(6, v.IsRemoved);
             w.Flag(7, v.IsRemovedElsewhere);
             w.UInt(8, v.Generation);
+            w.UInts(9, v.ItemPath);
         },
         r => new NodeRow(
             r.Part(1, ListingWire.Codec),
@@ -49,7 +51,8 @@ internal sealed record NodeRow(
             r.Optional(5),
             r.Flag(6),
             r.Flag(7),
-            r.UInt32(8)
+            r.UInt32(8),
+            r.UInts(9)
         )
     );
 
@@ -86,7 +89,8 @@ internal sealed record NodeRow(
             node.Successor?.Value,
             node.IsRemoved,
             node.IsRemovedElsewhere,
-            node.Generation
+            node.Generation,
+            node.ItemPath
         );
 
     private Node ToNode(ulong id) =>
@@ -98,5 +102,6 @@ internal sealed record NodeRow(
             IsRemoved = IsRemoved,
             IsRemovedElsewhere = IsRemovedElsewhere,
             Generation = Generation,
+            ItemPath = ItemPath,
         };
 }

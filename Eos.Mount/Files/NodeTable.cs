@@ -284,7 +284,7 @@ internal sealed class NodeTable
     public void Relocate(Node node, string place)
     {
         ForgetNames(node);
-        node.FullPath = place;
+        (node.FullPath, node.ItemPath) = (place, []);
     }
 
     /// <summary>Adds a name to a node as its newest name.</summary>

@@ -25,6 +25,8 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
         TeamMode = 0x1f8, // 0770
         PublicMode = 0x1ed; // 0755
 
+    private readonly List<string> _lines = [];
+
     /// <summary>The path of the directory to create, or null if the command creates none.</summary>
     public string? Directory { get; init; }
 
@@ -37,7 +39,7 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
     /// <summary>Builds the configuration change from the current state and the directory's path.</summary>
     public required Func<InstanceState, string, Revision> Revise { get; init; }
 
-    /// <summary>Builds the response from the new state and the output lines about the directory.</summary>
+    /// <summary>Builds the response from the new state and the output lines about the directory and shares.</summary>
     public required Func<InstanceState, ImmutableArray<string>, Report> Describe { get; init; }
 
     protected override async Task<IFinal> RunAsync()
@@ -45,7 +47,7 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
         if (Directory is null)
         {
             var (changed, error) = await StoreAsync("");
-            return error ?? Describe(changed, []);
+            return error ?? Describe(changed, [.. _lines]);
         }
         if (ParseLimit("quota", DefaultQuota) is not { } volume || ParseLimit("files", DefaultFiles) is not { } files)
             return Refuse(Errno.Invalid, "--quota and --files take a size above 0, such as 100G and 1M");
@@ -90,7 +92,9 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
                 return limited;
             InvalidateCachedPath(path, path.Names.Length);
         }
-        return Describe(instance, found is null ? [] : [$"{path} already exists and keeps its permissions"]);
+        if (found is not null)
+            _lines.Add($"{path} already exists and keeps its permissions");
+        return Describe(instance, [.. _lines]);
     }
 
     private async Task<bool> IsInReadOnlyTreeAsync(EosPath path) =>
@@ -142,13 +146,18 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
             : null;
     }
 
-    private async Task<Result<InstanceState>> StoreAsync(string path) =>
-        await Context.AskInstanceAsync(new InstanceProtocol.Change(Op, now => Revise(now, path))) switch
+    private async Task<Result<InstanceState>> StoreAsync(string path)
+    {
+        var dormant = await DormantShares.FindAsync(admin.Instance, Revise(admin.Instance, path), Facts, Context);
+        _lines.AddRange(dormant.Describe(admin.Users));
+        var change = new InstanceProtocol.Change(Op, now => dormant.EndWith(Revise(now, path), now));
+        return await Context.AskInstanceAsync(change) switch
         {
             InstanceProtocol.Changed changed => changed.State,
             InstanceProtocol.NotChanged not => Refuse(not.Refusal),
             _ => new Result<InstanceState>(new Unknown(Op, "the metadata store does not respond")),
         };
+    }
 
     /// <summary>Creates the directory, private from the start regardless of its parent's permissions.</summary>
     private async Task<IFinal?> CreateDirectoryAsync(EosPath path, Owner owner)

@@ -43,7 +43,11 @@ internal static class TeamVerbs
     private static AdminVerdict Join(AdminFacts f, ImmutableArray<uint> members)
     {
         var change = (Alter)Update(f, team => team with { Members = [.. team.Members.Union(members)] });
-        return Run(facts => new JoinTeamOperation(f, members, change, facts));
+        return Run(facts => new AccountOperation(f, facts)
+        {
+            Revise = (now, _) => change.Revise(now),
+            Describe = (_, lines) => new Report(f.Request.Head.Op, [], [.. change.Lines, .. lines]),
+        });
     }
 
     private static AdminVerdict Add(AdminFacts f, ImmutableArray<uint> members)

@@ -103,7 +103,7 @@ public static partial class GatewayProtocol
         /// <summary>The id of the directory that stores a file with <see cref="IsSpread"/>, or 0 if unknown.</summary>
         internal ulong Home { get; init; }
 
-        /// <summary>The directories that decide on access to such a file. Empty unless access was checked.</summary>
+        /// <summary>The directories that decide on access to such a file or to a share, if that was checked.</summary>
         internal ImmutableArray<ulong> AccessPath { get; init; } = [];
 
         /// <summary>Whether a mount must open the file before it serves cached data.</summary>

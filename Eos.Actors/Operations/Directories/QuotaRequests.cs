@@ -45,7 +45,8 @@ internal sealed class QuotaRequests(DirectorySession session)
         ulong volume,
         string name,
         bool replaces,
-        Usage credit = default
+        Usage credit = default,
+        ulong files = 1
     )
     {
         if (session.Who.Uid == 0 || !MayApply(place))
@@ -55,14 +56,14 @@ internal sealed class QuotaRequests(DirectorySession session)
         var left = default(ulong?);
         foreach (var charge in await FindChargesAsync(place, space, owner))
         {
-            var said = await AskAsync(charge, owner, volume, 1, credit);
+            var said = await AskAsync(charge, owner, volume, files, credit);
             if (said is { Refusal.Length: > 0 })
             {
                 var share = await session.AskAsync(
                     new QuotaProtocol.AskShare(place.Directory, Facts.NewOp(), name, owner, session.Op, replaces)
                 );
                 if (share is QuotaProtocol.ShareSaid { Share: var counted } && counted != default)
-                    said = await AskAsync(charge, owner, volume, 1, counted + credit);
+                    said = await AskAsync(charge, owner, volume, files, counted + credit);
             }
             if (said is { Refusal.Length: > 0 })
             {

@@ -64,6 +64,9 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
 
     public QuotaAndBinWriter Settings => new(Facts, Context);
 
+    public Task<DormantShares> FindDormantSharesAsync(Instance.InstanceState instance, Instance.Revision change) =>
+        DormantShares.FindAsync(instance, change, Facts, Context);
+
     public EntryDescriber DescriberOf(bool hasHistory) => new(null, Facts, Context) { HasHistory = hasHistory };
 
     /// <summary>Returns the number of a directory's entries.</summary>

@@ -124,6 +124,8 @@ internal sealed class MountStatOperation(Look request, VirtualIdentity who, Oper
         };
         if (found is FoundFile file)
             entry = entry.WithHome(file.Parent, request.Needs == Rights.None ? [] : Walked);
+        else if (request.Needs == Rights.Enter && !Caller.Shares.IsEmpty)
+            entry = entry.WithAccessPath(new(entry.Id), Walked);
         return new Status(Op, found.Path.ToString(), entry);
     }
 

@@ -332,6 +332,13 @@ public sealed class RecycleRestoreOperation(
         var aside = $"{path.Name}.{number:x16}";
         if (!path.Role.IsFileHistory() && Authorize(EntryAction.MoveOutOf(taken), path) is { } denied)
             return Refuse(denied, path);
+        if (
+            taken is ChildEntry
+            && !path.Role.IsFileHistory()
+            && !Caller.Shares.IsEmpty
+            && await new RecipientChecks(request.Head, Who, Facts, Context).CheckMoveAsync(path, path) is { } notShared
+        )
+            return Refuse(notShared);
         var renamed = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.Rename(
             home,
             call,

@@ -34,7 +34,8 @@ internal sealed class RecipientChecks(Head head, VirtualIdentity who, OperationF
         var volume = moved is FoundFile file
             ? Usage.Measure(file.Record).Physical
             : choice.Layout.PhysicalOf(((FoundDirectory)moved).Tree.Bytes);
-        var (exceeded, _) = await AskQuotaAsync(to, choice.Space, volume, target.Name, replaces: true);
+        var files = (moved as FoundDirectory)?.Tree.Files ?? 1;
+        var (exceeded, _) = await Quota.AskQuotaAsync(to, choice.Space, volume, target.Name, replaces: true, files: files);
         return exceeded?.At(target);
     }
 

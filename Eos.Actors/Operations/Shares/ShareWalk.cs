@@ -25,11 +25,15 @@ internal sealed record ShareWalk(DirectorySession Session, ShareScope Scope, Imm
     /// <summary>Returns the identity of a share's owner, or null if that user is disabled, removed or banned.</summary>
     public static VirtualIdentity? FindOwner(Share share, string host, OperationFacts facts)
     {
-        var users = facts.Users();
+        var owner = MapOwner(share, host, facts.Users(), facts);
+        return facts.CheckAccount(owner) is null ? owner : null;
+    }
+
+    public static VirtualIdentity MapOwner(Share share, string host, UserBook users, OperationFacts facts)
+    {
         var ids = (Uid: share.Owner, Gid: users.PrimaryGroupOf(share.Owner));
         var credentials = new Credentials(Proof.Login, ids.Uid, ids.Gid, users.User(ids.Uid), host, "");
-        var owner = Mapping.Map(credentials, Proof.Login, ids, facts.Vid, users).Who;
-        return facts.CheckAccount(owner) is null ? owner : null;
+        return Mapping.Map(credentials, Proof.Login, ids, facts.Vid, users).Who;
     }
 
     /// <summary>Checks that the caller may use a name in the current directory, and moves to it.</summary>

@@ -78,6 +78,16 @@ internal sealed class MirrorAccounts(
             );
     }
 
+    /// <summary>Applies a change, unless the configuration is no longer the one for which it was planned.</summary>
+    private async Task<InstanceState> ChangeAsync(InstanceState planned, Revision change, CancellationToken cancel)
+    {
+        var dormant = await dependencies.RunAsync(steps => steps.FindDormantSharesAsync(planned, change), cancel);
+        return await dependencies.ChangeInstanceAsync(
+            now => now.Changes == planned.Changes ? dormant.EndWith(change, now) : Revision.None,
+            cancel
+        );
+    }
+
     private async Task StoreAsync(PeerSite site, bool follows, CancellationToken cancel)
     {
         var instance = dependencies.Instance;
@@ -87,8 +97,8 @@ internal sealed class MirrorAccounts(
         var path = await dependencies.RunAsync(steps => steps.PathOfAsync(new(top, "")), cancel);
         var accounts = new FollowedAccounts(site, _system, dependencies.InstanceName, settings.Path, path);
         var (revision, skipped) = Plan(instance);
-        while (!revision.Values.IsEmpty)
-            (revision, skipped) = Plan(await dependencies.ChangeInstanceAsync(now => Plan(now).Revision, cancel));
+        for (var state = instance; !revision.Values.IsEmpty; (revision, skipped) = Plan(state))
+            state = await ChangeAsync(state, revision, cancel);
 
         // Without a failover or followed accounts, each site manages its own users.
         var lockouts =

@@ -101,12 +101,18 @@ public sealed class FirstDayTests(SiteNetwork site) : IClassFixture<SiteNetwork>
             fails 405 dav leo $P -X MKCOL
             fails 401 web https://host1:8444/my/
 
+            as kim eos cp /mnt/text $K/é; as kim eos share add $K/é --with leo
+            soon dav leo /my/shared/kim/e%CC%81; as leo eos share leave $K/é
             as leo eos share leave $K/project
             soon refused 404 dav leo $P/b
             soon as leo sh -c '[ "$(echo $(ls my/shared/kim))" = "inner single" ]'
             soon as leo cat my/shared/kim/inner/a
             """
         );
+
+    [SiteFact("flock", "pgrep")]
+    public Task The_top_folder_works_like_a_mounted_home() =>
+        site.RunAsync(". repository/Eos.Tests/Support/Site/top-folder.sh");
 
     [SiteFact("setfacl")]
     public Task The_mode_and_ACL_of_a_file_are_enforced_by_every_protocol() =>

@@ -73,6 +73,26 @@ public sealed class TakeoverTests : IAsyncLifetime
         );
 
     [SiteFact("python3", "curl")]
+    public Task A_membership_that_returns_through_a_mirror_revives_no_share() =>
+        _sites.RunAsync(
+            """
+            A=/eos/a/all B=/eos/b/all
+            for user in ann bob; do a user add $user --home $A/$user; done; a team add lab ann --directory $A/lab
+            a -r ann ann mkdir $A/ann/own; a -r ann ann mkdir $A/lab/plans; a tree add $A
+            connect add b a all --accounts; in_sync b all; connect peer a b all
+            a mirror demote $A; b mirror promote $B; a mirror follow $A
+            for path in ann/own lab/plans; do b -r ann ann share add $B/$path --with bob; done
+            b mirror demote $B; a mirror promote $A
+            a team leave lab ann; b mirror follow $B --accounts; soon lacks ann b team ls
+            has lab/plans b share ls --all
+
+            a team join lab ann; soon has ann b team ls
+
+            lacks lab/plans b share ls --all; has ann/own b share ls --all
+            """
+        );
+
+    [SiteFact("python3", "curl")]
     public Task A_mirror_repairs_its_files_limits_its_use_and_keeps_versions_through_a_failback() =>
         _sites.RunAsync(
             """

@@ -71,23 +71,59 @@ public sealed class RecipientTests
 
         Assert.Equal((true, false), (_lab.Reads(Ann, file), _lab.Reads(Bob, file)));
         Assert.Empty(_lab.Run(Bob, "share ls").Records);
+        Assert.Equal("none", _lab.Run(Cem, $"permissions who {file}").Records.Single(row => row["with"] == "bob")["access"]);
         _lab.Run(Cem, $"share rm {file}");
         Assert.Empty(Memory.Instance.State.Section(ShareTable.LeftSection));
     }
 
-    [Fact]
-    public void A_share_in_a_team_does_not_resume_when_its_owner_rejoins()
+    [Theory]
+    [InlineData("team leave lab ann", "team join lab ann")]
+    [InlineData("team leave lab ann", "team join lab ann", true)]
+    [InlineData("team rm lab", "team add lab ann --gid=70003 --reuse-name")]
+    [InlineData("team rm lab", "team add other ann --gid=70003")]
+    public void A_share_in_a_team_does_not_resume_when_its_owner_rejoins(string leave, string join, bool isDisabled = false)
     {
         _lab.Put(Bob, $"{Lab}/f");
         _lab.Run(Ann, $"share add {Lab}/f --with=cem");
         _lab.Run(Root, "team join lab ann");
         Assert.True(_lab.Reads(Cem, $"{Lab}/f"));
-        _lab.Run(Root, "team leave lab ann");
+        _lab.Run(Root, leave);
+        if (isDisabled)
+            _lab.Run(Root, "user disable ann");
 
-        var joined = _lab.Run(Root, "team join lab ann");
+        var joined = _lab.Run(Root, join);
 
-        Assert.Equal($"note: ann's share of {Lab}/f with cem has ended", joined.Lines[^1]);
+        _lab.Run(Root, "user enable ann");
+        Assert.Contains($"note: ann's share of {Lab}/f with cem has ended", joined.Lines);
+        Assert.True(_lab.Reads(Ann, $"{Lab}/f"));
         Assert.Equal((false, true), (_lab.Reads(Cem, $"{Lab}/f"), _lab.Reads(Cem, $"{Top}/f")));
+    }
+
+    [Fact]
+    public void Rejoining_ends_a_share_whose_entry_was_moved_to_the_team_and_deleted_there()
+    {
+        Memory.Must(h => new Rename(h, Top, $"{Lab}/top", false), Ann);
+        var key = _lab.Remove(Bob, $"{Lab}/top");
+        _lab.Run(Root, "team leave lab ann");
+        _lab.Run(Root, "team join lab ann");
+
+        _lab.Run(Bob, $"recycle restore {key}");
+
+        Assert.Empty(_lab.Run(Ann, "share ls").Records);
+    }
+
+    [Theory]
+    [InlineData("user rm ann", "user add dan --uid=70000", "")]
+    [InlineData("user rm cem", "user add dan --uid=70002", "lab")]
+    [InlineData("team rm lab", "team add other bob --gid=70003", "cem")]
+    public void An_id_that_is_used_again_has_no_shares(string remove, string add, string remaining)
+    {
+        _lab.Run(Ann, $"share add {Top} --with=lab");
+        _lab.Run(Root, remove);
+
+        _lab.Run(Root, add);
+
+        Assert.Equal(remaining, string.Join(' ', _lab.Run(Root, "share ls --all").Records.Select(row => row["with"])));
     }
 
     [Fact]
@@ -154,14 +190,33 @@ public sealed class RecipientTests
     }
 
     [Theory]
-    [InlineData("d")]
-    [InlineData("d/large")]
-    public void A_move_into_a_share_must_fit_its_quota(string name)
+    [InlineData(true, "700", false)]
+    [InlineData(true, "755", true)]
+    [InlineData(false, "600", false)]
+    [InlineData(false, "644", true)]
+    public void A_forced_restore_renames_no_private_entry(bool isDirectory, string mode, bool isAllowed)
+    {
+        var key = _lab.Remove(Cem, $"{Top}/f");
+        if (isDirectory)
+            _lab.Mkdir(Ann, $"{Top}/f", mode);
+        else
+            _lab.Put(Ann, $"{Top}/f", mode);
+
+        Assert.Equal(isAllowed, _lab.Try(Cem, $"recycle restore {key} --force") is Report);
+        Assert.Equal(isAllowed ? 2 : 1, ((Listing)Memory.Do(h => new List(h, Top, "", false))).Entries.Length);
+    }
+
+    [Theory]
+    [InlineData("d", "--v=1000")]
+    [InlineData("d", "--i=2")]
+    [InlineData("d/large", "--v=1000")]
+    public void A_move_into_a_share_must_fit_its_quota(string name, string limit)
     {
         _lab.Mkdir(Cem, $"{Homes}/cem/d");
         Memory.Put($"{Homes}/cem/d/large", Cem, size: 5000);
+        _lab.Put(Cem, $"{Homes}/cem/d/second");
         _lab.Put(Cem, $"{Homes}/cem/small");
-        _lab.Run(Root, $"quota set --g=99 --v=1000 --p={Home}");
+        _lab.Run(Root, $"quota set --g=99 {limit} --p={Home}");
         Memory.Settle();
 
         var error = Memory.Refusal(h => new Rename(h, $"{Homes}/cem/{name}", $"{Top}/moved", false), Cem);

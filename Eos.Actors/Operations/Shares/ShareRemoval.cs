@@ -1,9 +1,8 @@
 using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
-using Eos.Operations;
 
-namespace Eos.Admin;
+namespace Eos.Operations;
 
 /// <summary>Removes shares, and keeps those from the time of snapshots in <see cref="ShareTable.Ended"/>.</summary>
 internal static class ShareRemoval
