@@ -16,6 +16,9 @@ internal static class AttributeKeys
     /// <summary>The uid of the user who has shared a directory, or one above it, for writing.</summary>
     public const string ShareOwner = "sys.share.owner";
 
+    /// <summary>Marks a private directory that was shared. Its new subdirectories are not private by default.</summary>
+    public const string ShareTop = "sys.share.top";
+
     /// <summary>The prefix of a Base64-encoded binary attribute value, as in EOS.</summary>
     public const string BinaryPrefix = "base64:";
 

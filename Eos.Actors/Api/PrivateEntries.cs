@@ -28,6 +28,10 @@ internal static class PrivateEntries
     public static bool IsPrivate(uint mode, ImmutableSortedDictionary<string, string> attributes) =>
         IsPrivate(mode) && !attributes.ContainsKey(InheritedKey);
 
+    /// <summary>Checks whether a directory outside POSIX trees marks the mode that subdirectories inherit.</summary>
+    public static bool MarksChildren(ImmutableSortedDictionary<string, string> attributes) =>
+        attributes.ContainsKey(InheritedKey) || attributes.ContainsKey(AttributeKeys.ShareTop);
+
     /// <summary>Returns the mode in which the group has the owner's permissions.</summary>
     public static uint ForTeam(uint mode) => mode | ((mode >> 3) & 0x38);
 }

@@ -90,6 +90,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The format from which a share's link can have a password, or be for uploads.</summary>
     public const int LinkOptionsFormat = 7;
 
+    /// <summary>The format from which a shared private directory has the attribute <c>sys.share.top</c>.</summary>
+    public const int ShareTopFormat = 7;
+
     /// <summary>The first format in which snapshots keep the last permissions of entries, and can be purged.</summary>
     public const int SnapshotPrivacyFormat = 7;
 

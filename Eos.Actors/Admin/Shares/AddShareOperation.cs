@@ -166,14 +166,13 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
                 ? await SetAsync(found, file.Parent, file.Entry.Name, AttributeKeys.ShareId, $"{share.Entry.Id}")
                 : null;
 
-        // Outside POSIX trees, only a marked directory passes the mark on to new subdirectories. Below another share,
-        // the mark would open the directory to that share too.
+        // The directory itself stays private, so that no share above it opens it.
         var directory = ((FoundDirectory)found).Record;
         var needsMark =
             !directory.IsPosix()
             && PrivateEntries.IsPrivate(directory.Mode, directory.Attributes)
-            && !await IsBelowShareAsync(found.Path);
-        if (needsMark && await SetAsync(found, directory.Id, "", PrivateEntries.InheritedKey, "1") is { } failed)
+            && Facts.Format >= Levels.ShareTopFormat;
+        if (needsMark && await SetAsync(found, directory.Id, "", AttributeKeys.ShareTop, "1") is { } failed)
             return failed;
         return
             share.IsWritable
@@ -181,19 +180,6 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
             && await new MovedTree(Facts, Context).SetShareOwnerAsync(found.Path, directory.Id, Who.Uid) is { } error
             ? Refuse(error)
             : null;
-    }
-
-    private async Task<bool> IsBelowShareAsync(EosPath path)
-    {
-        var shared = CurrentShares.Where(share => !share.IsUpload).Select(share => share.Entry).ToHashSet();
-        for (var above = path.Parent; !above.IsRoot; above = above.Parent)
-        {
-            var (place, end) = await ResolveDirectoryIdAsync(above);
-            if (end is not null || shared.Contains(new(IsFile: false, place.Directory.Value)))
-                return true;
-        }
-
-        return false;
     }
 
     private async Task<IFinal?> SetAsync(FoundEntry found, DirectoryId directory, string name, string key, string value)

@@ -232,7 +232,7 @@ public static class AttributeRules
                 DavRules.IsKey(key)
                 || ObjectAttributes.IsKey(key)
                 || key is PosixAcl.AccessKey or QuotaRules.EnforceKey or PrivateEntries.InheritedKey
-                || key == RecipientEntries.Key
+                || key is RecipientEntries.Key or AttributeKeys.ShareTop
             )
         );
         return EntryRoles.OfName(name) switch

@@ -50,7 +50,7 @@ public static class ChildRules
             (mode is null || c.IsModeInherited)
             && PrivateEntries.IsPrivate(seed.Mode)
             && facts.Format >= Levels.SharesFormat
-            && (parent.IsPosix() || parent.Attributes.ContainsKey(PrivateEntries.InheritedKey))
+            && (parent.IsPosix() || PrivateEntries.MarksChildren(parent.Attributes))
             && EntryRoles.OfName(c.Name).IsListed()
         )
             seed = seed with { Attributes = seed.Attributes.SetItem(PrivateEntries.InheritedKey, "1") };

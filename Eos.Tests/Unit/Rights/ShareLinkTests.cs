@@ -144,6 +144,30 @@ public sealed class ShareLinkTests
     }
 
     [Theory]
+    [InlineData(Home, true)]
+    [InlineData(Home, false)]
+    [InlineData("/eos/dev", true)]
+    [InlineData("/eos/dev", false)]
+    public void A_shared_private_directory_stays_closed_to_a_share_above_in_either_order(string place, bool isFirst)
+    {
+        var (outer, inner) = ($"{place}/outer", $"{place}/outer/inner");
+        _lab.Mkdir(Ann, outer, "700");
+        _lab.Mkdir(Ann, inner, "700");
+        string[] shares = [$"{inner} --with=bob", $"{outer} --with=cem"];
+
+        foreach (var share in isFirst ? shares : [shares[1], shares[0]])
+            _lab.Run(Ann, $"share add {share}");
+        _lab.Mkdir(Ann, $"{inner}/later");
+        _lab.Mkdir(Ann, $"{inner}/later/deeper");
+
+        Assert.All([$"{inner}/f", $"{inner}/later/deeper/f"], path =>
+        {
+            _lab.Put(Ann, path);
+            Assert.Equal((true, false), (_lab.Reads(Bob, path), _lab.Reads(Cem, path)));
+        });
+    }
+
+    [Theory]
     [InlineData($"{Top} --upload=0", Errno.Invalid)]
     [InlineData($"{Top} --upload=much", Errno.Invalid)]
     [InlineData($"{Top} --upload=1M --write", Errno.Invalid)]
