@@ -29,6 +29,8 @@ internal static class SecretRows
             return null;
         if (InstanceRows.NameOf(row).Section == AccountTable.UserSection)
             return AccountTable.RedactUser(value);
+        if (InstanceRows.NameOf(row).Section == ShareTable.Section)
+            return Share.Parse(new(row, value)).HasPassword ? null : value;
         if (!row.StartsWith(InstanceRows.Text, StringComparison.Ordinal))
             return IsSecret(InstanceRows.NameOf(row)) ? null : value;
 

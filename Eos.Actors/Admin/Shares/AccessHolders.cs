@@ -22,6 +22,9 @@ internal enum HolderKind
     /// <summary>Whoever presents a key that an ACL names. The key is a secret, so the row has no name.</summary>
     Key,
     User,
+
+    /// <summary>Callers who may have access, but cannot be determined.</summary>
+    Others,
 }
 
 /// <summary>A row of <c>permissions who</c>.</summary>
@@ -30,6 +33,11 @@ internal sealed record AccessHolder(HolderKind Kind, string Name, Rights Rights,
     /// <summary>The share that gives the access, or null.</summary>
     public Share? Share { get; init; }
 
+    /// <summary>The hard link that gives the access; empty if the caller cannot reach it, and null if none.</summary>
+    public string? OtherName { get; init; }
+
+    public static AccessHolder Unknown(string reason) => new(HolderKind.Others, "", Rights.Read | Rights.Write, reason);
+
     public static AccessHolder Of(Share share, Rights rights, UserBook users) =>
         share.Kind switch
         {
@@ -37,6 +45,13 @@ internal sealed record AccessHolder(HolderKind Kind, string Name, Rights Rights,
             ShareKind.Team => new(HolderKind.Team, users.Group(share.With), rights, "share") { Share = share },
             _ => new(HolderKind.Link, "", rights, "link") { Share = share },
         };
+
+    public bool IsUser(string name) => Kind == HolderKind.User && Name == name;
+
+    public bool AddsNothingTo(AccessHolder other) =>
+        (Kind, Name) == (other.Kind, other.Name)
+        && other.Rights.HasFlag(Rights)
+        && (Kind != HolderKind.Link || Share == other.Share);
 
     /// <summary>Names the holder in a sentence.</summary>
     public override string ToString() =>
@@ -48,6 +63,7 @@ internal sealed record AccessHolder(HolderKind Kind, string Name, Rights Rights,
             HolderKind.Team => $"team {Name}",
             HolderKind.Group => $"group {Name}",
             HolderKind.Key => "anyone with a key",
+            HolderKind.Others => "possibly others",
             _ => Name,
         };
 }
@@ -85,12 +101,14 @@ internal sealed class AccessHolders(
 
     public static string NameOf(AccessRule rule) => JsonNamingPolicy.KebabCaseLower.ConvertName($"{rule}");
 
-    /// <summary>Returns the rows, with the public ones first. Call it only once.</summary>
+    /// <summary>Returns the rows, with the public and unknown ones first. Call it only once.</summary>
     public async IAsyncEnumerable<AccessHolder> ListAsync()
     {
         var isServed = probe.CheckAccount(probe.Anonymous) is null;
         if (isServed && await TryClassAsync(HolderKind.Anonymous, "", probe.Anonymous) is { } anonymous)
             yield return anonymous;
+        if (probe.Statements.Any(statement => statement.Conditions.Any(VariesByRequest)))
+            yield return AccessHolder.Unknown("policy");
         await foreach (var row in ListSharesAsync())
             yield return Add(row);
 
@@ -126,10 +144,20 @@ internal sealed class AccessHolders(
                 _ => probe.Anonymous,
             };
             var trial = await TryAsync(recipient with { Link = share.Id });
-            var isOff = share.Kind == ShareKind.Link && !ShareLinks.AreEnabled(facts);
+            var isOff = share.Kind switch
+            {
+                ShareKind.Link => !ShareLinks.AreEnabled(facts),
+                ShareKind.User => probe.CheckAccount(recipient) is not null,
+                _ => false,
+            };
             yield return AccessHolder.Of(share, isOff ? default : trial.All, Users);
         }
     }
+
+    /// <summary>Checks for a condition that one trial cannot settle, such as an address or a header.</summary>
+    private static bool VariesByRequest(PolicyCondition condition) =>
+        condition.Key is not ("aws:userid" or "aws:username" or "aws:securetransport" or "s3:prefix")
+        && !condition.Key.StartsWith(PolicyCondition.ExistingTag, StringComparison.Ordinal);
 
     private AccessHolder Add(AccessHolder row)
     {
@@ -193,10 +221,15 @@ internal sealed class AccessHolders(
             var differing = unlisted | (trial.All ^ ListedFor(user, withShares: true));
             if (uid == probe.Owner.Uid)
                 yield return new(HolderKind.User, user.Name, trial.All, "owner");
+            else if (differing != default && unlisted == default && HasLeftShare(uid))
+                yield return new(HolderKind.User, user.Name, trial.All, "left");
             else if (differing != default)
                 yield return new(HolderKind.User, user.Name, trial.All, ReasonOf(trial, differing));
         }
     }
+
+    private bool HasLeftShare(uint uid) =>
+        shares.Exists(share => ShareTable.Of(facts.Instance()).LeftBy[share.Id].Contains(uid));
 
     /// <summary>Returns the rights that the rows so far promise to a user.</summary>
     private Rights ListedFor(VirtualIdentity user, bool withShares)

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using Eos.Api;
 using Eos.Identity;
 using Eos.Namespace;
 using Eos.Operations;
@@ -21,6 +19,8 @@ internal abstract class AccessOperation(AdminFacts admin, OperationFacts facts) 
 
     protected VirtualIdentity Requester { get; } = admin.Who;
 
+    protected AccessFinder Finder => field ??= new(Admin, Facts, Context);
+
     protected static string Summarize(IEnumerable<AccessHolder> holders)
     {
         var names = holders.OrderBy(holder => holder.Kind).Select(holder => $"{holder}").Distinct().ToList();
@@ -39,27 +39,7 @@ internal abstract class AccessOperation(AdminFacts admin, OperationFacts facts) 
         var (found, isHardLink) = (named, named is FoundFile { Record.IsHardLink: true });
         if (isHardLink || (follow && named is FoundFile { Record.IsLink: true }))
             (found, end) = await StatEntryAsync(path, follow: true);
-        if (end is not null)
-            return new(end);
-
-        var real = isHardLink ? named!.Path : found!.Path;
-        var directories = new List<DirectoryRecord>();
-        for (var depth = 0; depth < real.Names.Length; depth++)
-        {
-            (var above, end) = await GetCachedDirectoryAsync(real.Above(depth));
-            if (end is not null)
-                return new(end);
-            directories.Add(above.Record);
-        }
-
-        if (found is FoundDirectory directory)
-            directories.Add(directory.Record);
-        return new AccessProbe(Admin, Facts, Context)
-        {
-            Real = real,
-            Found = found!,
-            Directories = directories,
-        };
+        return end is null ? await Finder.FindProbeAsync(isHardLink ? named!.Path : found!.Path, found!) : new(end);
     }
 
     /// <summary>Checks whether the caller reaches the entry only through a share.</summary>
@@ -70,27 +50,32 @@ internal abstract class AccessOperation(AdminFacts admin, OperationFacts facts) 
     protected bool MaySeeHolders(AccessProbe probe) =>
         Who.IsRoot || (!IsRecipient(probe) && Decide(EntryAction.AddShare, probe.Found).IsAllowed);
 
-    protected async Task<AccessHolders> FindHoldersAsync(AccessProbe probe)
-    {
-        var entries = new List<(Owner Owner, ImmutableSortedDictionary<string, string> Attributes)>();
-        foreach (var directory in probe.Directories.Append(probe.Directory))
-            entries.Add((directory.Owner, await EffectiveAsync(directory)));
-        if (probe.File is { } file)
-            entries.Add((file.Owner, file.Attributes));
-        return new(probe, entries, [.. CurrentShares.Where(share => probe.PathOf(share) is not null)], Facts);
-    }
-
-    /// <summary>Returns those who have access to the entry, other than its owner.</summary>
+    /// <summary>Returns those who have access, other than the caller or, if root asks, the entry's owner.</summary>
     protected async Task<List<AccessHolder>> ListOthersAsync(AccessProbe probe)
     {
-        var (holders, others) = (await FindHoldersAsync(probe), new List<AccessHolder>());
-        await foreach (var holder in holders.ListAsync())
+        var self = Admin.Users.User(Requester.IsRoot ? probe.Owner.Uid : Requester.Uid);
+        var others = new List<AccessHolder>();
+        await foreach (var holder in Finder.ListAsync(probe))
         {
-            if (holder.Rights != default && holder.Reason != "owner")
+            if (holder.Rights != default && !holder.IsUser(self))
                 others.Add(holder);
         }
 
         return others;
+    }
+
+    /// <summary>Returns the recipients of those of the shares that are active.</summary>
+    protected async Task<List<AccessHolder>> ListRecipientsAsync(IEnumerable<Share> shares)
+    {
+        var recipients = new List<AccessHolder>();
+        foreach (var share in shares)
+        {
+            if (await FindStateAsync(share) is { Path: not null })
+                recipients.Add(AccessHolder.Of(share, default, Admin.Users));
+            Context.NoteProgress();
+        }
+
+        return recipients;
     }
 
     /// <summary>Returns those of the shares that are on a directory or below it, and none for a file.</summary>
@@ -118,17 +103,17 @@ internal abstract class AccessOperation(AdminFacts admin, OperationFacts facts) 
         var records = new List<AdminRecord>();
         await foreach (var holder in holders)
         {
-            var share = holder.Share;
+            var share = holder.OtherName is null ? holder.Share : null;
             var state = share is null ? new State("", null) : await FindStateAsync(share);
             var isUpload = share is { IsUpload: true } && state.Path is not null && share.Entry == EntryOf(probe.Found);
             records.Add(
                 AdminRecord
                     .Empty.Add("kind", $"{holder.Kind}".ToLowerInvariant())
                     .Add("with", holder.Name)
-                    .Add("access", isUpload ? "upload" : NameOf(holder.Rights))
+                    .Add("access", isUpload && ShareLinks.AreEnabled(Facts) ? "upload" : AccessOf(holder))
                     .Add("reason", holder.Reason)
                     .Add("id", share?.Id ?? "")
-                    .Add("path", share is null ? "" : $"{probe.PathOf(share)}")
+                    .Add("path", share is null ? holder.OtherName ?? "" : $"{probe.PathOf(share)}")
                     .Add("owner", share is null ? "" : Admin.Users.User(share.Owner))
                     .Add("expires", (ulong)(share?.Expires ?? 0))
                     .Add("state", state.Name)
@@ -138,12 +123,13 @@ internal abstract class AccessOperation(AdminFacts admin, OperationFacts facts) 
         return records;
     }
 
-    private static string NameOf(Rights rights) =>
-        rights switch
+    private static string AccessOf(AccessHolder holder) =>
+        holder switch
         {
-            Rights.Read => "read",
-            Rights.Write => "write-only",
-            _ => rights == default ? "none" : "write",
+            { Kind: HolderKind.Others } => "unknown",
+            { Rights: Rights.Read } => "read",
+            { Rights: Rights.Write } => "write-only",
+            _ => holder.Rights == default ? "none" : "write",
         };
 
     private static AdminFacts Elevate(AdminFacts given)

@@ -39,6 +39,12 @@ internal sealed class AccessProbe(AdminFacts admin, OperationFacts facts, IOpera
 
     public Owner Owner => File?.Owner ?? Directory.Owner;
 
+    public bool HasHardLinks => Found.Path.Role == EntryRole.HardLinkTarget;
+
+    /// <summary>The statements of the bucket policies on the path.</summary>
+    public IEnumerable<PolicyStatement> Statements =>
+        Directories.SelectMany(directory => BucketPolicy.Of(directory)?.Statements ?? []);
+
     public VirtualIdentity Anonymous => VirtualIdentity.Nobody(admin.Who.Host, admin.Who.App);
 
     /// <summary>Returns the identity that a user would have after a login from the caller's host.</summary>
@@ -81,12 +87,28 @@ internal sealed class AccessProbe(AdminFacts admin, OperationFacts facts, IOpera
     /// <summary>Returns the verdict for S3 if a bucket policy or grant decides, or else null.</summary>
     public async Task<Verdict?> DecideForS3Async(VirtualIdentity user, ProbedAction probed)
     {
-        if (probed.S3 is not var (action, right) || Directories.Count == 1)
+        if (probed.S3 is null || Directories.Count == 1)
             return null;
-        var shared = Directories.FindLastIndex(one =>
-            one.Attributes.ContainsKey(BucketPolicy.Key) || one.Attributes.ContainsKey(GrantRules.BucketKey)
-        );
-        var depth = shared >= 0 ? shared : Directories.Count - 1;
+
+        // A bucket can be inside another, and a request is checked only against the one that it names.
+        var buckets = Enumerable
+            .Range(0, Directories.Count)
+            .Where(depth => Directories[depth].Attributes.Keys.Any(key => key is BucketPolicy.Key or GrantRules.BucketKey))
+            .DefaultIfEmpty(Directories.Count - 1);
+        var verdict = default(Verdict?);
+        foreach (var depth in buckets)
+        {
+            verdict = await DecideInBucketAsync(user, probed, depth) ?? verdict;
+            if (verdict is { IsAllowed: true })
+                break;
+        }
+
+        return verdict;
+    }
+
+    private async Task<Verdict?> DecideInBucketAsync(VirtualIdentity user, ProbedAction probed, int depth)
+    {
+        var (action, right) = probed.S3!.Value;
         var bucket = Directories[depth];
         var key = string.Concat(Real.Names[depth..].Select(name => $"{name}/"));
         key = File is null ? key : key.TrimEnd('/');
@@ -109,10 +131,18 @@ internal sealed class AccessProbe(AdminFacts admin, OperationFacts facts, IOpera
             || user.Uid == bucket.Owner.Uid
             || GrantOperation.GranteeOf(user, bucket, verdict.Rule, grant, facts) is not { } grantee
         )
-            return null;
+            return await DecideWithoutGrantAsync(user, probed);
 
         var ofGrantee = await FindObstacleAsync(grantee) ?? await DecideAsync(grantee, probed);
         return ofGrantee.IsAllowed ? verdict : ofGrantee;
+    }
+
+    /// <summary>Returns a verdict if the Deny of another bucket, which S3 does not check, is all that stops a user.</summary>
+    private async Task<Verdict?> DecideWithoutGrantAsync(VirtualIdentity user, ProbedAction probed)
+    {
+        if (Statements.All(statement => statement.Allows) || await DecideAsync(user, probed) is { IsAllowed: true })
+            return null;
+        return await DecideAsync(user with { Proof = Proof.AccessKey }, probed) is { IsAllowed: true } own ? own : null;
     }
 
     private UserView ViewOf(VirtualIdentity user) => new(admin.Request.Head, user, facts, context);

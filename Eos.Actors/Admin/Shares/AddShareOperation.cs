@@ -61,10 +61,12 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
                 ? Refuse(not.Refusal)
                 : new Unknown(Op, "the metadata store does not respond");
 
+        share = FindSame(instance, share) ?? share;
+        Facts.LogAccess(ShareLog.Describe("add", [share], Who, Admin.Users));
         var opener = new TreeOpener(Admin.Request.Head, Who, Facts, Context) { Handling = PrivateHandling.FindFirst };
         if (!share.IsUpload)
             await opener.RunAsync(found.Path);
-        var record = RecordOf(FindSame(instance, share) ?? share, state);
+        var record = RecordOf(share, state);
         return new Report(Op, [record], [.. Describe(record, share), .. NoteOf(opener, found.Path)]);
     }
 

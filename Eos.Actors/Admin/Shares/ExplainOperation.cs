@@ -71,7 +71,7 @@ internal sealed class ExplainOperation(AdminFacts admin, OperationFacts facts) :
 
         if (seesShares && !isLink)
         {
-            var holders = await FindHoldersAsync(probe);
+            var holders = await Finder.FindHoldersAsync(probe);
             records.AddRange(await RecordsOfAsync(probe, holders.ListSharesAsync()));
         }
 
@@ -100,7 +100,7 @@ internal sealed class ExplainOperation(AdminFacts admin, OperationFacts facts) :
     private async Task<Verdict> ExplainAsync(AccessProbe probe, VirtualIdentity user, ProbedAction probed)
     {
         var verdict = await probe.DecideAsync(user, probed);
-        if (verdict is { IsAllowed: false, Rule: AccessRule.None } && probe.Found.Path.Role == EntryRole.HardLinkTarget)
+        if (verdict is { IsAllowed: false, Rule: AccessRule.None } && probe.HasHardLinks)
             return verdict with { Rule = AccessRule.HardLink };
         if (!verdict.IsAllowed || probed.Action != EntryAction.AddShare)
             return verdict;

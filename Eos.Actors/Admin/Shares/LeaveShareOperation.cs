@@ -22,7 +22,7 @@ internal sealed class LeaveShareOperation(AdminFacts admin, OperationFacts facts
             entry = EntryOf(found);
         }
 
-        return await ChangeInstanceAsync(now => Leave(now, entry))
+        return await ChangeSharesAsync(now => Leave(now, entry))
             ?? new Report(Op, [], [$"success: left {Admin.Word(0)}"]);
     }
 
@@ -40,7 +40,7 @@ internal sealed class LeaveShareOperation(AdminFacts admin, OperationFacts facts
         if (withTeams.Count > 0 && Facts.Format < Levels.LeftSharesFormat)
             return Revision.Refuse(Errno.NotSupported, "leaving a team's share needs 'eos upgrade finish' first");
 
-        var note = $"share leave {string.Join(' ', shares.Select(share => share.Id))} by {Who.Name}";
+        var note = ShareLog.Describe("leave", shares, Who, Admin.Users);
         var revision = Revision.None with { Note = note };
         foreach (var id in withTeams.Select(share => share.Id))
             revision = revision.And(ShareTable.LeftSection, id, string.Join(' ', table.LeftBy[id].Append(Who.Uid)));

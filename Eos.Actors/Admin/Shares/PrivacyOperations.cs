@@ -25,6 +25,7 @@ internal sealed class OpenToSharesOperation(AdminFacts admin, OperationFacts fac
             return Refuse(error);
 
         var readers = await NameReadersAsync();
+        Facts.LogAccess(PlainText.OneLine($"share open by {Requester.Name}: {path} to {readers}"));
         return new Report(Op, [], [$"success: opened {path}", $"note: open to {readers}", .. NoteOf(opener, path)]);
     }
 
@@ -34,22 +35,22 @@ internal sealed class OpenToSharesOperation(AdminFacts admin, OperationFacts fac
         if (end is not null || !MaySeeHolders(probe))
             return "everybody with whom its directory is shared, links included";
 
+        // The shares of other users may have been inactive, and that of a subdirectory covers what was private in it.
+        var widened = CurrentShares.Where(share =>
+            !share.IsUpload
+            && probe.PathOf(share) is null
+            && (share.Owner != probe.Owner.Uid || (Admin.Has("all") && !share.Entry.IsFile))
+        );
+        var below = await FindWithinAsync(probe, widened);
         var others = await ListOthersAsync(probe);
-        if (Admin.Has("all"))
-        {
-            // The share of a subdirectory now covers what was private in it.
-            var ofTrees = CurrentShares.Where(share => share is { Entry.IsFile: false, IsUpload: false });
-            var below = await FindWithinAsync(probe, ofTrees.Where(share => probe.PathOf(share) is null));
-            others.AddRange(below.Select(share => AccessHolder.Of(share, default, Admin.Users)));
-        }
-
+        others.AddRange(await ListRecipientsAsync(below));
         return others.Count > 0 ? Summarize(others) : "nobody else until it is shared";
     }
 }
 
 /// <summary>
 /// Implements <c>share close PATH</c>, which makes an entry private, and ends its shares and those of its owner below
-/// it. The shares of other users below it become inactive, because they can no longer enter. Safe to repeat.
+/// it. The shares of other users below it become inactive if they can no longer enter. Safe to repeat.
 /// </summary>
 internal sealed class CloseToSharesOperation(AdminFacts admin, OperationFacts facts) : AccessOperation(admin, facts)
 {
@@ -74,17 +75,19 @@ internal sealed class CloseToSharesOperation(AdminFacts admin, OperationFacts fa
         (probe, end) = await FindProbeAsync();
         if (end is not null)
             return end;
-        var below = await FindWithinAsync(probe, CurrentShares.Where(share => share.Owner == probe.Owner.Uid));
+        var below = await FindWithinAsync(probe, CurrentShares);
+        var ofOwner = below.Where(share => share.Owner == probe.Owner.Uid).Select(share => share.Id).ToHashSet();
         var entry = EntryOf(probe.Found);
-        if (await ChangeInstanceAsync(now => EndShares(now, IsEnded)) is { } failed)
+        if (await ChangeSharesAsync(now => EndShares(now, IsEnded)) is { } failed)
             return failed;
 
         // This node may not have received the new configuration yet.
         var others = (await ListOthersAsync(probe)).FindAll(holder => holder.Share is null || !IsEnded(holder.Share));
+        others.AddRange(await ListRecipientsAsync(below.Where(share => !IsEnded(share))));
         string[] note = others.Count > 0 ? [$"note: still open to {Summarize(others)}; see 'eos permissions who'"] : [];
         return new Report(Op, [], [$"success: closed {probe.Real}", .. note]);
 
-        bool IsEnded(Share share) => share.Entry == entry || below.Exists(one => one.Id == share.Id);
+        bool IsEnded(Share share) => share.Entry == entry || ofOwner.Contains(share.Id);
     }
 
     private static uint PrivateModeOf(AccessProbe probe)

@@ -20,7 +20,7 @@ internal sealed class RemoveShareOperation(AdminFacts admin, OperationFacts fact
             return end;
 
         // The shares are chosen from the latest configuration, which this node may not have received yet.
-        return await ChangeInstanceAsync(now =>
+        return await ChangeSharesAsync(now =>
             ShareTable.Of(now).All.Where(isChosen).ToList() is [_, ..] shares
                 ? ShareRemoval.AddTo(
                     Revision.None with

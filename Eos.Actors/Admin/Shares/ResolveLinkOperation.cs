@@ -1,5 +1,6 @@
 using Eos.Api;
 using Eos.Identity;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Operations;
 using static Eos.Gateway.GatewayProtocol;
@@ -32,6 +33,11 @@ internal sealed class ResolveLinkOperation(AdminFacts admin, OperationFacts fact
         if (!share.IsUpload || found is not FoundDirectory { Counts: var counts })
             return end ?? Refuse(ShareLinks.Invalid);
 
+        // Otherwise the link could refill all that was removed from the directory, on top of its limit.
+        var usage = ShareLink.UsageOf(counts.Files, counts.Bytes);
+        if (usage < share.InitialUsage && await ChangeInstanceAsync(now => CountFrom(usage, share, now)) is { } failed)
+            return failed;
+
         // An error for a name in use would tell the sender what the directory contains.
         if ((await StatEntryAsync(directory.Child(name))).End is null)
         {
@@ -43,7 +49,15 @@ internal sealed class ResolveLinkOperation(AdminFacts admin, OperationFacts fact
         var record = AdminRecord
             .Empty.Add("path", path)
             .Add("token", ShareLinks.UploadTokenOf(share, path, Facts))
-            .Add("left", share.BytesLeft(ShareLink.UsageOf(counts.Files, counts.Bytes)));
+            .Add("left", share.BytesLeft(usage));
         return new Report(Op, [record], []);
+    }
+
+    private Revision CountFrom(ulong usage, Share share, InstanceState instance)
+    {
+        if (ShareTable.Of(instance).Find(share.Id, Facts.Now) is not { } stored || stored.InitialUsage <= usage)
+            return Revision.None;
+        var changed = Revision.Set(ShareTable.Section, share.Id, (stored with { InitialUsage = usage }).Write());
+        return changed with { Note = $"upload link {share.Id}: its directory has shrunk to {usage} bytes" };
     }
 }

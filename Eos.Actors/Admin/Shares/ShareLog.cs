@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Admin;
 
-/// <summary>Writes who has shared what with whom for the change log, without a link's code or password.</summary>
+/// <summary>Writes who has shared what with whom for the logs, without a link's code or password.</summary>
 internal static class ShareLog
 {
     public static string Describe(string verb, List<Share> shares, VirtualIdentity who, UserBook users)

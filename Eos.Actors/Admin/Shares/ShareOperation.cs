@@ -1,5 +1,6 @@
 using Eos.Api;
 using Eos.Identity;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Operations;
@@ -42,6 +43,16 @@ internal abstract class ShareOperation(AdminFacts admin, OperationFacts facts)
     {
         var (path, end) = await ParseAsync(admin.Word(0));
         return end is null ? await StatEntryAsync(path, follow: true) : new(end);
+    }
+
+    /// <summary>Changes the configuration, and repeats the change log's note in the node's log.</summary>
+    protected async Task<IFinal?> ChangeSharesAsync(Func<InstanceState, Revision> revise)
+    {
+        var revision = Revision.None;
+        var failure = await ChangeInstanceAsync(now => revision = revise(now));
+        if (failure is null && revision.Note.Length > 0)
+            Facts.LogAccess(revision.Note);
+        return failure;
     }
 
     /// <summary>Decides on an action on the entry itself.</summary>
@@ -124,7 +135,7 @@ internal abstract class ShareOperation(AdminFacts admin, OperationFacts facts)
             .Add("expires", (ulong)share.Expires)
             .Add("direction", share.Owner != Who.Uid && IsWithCaller(share) ? "in" : "out")
             .Add("state", state.Name)
-            .Add("url", share.Kind == ShareKind.Link && share.Owner == Who.Uid ? UrlOf(share) : "")
+            .Add("url", share.Kind == ShareKind.Link && share.Owner == Who.Uid && !admin.Has("all") ? UrlOf(share) : "")
             .Add("password", share.HasPassword ? "yes" : "no")
             .Add("limit", share.UploadLimit);
     }

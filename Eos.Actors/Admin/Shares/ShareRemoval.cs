@@ -45,6 +45,7 @@ internal static class ShareRemoval
         var earlier = ShareTable.Of(instance).Ended;
         var kept = shares
             .Select(share => share.HasExpired(facts.Now) ? share : share with { Expires = facts.Now.Seconds })
+            .Select(share => share with { PasswordHash = "" })
             .Concat(earlier)
             .Where(share => times.Exists(time => share.Created <= time && time < share.Expires))
             .OrderByDescending(share => share.Expires)

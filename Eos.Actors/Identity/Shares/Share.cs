@@ -44,7 +44,7 @@ internal sealed record Share(
     /// <summary>The bytes by which an upload link lets its directory grow, or 0 for any other share.</summary>
     public ulong UploadLimit { get; init; }
 
-    /// <summary>The usage of an upload link's directory when the link was made, in bytes.</summary>
+    /// <summary>The lowest usage that an upload link has seen in its directory, in bytes.</summary>
     public ulong InitialUsage { get; init; }
 
     public bool HasPassword => PasswordHash.Length > 0;

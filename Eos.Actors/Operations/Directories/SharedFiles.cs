@@ -153,10 +153,18 @@ internal sealed class SharedFiles(DirectorySession session)
             yield break;
 
         var names = SharedNames.Of(home.File.File);
-        foreach (var name in names.Local.Where(name => home.Directory != directory || name != link.Name))
-            if (await session.AscendAsync(home.Directory, new([name])) is { } path)
+        var local = home.Directory == directory ? names.Local.Remove(link.Name) : names.Local;
+        await foreach (var path in FindPathsAsync(home.Directory, new(local, names.Remote.Remove(link.File.Id))))
+            yield return path;
+    }
+
+    /// <summary>Returns the paths of a file's names.</summary>
+    public async IAsyncEnumerable<EosPath> FindPathsAsync(DirectoryId home, SharedNames names)
+    {
+        foreach (var name in names.Local)
+            if (await session.AscendAsync(home, new([name])) is { } path)
                 yield return path;
-        foreach (var id in names.Remote.Remove(link.File.Id))
+        foreach (var id in names.Remote)
         {
             if (await session.ReadSpotAsync(NamespaceIndex.Files, NamespaceIndex.Key(id)) is not { } spot)
                 continue;

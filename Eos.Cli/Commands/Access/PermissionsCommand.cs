@@ -93,6 +93,8 @@ internal static class PermissionsCommand
 
         if (row.ValueOf("id") is [_, ..] id)
             reason += $" {id} of {row.ValueOf("path")} by {row.ValueOf("owner")}";
+        else if (row.ValueOf("path") is [_, ..] path)
+            reason += $" {path}";
         if (row.ValueOf("expires") != "0")
             reason += $" until {ShareCommand.DateOf(row.ValueOf("expires"))}";
         if (row.ValueOf("state") is not ("" or "active"))
@@ -101,6 +103,7 @@ internal static class PermissionsCommand
         {
             "anonymous" => "anyone, without a login",
             "users" => "all users",
+            "others" => "possibly others",
             "link" or "key" => $"anyone with the {kind}",
             _ => $"{kind} {row.ValueOf("with")}",
         };

@@ -150,6 +150,6 @@ internal static class ConsoleAccess
 
     /// <param name="Readable">Whether the caller can read the entry.</param>
     /// <param name="Open">Whether every user can read it.</param>
-    /// <param name="Visibility"><c>private</c>, <c>shared</c> or <c>public</c>, or empty if it is unknown.</param>
+    /// <param name="Visibility">The summary of <c>permissions who</c>, or empty if the caller gets none.</param>
     private sealed record Access(string Name, string User, bool Readable, bool Open, string Acl, string Visibility);
 }

@@ -29,6 +29,11 @@ public sealed class GuideLinkTests(GuideNode node) : IClassFixture<GuideNode>
         await AssertStatusAsync(200, "-b jar $LOCKED/report.txt");
         await node.RunAsync($"eos share rm {Home}/project --link");
         await AssertStatusAsync(403, "-b jar $LOCKED/report.txt");
+
+        var shared = $@"\w+ by ann: {Home}/project with anyone with a link";
+        Assert.Matches($"(?s)share add {shared}.*failed login.*share rm {shared}", node.Log);
+        Assert.DoesNotContain((await node.RunAsync("printf %s $LOCKED"))[^10..], node.Log);
+        Assert.DoesNotContain(Password, node.Log);
     }
 
     [CurlFact]
@@ -41,6 +46,7 @@ public sealed class GuideLinkTests(GuideNode node) : IClassFixture<GuideNode>
         await AssertStatusAsync(403, $"{link}/notes.txt", $"{link}/missing", $"{link}?zip");
         await AssertStatusAsync(405, $"-X DELETE {link}/notes.txt", $"-X PROPFIND {link}");
         await AssertStatusAsync(400, $"-T notes.txt {link}/.profile", $"-T notes.txt {link}/sub/f");
+        await AssertStatusAsync(400, $"-T notes.txt {link}/sub%2Ff");
         await AssertStatusAsync(411, $"-T - {link}/stream < notes.txt");
         Assert.DoesNotContain("notes", await node.RunAsync($"{Curl} -f {link}"));
 
@@ -78,11 +84,13 @@ public sealed class GuideLinkTests(GuideNode node) : IClassFixture<GuideNode>
             await tab.Page.TypeAsync("[name=password]", $"{typed}\n");
             await navigation;
             await tab.SeesAsync(shown);
+            await tab.CaptureAsync(typed == Password ? "link-upload" : "link-password");
         }
         await (await tab.Page.QuerySelectorAsync("input")).UploadFileAsync($"{local}/.hidden", $"{local}/{name}");
 
         Assert.Contains(name, await tab.SeesAsync("Uploaded", "table"));
         await tab.SeesAsync("leading dot", ".error");
+        await tab.CaptureAsync("link-uploaded");
         Assert.Equal(GuideNode.Notes, await node.RunAsync($"eos cat '{Home}/photos/{name}'"));
         Assert.Empty(tab.Faults);
     }

@@ -82,6 +82,15 @@ internal sealed class LabInMemory
         Eos.ClearPathCache();
     }
 
+    /// <summary>Gives a directory a bucket policy with one statement, which has the given JSON fields.</summary>
+    public void SetPolicy(string path, string fields)
+    {
+        var attributes = NoOptions.Add(BucketPolicy.Key, $$"""{"Statement":[{ {{fields}} }]}""");
+        var request = new ChangeAttributes(Eos.Head(), path, attributes, "", false);
+        var root = RecycleBin.Keeper with { Proof = Proof.AccessKey };
+        Assert.IsType<Done>(Eos.Do(new OwnershipOperation(request, root, Eos.Facts).RunAsync));
+    }
+
     /// <summary>Removes a file or tree, and returns its restore key.</summary>
     public string Remove(uint uid, string path) =>
         Assert.IsType<TreeDone>(Eos.Do(head => new RemoveTree(head, path), uid)).RestoreKey;

@@ -85,6 +85,59 @@ public sealed class AccessHolderTests
     }
 
     [Fact]
+    public void A_member_who_has_left_a_teams_share_is_an_exception_to_it()
+    {
+        var id = _lab.Run(Ann, $"share add {Top} --with=lab").Records[0]["id"];
+
+        _lab.Run(Bob, $"share leave {id}");
+
+        Assert.Equal(["user ann write owner", "team lab read share", "user bob none left"], Holders($"{Top}/f"));
+    }
+
+    [Theory]
+    [InlineData($"{Data}/link", "team lab read hard-link", true)]
+    [InlineData($"{Homes}/bob/link", "user bob read hard-link", false)]
+    public void Another_hard_link_counts_and_is_named_if_the_caller_can_reach_it(string link, string row, bool isNamed)
+    {
+        _lab.Eos.Must(h => new MountProtocol.MakeHardLink(h, $"{Top}/f", link));
+
+        Assert.True(_lab.Reads(Bob, link));
+        Assert.Equal(["user ann write owner", row], Holders($"{Top}/f"));
+        Assert.Equal(isNamed ? link : "", _lab.Run(Ann, $"permissions who {Top}/f").Records[^1]["path"]);
+        Assert.Equal("shared", VisibilityOf($"{Top}/f"));
+
+        Assert.Single(_lab.Run(Ann, $"share close {Top}/f").Lines);
+        Assert.Equal((false, "private"), (_lab.Reads(Bob, link), VisibilityOf($"{Top}/f")));
+    }
+
+    [Theory]
+    [InlineData(1, "public")]
+    [InlineData(8, "unknown")]
+    public void A_file_with_a_name_below_a_link_is_never_marked_private(int links, string visibility)
+    {
+        _lab.Run(Ann, $"share add {Sub} --link");
+        foreach (var number in Enumerable.Range(0, links))
+            _lab.Eos.Must(h => new MountProtocol.MakeHardLink(h, $"{Sub}/f", $"{Top}/{number}"), Ann);
+
+        Assert.Equal(visibility, VisibilityOf($"{Top}/0"));
+        Assert.Equal(["user ann write owner", "link  read hard-link"], Holders($"{Top}/0"));
+    }
+
+    [Fact]
+    public void A_policy_for_other_hosts_or_only_for_objects_is_not_reported_as_private()
+    {
+        const string allow = """ "Effect":"Allow","Principal":"*","Action":"s3:GetObject","Resource":"arn:aws:s3:::top/*" """;
+        const string condition = """ "Condition":{"IpAddress":{"aws:SourceIp":"192.0.2.0/24"}} """;
+
+        _lab.SetPolicy(Top, $"{allow},{condition}");
+        Assert.Equal(["user ann write owner", "others  unknown policy"], Holders($"{Top}/f"));
+        Assert.Equal("unknown", VisibilityOf($"{Top}/f"));
+
+        _lab.SetPolicy(Top, allow);
+        Assert.Equal(("unknown", "public"), (VisibilityOf(Top), VisibilityOf($"{Top}/f")));
+    }
+
+    [Fact]
     public void Bucket_policies_and_grants_are_listed()
     {
         var bucket = new BucketInMemory();
@@ -151,6 +204,38 @@ public sealed class AccessHolderTests
         Assert.Equal("private", VisibilityOf(Sub));
         Assert.Equal([true, false, false], new[] { Ann, Bob, Cem }.Select(uid => _lab.Reads(uid, $"{Sub}/f")));
         Assert.Equal(Top, Assert.Single(_lab.Run(Ann, "share ls").Records)["path"]);
+    }
+
+    [Fact]
+    public void Closing_names_a_share_below_that_stays_and_opening_a_link_that_resumes()
+    {
+        _lab.Run(Root, $"share add {Data}/f --with=cem");
+        _lab.Run(Bob, $"share add {Data}/f --link");
+
+        Assert.StartsWith("note: still open to cem;", _lab.Run(Ann, $"share close {Data}").Lines[^1]);
+        Assert.Equal("note: open to anyone with a link, team lab, cem", _lab.Run(Ann, $"share open {Data}").Lines[1]);
+    }
+
+    [Theory]
+    [InlineData("644")]
+    [InlineData("600")]
+    public void Closing_what_a_recipient_has_created_closes_it_to_him(string mode)
+    {
+        _lab.Run(Ann, $"share add {Top} --with=cem --write");
+        _lab.Put(Cem, $"{Top}/his", mode);
+
+        Assert.Single(_lab.Run(Ann, $"share close {Top}/his").Lines);
+
+        Assert.False(_lab.Reads(Cem, $"{Top}/his"));
+    }
+
+    [Fact]
+    public void The_list_of_all_links_has_not_even_the_callers_own_code()
+    {
+        var signature = SignatureOf(_lab.Run(Root, $"share add {Top} --link"));
+
+        Assert.Equal("", Assert.Single(_lab.Run(Root, "share ls --all").Records)["url"]);
+        Assert.Equal(signature, SignatureOf(_lab.Run(Root, "share ls")));
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using Eos.Api;
 using Eos.Fst;
+using Eos.Host;
 using Eos.Host.Http;
 using Eos.Identity;
 using Eos.Kernel;
@@ -119,6 +120,21 @@ public sealed class ShareLinkTests
         foreach (var name in Eos.Ls(Top))
             _lab.Remove(Ann, $"{Top}/{name}");
         Assert.Equal("100000", Resolve(upload)["left"]);
+        Eos.Put($"{Top}/a", Ann, size: 60_000);
+        Assert.Equal("36000", Resolve(upload)["left"]);
+    }
+
+    [Fact]
+    public void A_backup_on_the_data_disks_has_no_link_with_a_password()
+    {
+        Add($"{Top} --password={Hash}");
+        var plain = ShareLink.IdOf(Add($"{Top} --link"));
+
+        var kept = Eos
+            .Instance.State.Section(ShareTable.Section)
+            .Where(row => SecretRows.Redact($"instance/v/{ShareTable.Section}:{row.Key}", row.Value) is not null);
+
+        Assert.Equal(plain, Assert.Single(kept).Key);
     }
 
     [Fact]
