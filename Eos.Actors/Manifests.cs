@@ -34,6 +34,7 @@ public static class Manifests
         .. TreeProtocol.Manifests,
         .. TreeSnapshotProtocol.Manifests,
         RestoreEntry.Manifest,
+        VacateLink.Manifest,
         .. TreeSnapshotSpaceProtocol.Manifests,
         .. OpenStateProtocol.Manifests,
         .. HardLinkProtocol.Manifests,

@@ -246,6 +246,7 @@ internal sealed class AttributeRequests(MountContext mount, OpenFiles files)
 
     private async Task ChangeAsync(Node node, FuseRequest request, AttributeChange wanted)
     {
+        wanted = wanted.ForStored(node.Stored);
         if (!node.IsRemoved)
             await StoreAsync(node, request, wanted);
         if (wanted.ApplyTo(node.Stored) is var changed && changed != node.Stored)
@@ -268,10 +269,8 @@ internal sealed class AttributeRequests(MountContext mount, OpenFiles files)
         if (wanted.Mode is { } mode && !isLink)
         {
             var bits = (mode & Node.PermissionBits) | ((now.Mode & Inherits) == 0 ? NoInheritance : 0);
-            await AskAsync(
-                (head, path) =>
-                    new ChangeMode(head, path, bits) { SetIds = (mode & Api.SetIds.Both) | Api.SetIds.Exact }
-            );
+            var flags = (mode & Api.SetIds.Both) | Api.SetIds.Exact | (wanted.StaysOpen ? Api.SetIds.StaysOpen : 0);
+            await AskAsync((head, path) => new ChangeMode(head, path, bits) { SetIds = flags });
         }
 
         if ((wanted.Accessed ?? wanted.Modified) is not null)
@@ -315,6 +314,9 @@ internal sealed class AttributeRequests(MountContext mount, OpenFiles files)
         /// <summary>The limit of a 64-bit nanosecond timestamp, which covers the years 1678 to 2262.</summary>
         private const long MaxSeconds = (long.MaxValue / 1_000_000_000) - 1;
 
+        /// <summary>Whether the mode stays marked as inherited.</summary>
+        public bool StaysOpen { get; private init; }
+
         public static AttributeChange Read(FuseRequest request)
         {
             var fields = (Fields)request.U64();
@@ -347,6 +349,12 @@ internal sealed class AttributeRequests(MountContext mount, OpenFiles files)
                         : Mode,
             };
 
+        /// <summary>Leaves out the permissions that the mount only shows, which <c>chmod u+w</c> sends back.</summary>
+        public AttributeChange ForStored(Entry entry) =>
+            entry.IsModeInherited && Mode is { } mode && Api.PrivateEntries.FromShown(mode, entry.Attributes.Mode) is { } kept
+                ? this with { Mode = kept, StaysOpen = true }
+                : this;
+
         public Entry ApplyTo(Entry entry)
         {
             var old = entry.Attributes;
@@ -361,7 +369,7 @@ internal sealed class AttributeRequests(MountContext mount, OpenFiles files)
                     old.Extended
                 ),
                 SetIds = (Mode & Api.SetIds.Both) ?? entry.SetIds,
-                IsModeInherited = entry.IsModeInherited && Mode is null,
+                IsModeInherited = entry.IsModeInherited && (Mode is null || StaysOpen),
                 Accessed = Accessed ?? entry.Accessed,
             };
         }

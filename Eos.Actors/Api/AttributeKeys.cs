@@ -16,6 +16,9 @@ internal static class AttributeKeys
     /// <summary>The uid of the user who has shared a directory, or one above it, for writing.</summary>
     public const string ShareOwner = "sys.share.owner";
 
+    /// <summary>The uids of the share's owner and of the recipient who created an entry in it.</summary>
+    public const string CreatedFor = "sys.eos.created-for";
+
     /// <summary>The prefix of a Base64-encoded binary attribute value, as in EOS.</summary>
     public const string BinaryPrefix = "base64:";
 

@@ -16,7 +16,9 @@ internal static class PrivateEntries
         "private entries stay closed to the team; their owner opens them with 'eos share open --all PATH'";
 
     private const uint Read = 4,
-        ReadAndWrite = 6;
+        ReadAndWrite = 6,
+        GroupAndOthers = 0x3f, // 0077
+        OwnerReadsAndEnters = 0x140; // 0500
 
     /// <summary>Checks whether others cannot read, and the group has less access than the owner.</summary>
     public static bool IsPrivate(uint mode)
@@ -27,6 +29,17 @@ internal static class PrivateEntries
 
     public static bool IsPrivate(uint mode, ImmutableSortedDictionary<string, string> attributes) =>
         IsPrivate(mode) && !attributes.ContainsKey(InheritedKey);
+
+    /// <summary>Returns what a mount shows for an inherited mode, so that programs make no private copies.</summary>
+    public static uint Shown(uint mode) => mode | (mode & OwnerReadsAndEnters) >> 3 | (mode & OwnerReadsAndEnters) >> 6;
+
+    /// <summary>Reverses <see cref="Shown"/> for a new mode. Null if it changes the group's or others' bits.</summary>
+    public static uint? FromShown(uint wanted, uint stored)
+    {
+        var kept = (wanted & ~GroupAndOthers) | (stored & GroupAndOthers);
+        var isForOwner = ((wanted ^ Shown(stored)) & GroupAndOthers) == 0 || wanted == Shown(kept);
+        return isForOwner && IsPrivate(kept) && !IsPrivate(wanted) ? kept : null;
+    }
 
     /// <summary>Returns the mode in which the group has the owner's permissions.</summary>
     public static uint ForTeam(uint mode) => mode | ((mode >> 3) & 0x38);

@@ -211,6 +211,10 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         if (end is not null)
             return end;
         var (displacement, refused) = await PlanDisplacementAsync(target);
+        if (file.File.IsHardLink)
+            refused ??= await new LinkPrivacy(Session).AnnounceAsync(order.Source, source);
+        if (target.Existing is FileEntry { File.IsHardLink: true })
+            refused ??= await new LinkPrivacy(Session).AnnounceAsync(order.Target, target.Path);
         if (refused is not null)
             return refused;
 

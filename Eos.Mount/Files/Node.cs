@@ -20,7 +20,6 @@ internal sealed class Node(ulong id, Entry stored)
         FileType = 0x8000,
         LinkType = 0xa000;
 
-    private const uint ReadAndEnter = 0x140; // 0500
 
     /// <summary>The exposed mode bits. The attribute inheritance bit would be mistaken for set-group-ID.</summary>
     public const uint PermissionBits = 0x3ff;
@@ -195,9 +194,8 @@ internal sealed class Node(ulong id, Entry stored)
             _ => (entry.Size, 1 + entry.OtherLinks),
         };
 
-        // Programs copy the mode, and would otherwise make the copy private on purpose.
         if (entry.IsModeInherited)
-            mode |= (mode & ReadAndEnter) >> 3 | (mode & ReadAndEnter) >> 6;
+            mode = Api.PrivateEntries.Shown(mode);
         var accessed = entry.Accessed == Instant.Epoch ? times.Born : entry.Accessed;
         return new FuseAttributes(
             InodeOf(entry),

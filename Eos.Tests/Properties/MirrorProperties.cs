@@ -199,6 +199,15 @@ public sealed class MirrorProperties
     }
 
     [Fact]
+    public void A_copy_keeps_its_second_owner()
+    {
+        var attributes = MirroredAttributes.Filter(NoOptions.Add(RecipientEntries.Key, "70001:70000"));
+        var directory = new TreeEntry("", IsDirectory: true, 1, new(new(70_000, 70_000), 0x1c0, default, attributes));
+
+        Assert.Equal((true, false), (MayRead(70_001, directory), MayRead(70_002, directory)));
+    }
+
+    [Fact]
     public void A_site_sends_no_secrets_and_no_user_of_an_administrator_group_is_followed()
     {
         var user = new Account("ann", 70_000, 4)
@@ -274,6 +283,7 @@ public sealed class MirrorProperties
                     .Add(PosixAcl.AccessKey, $"u:{uid}:r--,g::---,g:{gid}:r--")
                     .Add(GrantRules.BucketKey, $"AllUsers:READ,{uid}:WRITE")
                     .Add(AttributeKeys.ShareOwner, $"{uid}")
+                    .Add(RecipientEntries.Key, $"{uid}:{uid}")
                     .Add(
                         BucketPolicy.Key,
                         $$"""{"Sid": "70000", "Principal": {"AWS": ["{{uid}}", "arn:aws:iam::{{uid}}:root"], "CanonicalUser":"arn:aws:iam:::user/{{uid}}"} }"""
@@ -285,6 +295,8 @@ public sealed class MirrorProperties
     {
         var owner = new Owner(70_000 + (uint)chance.Next(2), 70_000 + (uint)chance.Next(2));
         var attributes = chance.Next(2) == 0 ? NoOptions : NoOptions.Add(EntryAcl.SysKey, $"u:{70_002}:rx");
+        if (chance.Next(3) == 0)
+            attributes = attributes.Add(RecipientEntries.Key, $"{70_002}:{owner.Uid}");
         return new("", IsDirectory: true, 1, new(owner, (uint)chance.Next(0x200), default, attributes));
     }
 

@@ -41,7 +41,8 @@ internal static class MirroredAttributes
     ];
 
     public static bool IsMirrored(string key) =>
-        !SiteLocalPrefixes.Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal));
+        key == AttributeKeys.CreatedFor
+        || !SiteLocalPrefixes.Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal));
 
     public static ImmutableSortedDictionary<string, string> Filter(
         ImmutableSortedDictionary<string, string> attributes

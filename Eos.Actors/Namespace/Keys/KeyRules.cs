@@ -28,6 +28,8 @@ internal static class KeyRules
             return FindUpload(s, c, facts) is { } upload ? WithRemoval(Done(c), upload, c, facts) : Done(c);
         if (ValidateAttributes(change.Attributes) is { } bad)
             return c.Refuse(bad);
+        if (MayRemoveVersion(change) && Authorization.IsRecipient(c.Call.Caller, s.Self!))
+            return c.Refuse(Errno.NotPermitted, "a share does not allow removing versions");
         if (change.Action == KeyAction.Describe && HardLinkRules.FindShared(s, change.Source) is { } shared)
             return SetVersionAttributes(s, c, shared, facts);
 
@@ -131,6 +133,10 @@ internal static class KeyRules
             ? new Refusal(Errno.Exists, $"the key '{name}' exists")
             : ValidateAttributes(attributes);
     }
+
+    private static bool MayRemoveVersion(KeyChange change) =>
+        change.Action is KeyAction.Publish or KeyAction.Remove
+        && (change.Version.Length > 0 || change.Versioning != BucketVersioning.Enabled);
 
     private static Decision Publish(DirectoryState s, AlterKey c, StoredKey key, Facts facts)
     {
@@ -285,8 +291,6 @@ internal static class KeyRules
         var file = RetentionRules.WithEffectiveRetention(version.File, c.Change.BypassesGovernance, facts.ExpiryTime);
         if (c.Authorize(s, facts, EntryAction.Delete, version with { File = file }) is { } denied)
             return c.Refuse(denied);
-        if (!file.IsNullVersion() && Authorization.IsRecipient(c.Call.Caller, s.Self!))
-            return c.Refuse(Errno.NotPermitted, "a share does not allow removing versions");
 
         var steps = WithRemoval(Done(c), version, c, facts);
         var wasLatest = key.Find("")?.Name == version.Name;

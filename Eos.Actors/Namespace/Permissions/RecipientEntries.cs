@@ -13,7 +13,7 @@ namespace Eos.Namespace;
 internal static class RecipientEntries
 {
     /// <summary>The attribute with the two uids, as <c>SHARER:CREATOR</c>. A change of the owner voids it.</summary>
-    public const string Key = "sys.eos.created-for";
+    public const string Key = AttributeKeys.CreatedFor;
 
     /// <summary>Returns the uid of the user in whose share the entry's owner created it, or null.</summary>
     public static uint? SharerOf(Owner owner, ImmutableSortedDictionary<string, string> attributes) =>

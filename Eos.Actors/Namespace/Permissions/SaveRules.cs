@@ -15,7 +15,7 @@ internal static class SaveRules
     /// <summary>The bit in a file's share id that lets it survive saves. Ids from before format 7 lack it.</summary>
     public const ulong SurvivesSaves = 1ul << 62;
 
-    /// <summary>Carries the share id that an upload may take from its open to its commit, which removes it.</summary>
+    /// <summary>Carries <c>SHARE-ID/BACKUP</c> from the open of an upload to its commit, which removes it.</summary>
     private const string PendingKey = "sys.eos.pending-share";
 
     private const uint GroupAndOthers = 0x3f;
@@ -29,22 +29,27 @@ internal static class SaveRules
     public static OpenPlan PlanUpload(DirectoryState s, OpenFile c, FileEntry? existing, Facts facts)
     {
         var plan = c.Plan;
+        var step = FindShareStep(s, c.Name, c.Call.Caller.Uid, facts);
+
+        // A mount then sends its deferred mode as a request, which can pass the shares on.
         if (existing is not null)
-            return KeepInheritedMark(plan, existing.File);
-        if (plan.Restored is not null || NameChange.Find(s, c.Name, facts.Now) is not { } change)
+            return KeepInheritedMark(step is null ? plan : plan with { Settings = null }, existing.File);
+        if (plan.Restored is not null || s.Saves.Vacated.IsEmpty)
             return plan;
 
         var mode = plan.Import?.Mode ?? PosixCreation.FileMode(s.Self!, c.Name, plan.Mode, facts);
         var file = EntryRules.EmptyFile(s, c.Call, plan.File, mode, default, facts);
-        if (FindBackup(s, change) is { } backup && MayTakeShares(s, c, backup, file, facts))
-            plan = plan with { Headers = (plan.Headers ?? None).SetItem(PendingKey, $"{backup.File.ShareId}") };
-        if (!c.Call.Caller.HasNoModes || !IsPrivate(s, change.File))
+        if (FindBackup(s, step) is { } backup && MayTakeShares(s, c, backup, file, facts))
+            plan = plan with { Headers = (plan.Headers ?? None).SetItem(PendingKey, $"{backup.File.ShareId}/{backup.Name}") };
+        if (!c.Call.Caller.HasNoModes || FindPrivate(s, c.Name, c.Call.Caller.Uid, facts) is not { } old)
             return plan;
 
+        var closed = Close(file, old);
         return plan with
         {
-            Mode = NarrowMode(file, change.File),
+            Mode = closed.Mode,
             Headers = (plan.Headers ?? None)
+                .SetItems(closed.Attributes)
                 .SetItem(PosixRules.Key, PosixRules.Posix)
                 .Remove(PrivateEntries.InheritedKey),
         };
@@ -52,18 +57,20 @@ internal static class SaveRules
 
     /// <summary>Decides whether a file from another directory becomes private when it arrives.</summary>
     public static Displacement? PlanMove(DirectoryState s, PrepareMove c, Facts facts) =>
-        c.Call.Caller.HasNoModes && facts.Format >= Levels.SavesFormat && FindPrivate(s, c.Name, facts) is not null
+        c.Call.Caller.HasNoModes && facts.Format >= Levels.SavesFormat && FindPrivate(s, c.Name, c.Call.Caller.Uid, facts) is not null
             ? (c.Displaces ?? new(null, null)) with
             {
                 KeepsPrivacy = true,
             }
             : c.Displaces;
 
-    /// <summary>Extends a decision that completes a save.</summary>
+    /// <summary>Extends a decision that is a step of a save.</summary>
     public static Decision Add(DirectoryState s, object message, Decision decision, Facts facts)
     {
         if (decision.Events.IsEmpty)
             return decision;
+        if (message is ICommand command)
+            decision = VacatedNames.Track(s, command, decision, facts);
 
         switch (message)
         {
@@ -76,8 +83,7 @@ internal static class SaveRules
             case FstProtocol.CommitFile commit when s.Opens.TryGetValue(commit.Open, out var open):
                 return FinishUpload(s, open, decision, facts);
             case FinishMove or MoveDecided when decision.Events.OfType<MoveFinished>().FirstOrDefault() is { } moved:
-                var keepsPrivacy = s.Prepared.GetValueOrDefault(moved.Name) is { Displaces.KeepsPrivacy: true };
-                return keepsPrivacy ? KeepPrivacy(s, moved.Name, decision, facts) : decision;
+                return FinishArrival(s, moved, decision, facts);
             default:
                 return decision;
         }
@@ -100,12 +106,24 @@ internal static class SaveRules
     private static Decision TakeName(DirectoryState s, ICommand c, string name, Decision decision, Facts facts)
     {
         decision = PassShares(s, c, name, decision, facts);
-        return c.Call.Caller.HasNoModes ? KeepPrivacy(s, name, decision, facts) : decision;
+        return c.Call.Caller.HasNoModes && FindPrivate(s, name, c.Call.Caller.Uid, facts) is { } old
+            ? KeepPrivacy(s, name, old, decision, facts)
+            : decision;
+    }
+
+    private static Decision FinishArrival(DirectoryState s, MoveFinished moved, Decision decision, Facts facts)
+    {
+        var keepsPrivacy = s.Prepared.GetValueOrDefault(moved.Name) is { Displaces.KeepsPrivacy: true };
+        if (!keepsPrivacy || moved.Entry is not FileEntry { File: var file })
+            return decision;
+
+        var old = FindPrivate(s, moved.Name, file.Owner.Uid, facts) ?? file with { Id = default, Mode = 0 };
+        return KeepPrivacy(s, moved.Name, old, decision, facts);
     }
 
     private static Decision PassShares(DirectoryState s, ICommand c, string name, Decision decision, Facts facts)
     {
-        if (FindPredecessor(s, name, isRename: c is Rename, facts) is not { File.ShareId: not null } old)
+        if (FindPredecessor(s, c, name, facts) is not { File.ShareId: not null } old)
             return decision;
         return FindResult(s, name, decision) is { } file && MayTakeShares(s, c, old, file, facts)
             ? MoveShareId(old, name, decision, facts)
@@ -113,21 +131,26 @@ internal static class SaveRules
     }
 
     /// <summary>Returns the file whose shares a name may get. A replaced file is returned under that name.</summary>
-    private static FileEntry? FindPredecessor(DirectoryState s, string name, bool isRename, Facts facts)
+    private static FileEntry? FindPredecessor(DirectoryState s, ICommand c, string name, Facts facts)
     {
         var current = s.Entries.Find(name) as FileEntry;
-        if (isRename && current is not null)
+        if (c is Rename && current is not null)
             return current;
-        if (NameChange.Find(s, name, facts.Now) is not { } change)
+        if (FindShareStep(s, name, c.Call.Caller.Uid, facts) is not { } step)
             return null;
-        return change.Successor == current?.File.Inode ? new FileEntry(name, change.File) : FindBackup(s, change);
+        return step.Successor == current?.File.Inode ? new FileEntry(name, step.File) : FindBackup(s, step);
     }
 
+    private static NameVacated? FindShareStep(DirectoryState s, string name, uint uid, Facts facts) =>
+        s.Saves.Find(name, uid, facts.Now) is { } step && facts.Now - step.Stamp.At <= SaveSteps.ShareWindow
+            ? step
+            : null;
+
     /// <summary>Returns a file that was renamed aside, or null if it is no longer there.</summary>
-    private static FileEntry? FindBackup(DirectoryState s, NameChange change) =>
-        change.NewName.Length > 0
-        && s.Entries.Find(change.NewName) is FileEntry backup
-        && backup.File.ShareId == change.File.ShareId
+    private static FileEntry? FindBackup(DirectoryState s, NameVacated? step) =>
+        step is { NewName.Length: > 0 }
+        && s.Entries.Find(step.NewName) is FileEntry backup
+        && backup.File.ShareId == step.File.ShareId
             ? backup
             : null;
 
@@ -141,17 +164,17 @@ internal static class SaveRules
             && file.ShareId is null
             && isCreator
             && !PrivateEntries.IsPrivate(file.Mode, file.Attributes)
-            && NameChange.IsNewHere(s, file, facts.Now)
+            && s.Saves.IsNewHere(file, facts.Now)
             && c.Authorize(s, facts, EntryAction.Write.WithoutLocks, old) is null;
     }
 
     private static Decision FinishUpload(DirectoryState s, OpenRecord open, Decision decision, Facts facts)
     {
-        if (open.Plan.Headers?.GetValueOrDefault(PendingKey) is not { } id)
+        if (open.Plan.Headers?.GetValueOrDefault(PendingKey)?.Split('/') is not [var id, var name])
             return decision;
 
         decision = decision.And(new AttributesChanged(StampOf(facts), open.Name, None, [PendingKey]));
-        var backup = s.Entries.Find(open.Name) is null ? FindPredecessor(s, open.Name, isRename: false, facts) : null;
+        var backup = s.Entries.Find(open.Name) is null ? s.Entries.Find(name) as FileEntry : null;
         return backup is not null && $"{backup.File.ShareId}" == id
             ? MoveShareId(backup, open.Name, decision, facts)
             : decision;
@@ -165,23 +188,23 @@ internal static class SaveRules
         return decision.And(new AttributesChanged(StampOf(facts), name, shared, []));
     }
 
-    private static Decision KeepPrivacy(DirectoryState s, string name, Decision decision, Facts facts)
+    private static Decision KeepPrivacy(DirectoryState s, string name, FileRecord old, Decision decision, Facts facts)
     {
-        if (FindPrivate(s, name, facts) is not { } old)
-            return decision;
-        if (FindResult(s, name, decision) is not { } file || file.Inode == old.Inode || IsPrivate(s, file))
+        if (FindResult(s, name, decision) is not { } file || file.Id == old.Id || IsPrivate(s, file))
             return decision;
 
-        var set = s.Self!.IsPosix() ? None : None.Add(PosixRules.Key, PosixRules.Posix);
+        var closed = Close(file, old);
+        var set = s.Self!.IsPosix() ? closed.Attributes : closed.Attributes.SetItem(PosixRules.Key, PosixRules.Posix);
         return decision
-            .And(new ModeChanged(StampOf(facts), name, NarrowMode(file, old)))
+            .And(new ModeChanged(StampOf(facts), name, closed.Mode))
             .And(new AttributesChanged(StampOf(facts), name, set, [PrivateEntries.InheritedKey]));
     }
 
-    /// <summary>Returns the file that has the name, or has just lost it, if it is private.</summary>
-    private static FileRecord? FindPrivate(DirectoryState s, string name, Facts facts)
+    /// <summary>Returns the file that has the name, or from which the user has just taken it, if it is private.</summary>
+    private static FileRecord? FindPrivate(DirectoryState s, string name, uint uid, Facts facts)
     {
-        var file = (s.Entries.Find(name) as FileEntry)?.File ?? NameChange.Find(s, name, facts.Now)?.File;
+        var step = s.Saves.Find(name, uid, facts.Now) ?? s.Saves.Find("", uid, facts.Now);
+        var file = VacatedNames.FindFile(s, name)?.File ?? step?.File;
         return file is not null && IsPrivate(s, file) ? file : null;
     }
 
@@ -192,12 +215,17 @@ internal static class SaveRules
         return after.Entries.Find(name) is FileEntry { File: { IsLink: false } file } ? file : null;
     }
 
-    private static bool IsPrivate(DirectoryState s, FileRecord file) =>
+    public static bool IsPrivate(DirectoryState s, FileRecord file) =>
         PosixRules.ModeApplies(s.Self!, file) && PrivateEntries.IsPrivate(file.Mode, file.Attributes);
 
-    private static uint NarrowMode(FileRecord file, FileRecord old) =>
-        file.Mode & (~GroupAndOthers | VersionModes.AllowedBy(old, file));
+    /// <summary>Makes a file as private as its predecessor. With the same owner, it keeps the ACL's readers.</summary>
+    private static FileRecord Close(FileRecord file, FileRecord old)
+    {
+        if (file.Owner == old.Owner && old.Mode != 0 && old.Attributes.TryGetValue(PosixAcl.AccessKey, out var acl))
+            file = file with { Attributes = file.Attributes.SetItem(PosixAcl.AccessKey, acl) };
+        return file with { Mode = file.Mode & (~GroupAndOthers | VersionModes.AllowedBy(old, file)) };
+    }
 
     /// <summary>The added events name no operation, so that they do not replace the reply to a retry.</summary>
-    private static Stamp StampOf(Facts facts) => new(default, 0, facts.Now);
+    public static Stamp StampOf(Facts facts) => new(default, 0, facts.Now);
 }

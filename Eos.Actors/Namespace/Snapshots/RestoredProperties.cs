@@ -14,6 +14,7 @@ internal static class RestoredProperties
                 or EntryAcl.EvaluateKey
                 or EntryAcl.OwnerKey
                 or PosixRules.Key
+                or RecipientEntries.Key
                 or PrivateEntries.InheritedKey;
 
     public static bool IsRestored(string key) =>

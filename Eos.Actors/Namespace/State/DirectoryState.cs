@@ -64,8 +64,7 @@ public sealed partial record DirectoryState
 
     public Outcomes Seen { get; init; } = Outcomes.Empty;
 
-    [NotEncoded]
-    internal ImmutableArray<NameChange> NameChanges { get; init; } = [];
+    internal SaveSteps Saves { get; init; } = SaveSteps.None;
 
     /// <summary>In a snapshot, the keys of the previous snapshot's pages that this one no longer uses.</summary>
     public ImmutableArray<ulong> ReplacedPages { get; init; } = [];
@@ -80,7 +79,7 @@ public sealed partial record DirectoryState
         if (e is TotalsProtocol.IUnasked)
             return next;
         var answer = e.ReplyOf(Self?.Id ?? default);
-        return next with { Seen = next.Seen.With(e.Stamp, answer), NameChanges = NameChange.After(this, e) };
+        return next with { Seen = next.Seen.With(e.Stamp, answer), Saves = next.Saves.After(e) };
     }
 
     /// <summary>Records that the client has received the response to the operation.</summary>

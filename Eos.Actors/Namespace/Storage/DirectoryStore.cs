@@ -212,6 +212,7 @@ public static class DirectoryStore
                 },
                 r => new ReplicasForgotten(At(r), new FsId(r.UInt32(2)), r.Files(3))
             ),
+            NameVacated.Manifest,
             Manifest.Create<DirectoryState>("dir.snapshot", WriteState, ReadState),
         ];
 
@@ -253,6 +254,8 @@ public static class DirectoryStore
         w.UInts(51, s.ReplacedPages);
         w.Parts(70, PosixProtocol.LockedCodec, s.Locked);
         w.Parts(71, OpenStateProtocol.KeptCodec, s.Kept);
+        w.Parts(72, NameVacated.Codec, s.Saves.Vacated);
+        w.UInts(73, [.. s.Saves.Arrivals.Select(born => (ulong)born.Nanoseconds)]);
     }
 
     private static DirectoryState ReadState(FieldReader r)
@@ -281,6 +284,7 @@ public static class DirectoryStore
             ReplacedPages = r.UInts(51),
             Kept = r.Parts(71, OpenStateProtocol.KeptCodec).ToImmutableSortedDictionary(),
             Locked = DirectoryState.Unborn.Locked.AddRange(r.Parts(70, PosixProtocol.LockedCodec)),
+            Saves = new(r.Parts(72, NameVacated.Codec), [.. r.UInts(73).Select(born => new Instant((long)born))]),
         };
         return DetachedWire.ReadState(MoveWire.ReadState(HandoverWire.ReadState(state, r), r), r);
     }

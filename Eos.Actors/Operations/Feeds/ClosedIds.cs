@@ -101,6 +101,7 @@ internal sealed class ClosedIds
                 AclId.Replace(value, id => Translate(id.Value, id.Groups["kind"].Value == "u" ? Uid : Gid)),
             ObjectAttributes.Grants or GrantRules.BucketKey => GrantId.Replace(value, id => Translate(id.Value, Uid)),
             AttributeKeys.ShareOwner => Translate(value, Uid),
+            RecipientEntries.Key => string.Join(':', value.Split(':').Select(id => Translate(id, Uid))),
             BucketPolicy.Key => Principals.Replace(value, list =>
                 PrincipalId.Replace(list.Value, id => Translate(id.Value, Uid))
             ),

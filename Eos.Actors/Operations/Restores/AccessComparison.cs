@@ -72,13 +72,14 @@ internal sealed class AccessComparison(Caller caller, OperationFacts facts)
             [site.File is null ? null : site.File with { InSnapshot = null }, .. site.File?.InSnapshot?.Files ?? []]
         );
 
-    /// <summary>Returns an entry's owner and group, and those whom its ACLs name.</summary>
+    /// <summary>Returns an entry's owners and group, and those whom its ACLs name.</summary>
     public static IEnumerable<(AclSubject Kind, uint Id, string Name)> SubjectsOf(
         Owner owner,
         ImmutableSortedDictionary<string, string> attributes
     ) =>
         [
             (AclSubject.User, owner.Uid, ""),
+            (AclSubject.User, RecipientEntries.SharerOf(owner, attributes) ?? owner.Uid, ""),
             (AclSubject.Group, owner.Gid, ""),
             .. from key in (string[])[EntryAcl.SysKey, EntryAcl.UserKey, EntryAcl.OwnerKey]
             from rule in AclText.Parse(attributes.GetValueOrDefault(key, ""), key != EntryAcl.SysKey).Rules

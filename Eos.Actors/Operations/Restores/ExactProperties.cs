@@ -37,7 +37,7 @@ internal sealed class ExactProperties(Caller caller, OperationFacts facts)
     ];
 
     public static bool IsRestored(string key) =>
-        !StatePrefixes.Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal));
+        key == RecipientEntries.Key || !StatePrefixes.Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal));
 
     /// <summary>Names the properties that differ, apart from a directory's time.</summary>
     public string Describe(EntryState from, EntryState to, Func<string, bool>? isSelected = null)
@@ -202,6 +202,7 @@ internal sealed class ExactProperties(Caller caller, OperationFacts facts)
             ObjectAttributes.Notifications => false,
             PosixRules.Key => past.Attributes.ContainsKey(key) || (caller.IsRoot && !past.Directory.IsPosix()),
             _ when caller.IsRoot => true,
+            RecipientEntries.Key => past.Attributes.ContainsKey(key) && past.Owner.Uid == live.Owner.Uid,
             _ when ObjectAttributes.IsBucketSetting(key) || key == ObjectAttributes.Grants => false,
             _ when ObjectAttributes.IsKey(key) || key == PrivateEntries.InheritedKey => true,
             EntryAcl.OwnerKey => May(EntryAction.Share, live),

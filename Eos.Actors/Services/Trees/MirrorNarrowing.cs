@@ -21,6 +21,7 @@ internal static class MirrorNarrowing
         PosixAcl.AccessKey,
         GrantRules.BucketKey,
         AttributeKeys.ShareOwner,
+        RecipientEntries.Key,
     ];
 
     /// <param name="hasMoved">Whether the copy is not yet below its new ancestors, which may be private.</param>

@@ -23,6 +23,8 @@ public sealed partial class GuideNode : IAsyncLifetime
 
     private readonly Dictionary<string, string> _placeholders = [];
 
+    internal string Log => _machine.Log;
+
     public async Task InitializeAsync()
     {
         foreach (var path in (string[])["/etc/eos", "/srv/old", "/backup/eos"])

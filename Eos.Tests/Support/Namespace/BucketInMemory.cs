@@ -35,6 +35,15 @@ internal sealed class BucketInMemory
 
     public DirectoryRecord Record => Assert.IsType<DirectoryInformation>(Eos.Do(h => new Inform(h, Path))).Directory;
 
+    /// <summary>Makes any directory a bucket with versioning.</summary>
+    public static void MakeVersioned(NamespaceInMemory eos, string path)
+    {
+        eos.Must(h => new MakeDirectory(h, "/eos/dev/s3", true, 0x1ff));
+        eos.Must(h => new MakeLink(h, Link, path, true));
+        eos.Must(h => new ChangeAttributes(h, path, NoOptions.Add(ObjectAttributes.Versioning, "Enabled"), "", false));
+        eos.ClearPathCache();
+    }
+
     public KeyAddress At(string key) => new(Path, _id ??= Record.Id, key);
 
     /// <summary>Changes a bucket setting, as the owner would through S3.</summary>

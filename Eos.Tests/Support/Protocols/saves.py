@@ -16,6 +16,7 @@ from interfaces import OWNER, STRANGER, Http, Node, Refused, admin, request, run
 from model import attempt, require
 from shares import HOME, eos
 
+MODES = re.compile(r"^\S+", re.MULTILINE)
 SAVES = {
     "sed": 'sed -i s/first/second/ "$1"',
     "rsync": 'rsync -a ~/doc.txt "$1"',
@@ -67,6 +68,24 @@ def check_folder(node: Node) -> None:
     require(names == ["open/", "open/f"], f"the archive has {names}")
 
 
+def check_chmod(node: Node, top: str) -> None:
+    dav = Http(node, "dav")
+    eos("mkdir", "-p", f"{top}/open/deep", f"{top}/closed")
+    for name in "open/deep/f", "closed/f":
+        dav.write(OWNER, f"{top}/{name}", b"text")
+    eos("chmod", "700", f"{top}/closed")
+    eos("share", "add", top, "--with", "stranger")
+    commands = [f"ls -l {top}/{name}" for name in ("", "open", "open/deep", "closed")]
+    before = admin(*commands)
+
+    as_owner(node, 'ls -R "$1" && chmod -R u+w "$1" && chmod -R u-w "$1" && chmod -R u+w "$1"', top)
+
+    after = admin(*commands)
+    require(MODES.findall(before) == MODES.findall(after), f"chmod has changed\n{before}\nto\n{after}")
+    require(dav.read(STRANGER, f"{top}/open/deep/f") == b"text", "chmod has closed a folder")
+    require(isinstance(attempt(dav.read, STRANGER, f"{top}/closed/f"), Refused), "chmod has opened a folder")
+
+
 def main() -> None:
     folder = tempfile.mkdtemp(prefix="eos-saves-", dir="/tmp")
     os.chmod(folder, 0o755)
@@ -81,6 +100,9 @@ def main() -> None:
         for name in sys.argv[1:]:
             check_program(node, name)
         check_folder(node)
+        admin("team add lab owner")
+        for top in HOME, "/eos/dev/teams/lab":
+            check_chmod(node, f"{top}/modes")
     finally:
         node.stop()
         subprocess.run(["rm", "-rf", "--one-file-system", folder], check=False)

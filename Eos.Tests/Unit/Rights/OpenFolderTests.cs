@@ -73,6 +73,23 @@ public sealed class OpenFolderTests
     }
 
     [Theory]
+    [InlineData("700", "u+w", "700")]
+    [InlineData("700", "a-w", "500")]
+    [InlineData("500", "u+w", "700")]
+    [InlineData("600", "u+x", "700")]
+    [InlineData("600", "a+x", "700")]
+    [InlineData("700", "go-rx", null)]
+    [InlineData("700", "a-rwx", null)]
+    [InlineData("700", "g+w", null)]
+    public void A_mount_does_not_store_the_permissions_that_it_only_shows(string mode, string change, string? kept)
+    {
+        var stored = Convert.ToUInt32(mode, 8);
+        var wanted = SymbolicMode.Apply(change, PrivateEntries.Shown(stored), isDirectory: true);
+
+        Assert.Equal(kept is null ? null : Convert.ToUInt32(kept, 8), PrivateEntries.FromShown(wanted, stored));
+    }
+
+    [Theory]
     [InlineData("660")]
     [InlineData("640")]
     [InlineData("600")]

@@ -1,5 +1,7 @@
+using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
+using Eos.Namespace;
 using Eos.Tests.Support;
 using static Eos.Gateway.GatewayProtocol;
 using static Eos.Tests.Support.LabInMemory;
@@ -7,6 +9,7 @@ using static Eos.Tests.Support.LabInMemory;
 namespace Eos.Tests.Unit.Rights;
 
 /// <summary>Tests the ways in which editors save Ann's file <c>doc</c>, and what only looks like a save.</summary>
+/// <remarks>The directory restarts from a snapshot before every step.</remarks>
 public sealed class SaveTests
 {
     private const string Top = $"{Homes}/ann/top",
@@ -21,7 +24,21 @@ public sealed class SaveTests
         _lab.Put(Ann, Doc);
     }
 
+    public static TheoryData<string> WebDavSaves =>
+        [
+            "put new; mv new doc",
+            "put new; wait; mv new doc",
+            "put sub/new; mv sub/new doc",
+            "put sub/new; mv doc sub/old; mv sub/new doc",
+            "put new; mv doc old; wait; mv new doc; rm old",
+            "put new; rm doc; mv new doc",
+            "mv doc old; put doc; rm old",
+            "rm doc; wait; put doc",
+        ];
+
     private NamespaceInMemory Eos => _lab.Eos;
+
+    private DirectoryId TopId => new(Assert.IsType<Status>(Eos.Do(h => new Stat(h, Top))).Entry.Id);
 
     [Theory]
     [InlineData("put new; mv new doc")]
@@ -35,12 +52,14 @@ public sealed class SaveTests
         _lab.Run(Ann, $"share add {Top} --with=bob --write");
         _lab.Run(Ann, $"share add {Doc} --with=cem");
 
-        foreach (var writer in new[] { Ann, Bob, Ann })
+        foreach (var writer in new[] { Ann, Bob, Ann, Bob })
         {
             Play(writer, steps);
 
             Assert.True(_lab.Reads(Cem, Doc));
             Assert.False(_lab.Reads(Cem, $"{Top}/old"));
+            if (writer == Bob)
+                BucketInMemory.MakeVersioned(Eos, Top);
         }
     }
 
@@ -109,13 +128,7 @@ public sealed class SaveTests
     }
 
     [Theory]
-    [InlineData("put new; mv new doc")]
-    [InlineData("put new; wait; mv new doc")]
-    [InlineData("put sub/new; mv sub/new doc")]
-    [InlineData("put sub/new; mv doc sub/old; mv sub/new doc")]
-    [InlineData("put new; mv doc old; mv new doc; rm old")]
-    [InlineData("put new; rm doc; mv new doc")]
-    [InlineData("mv doc old; put doc; rm old")]
+    [MemberData(nameof(WebDavSaves))]
     public void Privacy_survives_a_save_only_by_a_protocol_without_modes(string steps)
     {
         _lab.Run(Ann, $"share add {Top} --with=cem");
@@ -128,6 +141,84 @@ public sealed class SaveTests
         Assert.True(_lab.Reads(Cem, Doc));
     }
 
+    [Theory]
+    [MemberData(nameof(WebDavSaves))]
+    public void A_private_file_in_a_versioned_bucket_stays_private_and_keeps_its_ACL(string steps)
+    {
+        _lab.Chmod($"{Homes}/ann", "755");
+        _lab.Chmod(Top, "755");
+        BucketInMemory.MakeVersioned(Eos, Top);
+        var acl = NoOptions.Add(PosixAcl.AccessKey, $"u::rw-,u:{Bob}:r--,g::---,m::r--,o::---");
+        Eos.Must(h => new ChangeAttributes(h, Doc, acl, "", false), Ann);
+
+        Play(Ann, steps, hasNoModes: true);
+
+        Assert.Equal((true, false), (_lab.Reads(Bob, Doc), _lab.Reads(Cem, Doc)));
+    }
+
+    [Theory]
+    [MemberData(nameof(WebDavSaves))]
+    public void A_file_with_hard_links_stays_as_private_or_open_as_it_is(string steps)
+    {
+        _lab.Run(Ann, $"share add {Top} --with=cem");
+        foreach (var mode in new[] { "600", "644" })
+        foreach (var links in new[] { "put doc; ln doc x", "put doc; ln doc sub/x", "put sub/x; ln sub/x doc" })
+        {
+            Play(Ann, $"put x; put sub/x; rm x; rm sub/x; rm doc; {links}; chmod doc {mode}");
+
+            Play(Ann, steps, hasNoModes: true);
+
+            Assert.True(_lab.Reads(Cem, Doc) == (mode == "644"), $"{links}, {mode}");
+        }
+    }
+
+    [Theory]
+    [InlineData(0, 40)]
+    [InlineData(0, SaveSteps.MaxNamesPerUser + 9)]
+    [InlineData(SaveSteps.MaxNamesPerUser + 9, 0)]
+    public void Privacy_survives_any_number_of_other_removals(int before, int between)
+    {
+        _lab.Run(Ann, $"share add {Top} --with=bob --write");
+        _lab.Run(Ann, $"share add {Top} --with=cem");
+        _lab.Chmod(Doc, "600");
+
+        Repeat(before, "create f# 600; rm f#");
+        Play(Ann, "rm doc", hasNoModes: true);
+        Repeat(between, "create f# 600; rm f#");
+        Play(Ann, "put doc", hasNoModes: true);
+        Play(Bob, "put f1", hasNoModes: true);
+
+        Assert.False(_lab.Reads(Cem, Doc));
+        Assert.True(_lab.Reads(Cem, $"{Top}/f1"));
+        Assert.InRange(Eos.State(TopId).Saves.Vacated.Length, 1, SaveSteps.MaxNamesPerUser + 1);
+
+        Eos.Now += TimeSpan.FromMinutes(11);
+        Eos.AddFilesystem(1);
+        Play(Ann, "put f2", hasNoModes: true);
+        Assert.True(_lab.Reads(Cem, $"{Top}/f2"));
+        Assert.Empty(Eos.State(TopId).Saves.Vacated);
+    }
+
+    [Theory]
+    [InlineData("mv new doc", false)]
+    [InlineData("put own; mv own doc", true)]
+    public void A_file_that_was_moved_in_takes_no_share_however_many_follow_it(string steps, bool isShared)
+    {
+        _lab.Run(Ann, $"share add {Doc} --with=cem");
+        Play(Ann, "put sub/new; mv sub/new new");
+        Repeat(SaveSteps.MaxArrivals + 9, "create sub/f 644; mv sub/f f#");
+
+        Play(Ann, steps);
+
+        Assert.Equal(isShared, _lab.Reads(Cem, Doc));
+    }
+
+    private void Repeat(int times, string steps)
+    {
+        for (var i = 0; i < times; i++)
+            Play(Ann, steps.Replace("#", $"{i}"), hasNoModes: true);
+    }
+
     private void Play(uint uid, string steps, bool hasNoModes = false)
     {
         foreach (var step in steps.Split("; ").Select(one => one.Split(' ')))
@@ -135,8 +226,13 @@ public sealed class SaveTests
             if (step is ["wait"])
             {
                 Eos.Now += TimeSpan.FromSeconds(31);
+                Eos.AddFilesystem(1);
                 continue;
             }
+
+            var snapshot = Manifests.Named("dir.snapshot")!;
+            Eos.Damage(TopId, state => (DirectoryState)snapshot.Decode(snapshot.Encode(state)));
+            Eos.Now += TimeSpan.FromMilliseconds(1);
 
             var head = Eos.Head(uid);
             var claim = head.Claim with { HasNoModes = hasNoModes };
@@ -157,6 +253,7 @@ public sealed class SaveTests
             "create" => new TouchFile(head, path, true, false) { NewMode = Convert.ToUInt32(step[2], 8) },
             "chmod" => new ChangeMode(head, path, Convert.ToUInt32(step[2], 8)),
             "mv" => new Rename(head, path, $"{Top}/{step[2]}", true),
+            "ln" => new MountProtocol.MakeHardLink(head, path, $"{Top}/{step[2]}"),
             _ => new RemoveFile(head, path),
         };
     }

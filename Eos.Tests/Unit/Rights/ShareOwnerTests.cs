@@ -1,6 +1,7 @@
 using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
+using Eos.Namespace;
 using Eos.Tests.Support;
 using static Eos.Gateway.GatewayProtocol;
 using static Eos.Tests.Support.LabInMemory;
@@ -13,6 +14,9 @@ public sealed class ShareOwnerTests
     private const string Home = $"{Homes}/ann",
         Top = $"{Home}/top",
         Doc = $"{Top}/doc";
+
+    private const Effects Destructive =
+        Effects.Writes | Effects.Touches | Effects.Configures | Effects.Deletes | Effects.Moves | Effects.Links;
 
     private readonly RightsWorld _world = new();
     private readonly LabInMemory _lab;
@@ -108,8 +112,6 @@ public sealed class ShareOwnerTests
     [Fact]
     public void No_request_of_a_recipient_removes_or_changes_a_version()
     {
-        const Effects destructive =
-            Effects.Writes | Effects.Touches | Effects.Configures | Effects.Deletes | Effects.Moves | Effects.Links;
         Eos.Must(h => new MakeDirectory(h, DenialTableTests.Other, false, 0x1ff));
         Eos.Put(DenialTableTests.Spare, Cem);
         Eos.Do(h => new ChangeAttributes(h, Home, NoOptions, "sys.recycle", false) { Recursive = true });
@@ -120,7 +122,7 @@ public sealed class ShareOwnerTests
         var cem = new VirtualIdentity(new(Cem, Cem), "cem", "h", Proof.ClusterKey);
         var at = new Address(_world, cem, $"{versions}/{names[0]}", versions, names[0]);
 
-        Assert.All(DenialRequests.All.Where(row => (row.Effect & destructive) != 0), row =>
+        Assert.All(DenialRequests.All.Where(row => (row.Effect & Destructive) != 0), row =>
             Assert.IsType<Refused>(Eos.Do(row.Create(at)))
         );
         Assert.All([Doc, versions], path => Assert.IsType<Refused>(_lab.Try(Cem, $"file purge {path} 0")));
@@ -130,6 +132,46 @@ public sealed class ShareOwnerTests
 
         Assert.Equal(2, names.Count);
         Assert.Equal(names, Eos.Ls(versions));
+    }
+
+    [Fact]
+    public void No_request_of_a_recipient_removes_or_changes_an_S3_version()
+    {
+        Eos.Must(h => new MakeDirectory(h, DenialTableTests.Other, false, 0x1ff));
+        Eos.Put(DenialTableTests.Spare, Cem);
+        _lab.Put(Ann, Doc);
+        BucketInMemory.MakeVersioned(Eos, Top);
+        _lab.Put(Ann, Doc);
+        _lab.Put(Ann, Doc);
+        var id = new DirectoryId(Assert.IsType<Status>(Eos.Do(h => new Stat(h, Top))).Entry.Id);
+        var versions = Eos.State(id).Entries.All.OfType<FileEntry>().ToList();
+        var cem = new VirtualIdentity(new(Cem, Cem), "cem", "h", Proof.ClusterKey);
+        var upload = $"{ObjectNames.Unpublished}1";
+        Eos.Put($"{Top}/{upload}", Cem);
+        KeyChange[] changes =
+        [
+            new(KeyAction.Remove, BucketVersioning.Suspended),
+            new(KeyAction.Publish, BucketVersioning.Suspended) { Source = upload },
+            .. versions.Select(one => new KeyChange(KeyAction.Remove, BucketVersioning.Enabled) { Version = one.File.VersionId() }),
+        ];
+
+        Assert.All(changes, change =>
+            Assert.Equal(Errno.NotPermitted, Eos.Refusal(h => new KeyProtocol.ChangeKey(h, new(Top, id, "doc"), change), Cem))
+        );
+        foreach (var old in versions.Where(one => one.Name != "doc"))
+        {
+            var at = new Address(_world, cem, $"{Top}/{old.Name}", Top, old.Name);
+            Assert.All(DenialRequests.All.Where(row => (row.Effect & Destructive) != 0), row =>
+            {
+                Assert.IsNotType<Redirect>(Eos.Do(row.Create(at)));
+                Assert.Equal(old, Eos.State(id).Entries.Find(old.Name));
+            });
+        }
+        _lab.Put(Cem, Doc);
+        Eos.Must(h => new RemoveFile(h, Doc), Cem);
+
+        Assert.Equal(3, versions.Count);
+        Assert.All(versions, one => Assert.NotNull(Eos.State(id).Entries.FileOf(one.File.Id)));
     }
 
     [Fact]
