@@ -17,11 +17,26 @@ from model import attempt, require
 from shares import HOME, eos
 
 MODES = re.compile(r"^\S+", re.MULTILINE)
+# Opens, edits and saves the document, as a user of the editor does.
+MACRO = """<script:module xmlns:script="http://openoffice.org/2000/script"
+script:name="Module1" script:language="StarBasic">
+Sub Main
+  doc = StarDesktop.loadComponentFromURL(ConvertToURL(Environ("DOC")), "_blank", 0, Array())
+  doc.Text.String = "second"
+  doc.store()
+  doc.close(True)
+  StarDesktop.terminate()
+End Sub
+</script:module>"""
 SAVES = {
     "sed": 'sed -i s/first/second/ "$1"',
     "rsync": 'rsync -a ~/doc.txt "$1"',
     "vim": "vim -Nes -u NONE -c 'set writebackup backupcopy=no backupskip=' -c s/first/second/ -c wq \"$1\"",
-    "soffice": 'soffice --headless --convert-to txt:Text --outdir "$(dirname "$1")" ~/doc.txt',
+    "soffice": f"""
+        soffice --headless --terminate_after_init &&
+        echo '{MACRO}' > .config/libreoffice/4/user/basic/Standard/Module1.xba &&
+        DOC="$1" timeout 100 soffice --headless macro:///Standard.Module1.Main
+        """.strip(),
 }
 
 
@@ -36,7 +51,9 @@ def check_program(node: Node, name: str) -> None:
     eos("mkdir", f"{HOME}/{name}")
     dav.write(OWNER, path, b"first\n")
     eos("share", "add", path, "--with", "stranger")
+    before = os.stat(node.mounts[0] + path.removeprefix("/eos")).st_ino
     as_owner(node, SAVES[name], path)
+    require(os.stat(node.mounts[0] + path.removeprefix("/eos")).st_ino != before, f"{name} has made no new file")
     require(b"second" in dav.read(STRANGER, path), f"{name} has not saved the document")
 
 
