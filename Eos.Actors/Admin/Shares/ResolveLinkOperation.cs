@@ -1,6 +1,7 @@
 using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
+using Eos.Namespace;
 using Eos.Operations;
 using static Eos.Gateway.GatewayProtocol;
 
