@@ -52,7 +52,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         }
 
         var ((removal, parent), end) = await InspectAsync(home, real);
-        end ??= await new LinkPrivacy(Session).AnnounceAsync(home.Directory, real);
+        end ??= await LinkPrivacy.AnnounceAsync(home.Directory, real);
         if (end is not null)
             return end;
 

@@ -212,9 +212,9 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
             return end;
         var (displacement, refused) = await PlanDisplacementAsync(target);
         if (file.File.IsHardLink)
-            refused ??= await new LinkPrivacy(Session).AnnounceAsync(order.Source, source);
+            refused ??= await LinkPrivacy.AnnounceAsync(order.Source, source);
         if (target.Existing is FileEntry { File.IsHardLink: true })
-            refused ??= await new LinkPrivacy(Session).AnnounceAsync(order.Target, target.Path);
+            refused ??= await LinkPrivacy.AnnounceAsync(order.Target, target.Path);
         if (refused is not null)
             return refused;
 

@@ -186,5 +186,32 @@ public sealed class ShareOwnerTests
         Assert.Contains($"{Top}/{HiddenNames.VersionsOf("doc")}", _lab.Listed(Ann));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_owner_keeps_her_rights_over_what_is_restored_from_a_snapshot(bool isExact)
+    {
+        var tree = new SnapshotsInMemory(Eos, Home).Enable();
+        var restore = new RestoreInMemory(tree);
+        string[] paths = [$"{Top}/d", Doc];
+        _lab.Mkdir(Cem, paths[0], "700");
+        _lab.Put(Cem, Doc, "600");
+        tree.Create("s");
+        Eos.Now += TimeSpan.FromSeconds(2);
+        Array.ForEach(paths, path => _lab.Remove(Ann, path));
+
+        var output = await (isExact ? restore.ExactAsync(Root, Top) : restore.ForceAsync(Root, paths[0]));
+        if (!isExact)
+        {
+            var options = NoOptions.Add(CopyOptions.Restores, $"{Top}/.snap/s/doc");
+            var opened = Eos.Do(h => new OpenWrite(h, Doc, 3, false, null) { Options = options });
+            Eos.Commit(Assert.IsType<Redirect>(opened), 3);
+        }
+
+        Assert.True(output.Contains("success"), output);
+        Assert.Equal([Ann, Cem], Readers(Doc));
+        Assert.All(paths, path => Eos.Must(h => new ChangeMode(h, path, 0x1ed), Ann));
+    }
+
     private IEnumerable<uint> Readers(string path) => new[] { Ann, Bob, Cem }.Where(uid => _lab.Reads(uid, path));
 }

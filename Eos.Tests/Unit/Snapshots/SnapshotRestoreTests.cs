@@ -38,29 +38,6 @@ public class SnapshotRestoreTests
         Assert.Equal((Ann, isReadable), (_lab.OwnerOf($"{Home}/f").Uid, _lab.Reads(Ann, $"{Home}/f")));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_recipients_entries_are_restored_with_their_second_owner(bool isExact)
-    {
-        const string top = $"{Home}/top";
-        _lab.Mkdir(Ann, top);
-        _lab.Run(Ann, $"share add {top} --with=cem --write");
-        _lab.Mkdir(Cem, $"{top}/d", "700");
-        _lab.Put(Cem, $"{top}/f", "600");
-        Snapshot();
-        string[] paths = [$"{top}/d", $"{top}/f"];
-        Array.ForEach(paths, path => _lab.Remove(Ann, path));
-
-        if (!isExact)
-            Recreate(top);
-        Has("success", await (isExact ? Restore.ExactAsync(Root, top) : Restore.ForceAsync(Root, $"{top}/d")));
-
-        Assert.True(_lab.Reads(Ann, $"{top}/f"));
-        Assert.All(paths, path => Assert.Equal(Cem, _lab.OwnerOf(path).Uid));
-        Assert.All(paths, path => Eos.Must(head => new ChangeMode(head, path, 0x1ed), Ann));
-    }
-
     [Fact]
     public async Task A_recreated_home_has_its_quota_and_the_owners_of_its_links()
     {
