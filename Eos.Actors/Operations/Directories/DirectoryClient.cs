@@ -5,7 +5,6 @@ using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
-using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
