@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Operations;
@@ -8,7 +10,9 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>
-/// Implements <c>quota ls</c>: a row per user or group with a limit or files in a quota node, plus totals.
+/// Implements <c>quota ls</c>: a row per user or group with a limit or files in a quota node, plus totals. With
+/// <c>charged</c>, the usage includes buckets and snapshots as in the check of a write, and the quota nodes that store
+/// the snapshots' files are omitted.
 /// </summary>
 /// <param name="isPersonal">Whether to list only the caller's rows, as plain <c>quota</c> does.</param>
 internal sealed class QuotaListOperation(AdminFacts admin, bool isPersonal, OperationFacts facts)
@@ -16,6 +20,8 @@ internal sealed class QuotaListOperation(AdminFacts admin, bool isPersonal, Oper
 {
     private const double Percent = 100;
     private const int PageSize = 1000;
+
+    private bool ShowsCharges => admin.Has("charged");
 
     protected override async Task<IFinal> RunAsync()
     {
@@ -29,11 +35,12 @@ internal sealed class QuotaListOperation(AdminFacts admin, bool isPersonal, Oper
         if (end is not null)
             return end;
         var records = ImmutableArray.CreateBuilder<AdminRecord>();
-        foreach (var (node, named) in nodes)
+        var snapshots = $"{TreeSnapshotStore.RootOf(Facts.Settings.Instance)}";
+        foreach (var (node, named) in nodes.Where(one => !ShowsCharges || !Scopes.IsWithin(one.Path, snapshots)))
         {
             var reply = await AskAsync(new QuotaProtocol.ReadQuota(node, Facts.NewOp()));
             if (reply is QuotaProtocol.QuotaRead { Self.IsQuotaNode: true } quota)
-                records.AddRange(Table(quota, named));
+                records.AddRange(Table(quota, named, await ReadBucketsAsync(named)));
         }
         return AdminOperation.Part(admin.Request, records.ToImmutable(), []);
     }
@@ -79,7 +86,14 @@ internal sealed class QuotaListOperation(AdminFacts admin, bool isPersonal, Oper
         return nodes;
     }
 
-    private IEnumerable<AdminRecord> Table(QuotaProtocol.QuotaRead node, string directory)
+    private async Task<ImmutableArray<OwnerUsage>> ReadBucketsAsync(string directory) =>
+        ShowsCharges ? await Quota.ReadBucketsAsync(admin.Users.Accounts.UserOfHome(directory)) : [];
+
+    private IEnumerable<AdminRecord> Table(
+        QuotaProtocol.QuotaRead node,
+        string directory,
+        ImmutableArray<OwnerUsage> buckets
+    )
     {
         var path = PathMap.Ended(directory);
         var layout = LayoutPolicy
@@ -118,9 +132,14 @@ internal sealed class QuotaListOperation(AdminFacts admin, bool isPersonal, Oper
             foreach (var subject in kind)
             {
                 var isProject = subject == QuotaSubject.Project;
-                var usage = node.Book.UsageOf(subject, node.Usage);
+                var usage = node.Book.UsageOf(subject, node.Usage, buckets);
+                var excess = ShowsCharges ? HistoryUse.Of(node.Book, subject).Excess : 0;
+                usage += default(Usage) with { Physical = excess, Logical = layout.LogicalOf(excess) };
                 var limit = node.Book.Limits.GetValueOrDefault(subject);
-                yield return Row(kind.Key, isProject ? "project" : NameOf(subject), path, usage, limit, layout);
+                var row = Row(kind.Key, isProject ? "project" : NameOf(subject), path, usage, limit, layout);
+                yield return ShowsCharges
+                    ? row.Add("buckets", QuotaNode.Empty.UsageOf(subject, buckets).Physical).Add("excess", excess)
+                    : row;
                 if (isProject)
                     continue;
                 all = all + usage;

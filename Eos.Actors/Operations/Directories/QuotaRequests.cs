@@ -153,7 +153,8 @@ internal sealed class QuotaRequests(DirectorySession session)
         return charges;
     }
 
-    private async Task<ImmutableArray<OwnerUsage>> ReadBucketsAsync(Account? user) =>
+    /// <summary>Returns the usage in buckets that counts against a user's home.</summary>
+    public async Task<ImmutableArray<OwnerUsage>> ReadBucketsAsync(Account? user) =>
         user is { CountsBuckets: true } ? await Facts.BucketUsage.ReadAsync(user.Uid, Facts, session.Context) : [];
 
     private async Task<QuotaProtocol.QuotaSaid?> AskAsync(

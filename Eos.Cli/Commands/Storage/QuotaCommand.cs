@@ -135,6 +135,7 @@ internal static class QuotaCommand
         Option[] flags =
         [
             Flag("-n", "Show numeric user and group ids."),
+            Flag("--charged", "Count buckets, and snapshots beyond their allowance, where they are charged."),
             User(),
             Group(),
             Path(),

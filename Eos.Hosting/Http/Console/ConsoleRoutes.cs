@@ -285,6 +285,10 @@ internal static class ConsoleRoutes
             },
             new(Get, "snapshots", "List snapshots and the space that they hold", "snapshot ls"),
             new(Get, "quota", "List quota usage and limits", "quota ls"),
+            new(Get, "quota/charged", "List limits and all that counts against them", "quota ls")
+            {
+                Options = "--charged",
+            },
             new(Post, "quota/set", "Set a quota", "quota set")
             {
                 Options = "-p={path} -u={user?} -g={group?} -v={bytes?} -i={files?} --enforce",

@@ -240,7 +240,7 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
         await ShowsAsText($"search?path={Uri.EscapeDataString(directory)}&text=other", "td");
         await ShowsAsText($"entry?path={Uri.EscapeDataString(directory)}", "td");
         await ShowsAsText(Files($"{directory}/no {Hostile}"), ".problem");
-        await ShowsAsText("people", "[data-route=quota]");
+        await ShowsAsText("people", "[data-route^=quota]");
         await tab.SeesAsync("<img>", "[data-route=mappings]");
         await tab.SeesAsync(Hostile, "[data-route=snapshots]");
         await ShowsAsText("overview", "[data-route='health/log']");

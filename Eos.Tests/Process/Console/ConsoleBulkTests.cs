@@ -19,6 +19,86 @@ public sealed class ConsoleBulkTests(ConsoleInstance eos)
         }
         """;
 
+    /// <summary>Makes the page's timers a hundred times faster, and records all its requests.</summary>
+    private const string Hurry = """
+        () => {
+          const wait = setTimeout;
+          window.setTimeout = (run, delay) => wait(run, delay / 100);
+          performance.setResourceTimingBufferSize(100000);
+        }
+        """;
+
+    /// <summary>Counts uploads, and answers each as if the disks were full.</summary>
+    private const string FillDisks = """
+        () => {
+          window.puts = 0;
+          XMLHttpRequest.prototype.send = function () {
+            window.puts++;
+            Object.defineProperties(this, { status: { value: 507 }, responseText: { value: 'no space left' } });
+            this.getResponseHeader = (name) => (name === 'X-Eos-Errno' ? '28' : null);
+            queueMicrotask(() => this.onloadend());
+          };
+        }
+        """;
+
+    [ChromiumFact]
+    public async Task An_idle_page_asks_for_marks_again_only_after_a_change_or_an_input()
+    {
+        const string top = "/eos/dev/idle";
+        await eos.EosAsync("mkdir", top);
+        for (var i = 0; i < 200; i++)
+            await eos.EosAsync("touch", $"{top}/{i}");
+        await using var tab = await eos.LogInAsync();
+        await tab.Page.EvaluateFunctionAsync(Hurry);
+        await tab.GoAsync($"files?path={top}");
+        await SeesRequestsAsync(tab, "files/access?", count => count > 0);
+
+        var polls = await SeesRequestsAsync(tab, "files?", _ => true);
+        await SeesRequestsAsync(tab, "files?", count => count > polls + 20);
+        Assert.Equal(1, await SeesRequestsAsync(tab, "files/access?", _ => true));
+
+        await eos.EosAsync("chmod", "600", $"{top}/0");
+        await SeesRequestsAsync(tab, "files/access?", count => count == 2);
+        await tab.Page.Keyboard.PressAsync("Shift");
+        await SeesRequestsAsync(tab, "files/access?", count => count == 3);
+        Assert.Empty(tab.Faults);
+    }
+
+    [ChromiumFact]
+    public async Task Full_disks_are_waited_for_once_and_not_for_each_file()
+    {
+        using var local = new TemporaryFolder();
+        await using var tab = await OpenAsync("/eos/dev/crowded");
+        await tab.Page.EvaluateFunctionAsync(Hurry);
+        await tab.Page.EvaluateFunctionAsync(FillDisks);
+
+        await UploadAsync(tab, local, 30, "text");
+
+        Assert.Contains("no space left", await tab.SeesAsync("30 failed", ".upload"));
+        Assert.InRange(await tab.Page.EvaluateExpressionAsync<int>("puts"), 40, 70);
+        await tab.CaptureAsync("upload-failed");
+        Assert.Empty(tab.Faults);
+    }
+
+    [ChromiumFact]
+    public async Task A_dropped_folder_is_uploaded_with_its_empty_directories()
+    {
+        const string top = "/eos/dev/dragged";
+        using var local = new TemporaryFolder();
+        Directory.CreateDirectory(local.Of("tree/empty"));
+        await File.WriteAllTextAsync(local.Of("tree/file"), "text");
+        await using var tab = await OpenAsync(top);
+        var box = await (await tab.Page.QuerySelectorAsync("[data-route=files]")).BoundingBoxAsync();
+        var data = new { items = Array.Empty<string>(), files = new[] { local.Of("tree") }, dragOperationsMask = 1 };
+
+        foreach (var type in (string[])["dragEnter", "dragOver", "drop"])
+            await tab.Page.Client.SendAsync("Input.dispatchDragEvent", new { type, x = box.X + 9, y = box.Y + 9, data });
+
+        await tab.SeesAsync("uploaded", ".upload .badge");
+        Assert.Equal("empty\nfile", await eos.EosAsync("ls", $"{top}/tree"));
+        Assert.Empty(tab.Faults);
+    }
+
     [ChromiumFact]
     public async Task A_new_file_takes_one_request_and_an_answer_for_all_files_applies_to_one_upload()
     {
@@ -30,8 +110,7 @@ public sealed class ConsoleBulkTests(ConsoleInstance eos)
 
         await UploadAsync(tab, local, 8, "first");
         await tab.SeesAsync("8 of 8 files");
-        const string requests = "performance.getEntries().filter((one) => one.name.includes('tree%2F')).length";
-        await Eventually.Is(() => tab.Page.EvaluateExpressionAsync<int>(requests), count => count == 8, "8 requests");
+        await SeesRequestsAsync(tab, "tree%2F", count => count == 8);
 
         await AnswerAsync("Replace all", 8, "second", "8 of 8 files (48\u00a0B)");
         await AnswerAsync("Skip all", 9, "third", "1 of 9 files (45\u00a0B), 8 skipped");
@@ -168,6 +247,13 @@ public sealed class ConsoleBulkTests(ConsoleInstance eos)
 
         static List<string> KeysOf(ConsoleAnswer page) =>
             [.. page.Records.Select(item => (string)item!["restore-key"]!)];
+    }
+
+    /// <summary>Waits for a number of finished requests whose URL contains a text, and returns it.</summary>
+    private static Task<int> SeesRequestsAsync(BrowserTab tab, string text, Func<int, bool> isExpected)
+    {
+        const string count = "(text) => performance.getEntries().filter((one) => one.name.includes(text)).length";
+        return Eventually.Is(() => tab.Page.EvaluateFunctionAsync<int>(count, text), isExpected, $"requests: {text}");
     }
 
     /// <summary>Creates empty files as a user, and deletes them as root.</summary>

@@ -19,6 +19,7 @@ public sealed class ConsoleRouteTests(ConsoleInstance eos)
         "session",
         "files",
         "shares",
+        "quota/charged",
         "quota/left",
         "bin",
         "spaces",

@@ -54,11 +54,11 @@ public sealed class GuideConsoleTests(GuideNode node) : IClassFixture<GuideNode>
 
         var summary = await Eventually.Is(
             () => ann.TextOfAsync(".upload, dialog"),
-            text => !text.Contains("Cancel all", StringComparison.Ordinal),
+            text => !text.Contains("Cancel all") || text.Contains("already exists"),
             "the upload ends",
             TimeSpan.FromMinutes(4)
         );
-        Assert.Contains("1,000 of 1,000 files", summary);
+        Assert.True(summary.Contains("1,000 of 1,000 files"), summary);
         await ann.ClickAsync("Share", "runs/");
         await ann.ClickAsync("Create a link");
         var link = await ann.SeesAsync("https://", "dialog .url");
@@ -111,6 +111,23 @@ public sealed class GuideConsoleTests(GuideNode node) : IClassFixture<GuideNode>
     }
 
     [ChromiumFact]
+    public async Task The_quota_of_a_home_includes_its_buckets()
+    {
+        const string bucket = "/eos/dev/s3/charged";
+        await node.RunAsync($"sudo eos mkdir -p {bucket}; sudo eos chown ann {bucket}; eos cp notes.txt {bucket}/");
+        await using var browser = await Chromium.StartAsync(acceptsAnyCertificate: true);
+        var login = await node.RunAsync("sudo eos console --url https://host1:8443");
+        await using var root = await BrowserTab.OpenAsync(browser, login.Trim());
+
+        await root.ClickAsync("People");
+
+        await root.SeesAsync("B in buckets", "[data-route^=quota]");
+        await root.Page.FocusAsync("[data-route^=quota] tr:last-child button");
+        await root.CaptureAsync("quota");
+        Assert.Empty(root.Faults);
+    }
+
+    [ChromiumFact]
     public async Task A_link_gets_a_password_and_an_upload_limit_in_the_dialog()
     {
         await node.RunAsync($"eos mkdir {Home}/inbox");
@@ -138,6 +155,8 @@ public sealed class GuideConsoleTests(GuideNode node) : IClassFixture<GuideNode>
         await using var cem = await node.AcceptInvitationAsync(browser, "cem", Password);
 
         await cem.ClickAsync("Shared with me");
+        await cem.SeesAsync("letter");
+        await cem.CaptureAsync("shared-with-me");
         await cem.ClickAsync("letter");
         await cem.SeesAsync("Replace");
         Assert.DoesNotContain(".sys.v#", await cem.SeesAsync("previous versions"));

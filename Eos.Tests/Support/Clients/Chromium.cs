@@ -157,13 +157,17 @@ internal sealed class BrowserTab : IAsyncDisposable
     public async Task UploadFolderAsync(string folder) =>
         await (await Page.QuerySelectorAsync("input[webkitdirectory]")).UploadFileAsync(folder);
 
-    /// <summary>Saves a screenshot for review if <c>EOS_SCREENSHOTS</c> names a directory.</summary>
+    /// <summary>Saves a wide and a narrow screenshot if <c>EOS_SCREENSHOTS</c> names a directory.</summary>
     public async Task CaptureAsync(string name)
     {
         if (Environment.GetEnvironmentVariable("EOS_SCREENSHOTS") is not { Length: > 0 } folder)
             return;
         Directory.CreateDirectory(folder);
         await Page.ScreenshotAsync(Path.Combine(folder, $"{name}.png"));
+        var wide = Page.Viewport;
+        await Page.SetViewportAsync(new() { Width = 400, Height = wide.Height });
+        await Page.ScreenshotAsync(Path.Combine(folder, $"{name}-narrow.png"));
+        await Page.SetViewportAsync(wide);
     }
 
     public async ValueTask DisposeAsync() => await _context.CloseAsync();

@@ -55,6 +55,19 @@ public sealed class HomeQuotaTests
     }
 
     [Fact]
+    public void The_list_of_quotas_includes_buckets_only_on_request()
+    {
+        Assert.Null(Put($"{Home}/f", 50));
+        Assert.Null(Put($"{Bucket}/f", 30));
+
+        var charged = _lab.Must(0, $"quota ls {Home}", "g=99", "charged=").Records.Single();
+        var plain = _lab.Must(0, $"quota ls {Home}", "g=99").Records.Single();
+
+        Assert.Equal(("80", "2", "30"), (charged["usedbytes"], charged["usedfiles"], charged["buckets"]));
+        Assert.Equal(("50", "1", null), (plain["usedbytes"], plain["usedfiles"], plain["buckets"]));
+    }
+
+    [Fact]
     public void Files_in_buckets_count_against_the_file_limit()
     {
         _lab.Must(0, "quota set", "g=99", "i=3", $"p={Home}");

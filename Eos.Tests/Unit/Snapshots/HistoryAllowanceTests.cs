@@ -74,6 +74,21 @@ public class HistoryAllowanceTests
     }
 
     [Fact]
+    public void The_list_of_charges_has_the_excess_in_the_home_and_no_row_for_the_preserved_files()
+    {
+        Churn(3);
+
+        var rows = _lab.Run(Root, "quota ls --charged").Records;
+
+        var home = rows.Single(row => row["space"] == $"{Home}/" && row["gid"] == "project");
+        Assert.Equal(("110", "70"), (home["usedbytes"], home["excess"]));
+        Assert.DoesNotContain(rows, IsOfSnapshots);
+        Assert.Contains(_lab.Run(Root, "quota ls").Records, IsOfSnapshots);
+
+        static bool IsOfSnapshots(AdminRecord row) => row["space"]!.Contains("/proc/snapshots/");
+    }
+
+    [Fact]
     public void A_home_over_its_allowance_gets_snapshots_allows_deleting_and_lets_root_write()
     {
         Churn(3);

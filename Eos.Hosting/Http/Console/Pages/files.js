@@ -5,7 +5,7 @@ import { menuButton } from "./menu.js";
 import { remove, renameForm, transfer } from "./organize.js";
 import { panel, watch } from "./panels.js";
 import { baseName, join, parentOf } from "./paths.js";
-import { startPath, trail, withSidebar } from "./places.js";
+import { places, startPath, trail, withSidebar } from "./places.js";
 import { preview } from "./preview.js";
 import { searchForm } from "./search.js";
 import { selection } from "./selection.js";
@@ -52,8 +52,20 @@ export function files(query) {
     const tools = [searchForm(path), writing, sharing, h("a.choice", { href: hashOf("entry", { path }) }, "Details")];
     const marks = h("span");
     const paging = jump(path);
+    let listed;
+
+    function watchMarks() {
+        const dependsOn = () => [listed.map((one) => [one.name, one.mode, one.user, one.group]), places.shares];
+        watch({ route: "files/access", values, pause: MARKS_PAUSE_MS, dependsOn }, ({ records = [] }) => {
+            view.access = new Map(records.map((record) => [record.name, record]));
+            redraw();
+        });
+    }
 
     function draw(entries, { next }) {
+        const isFirst = !listed;
+        listed = entries;
+        if (isFirst) watchMarks();
         paging.hidden = !after && !next;
         const hint = view.rights.writable ? " Drop files here to upload them." : "";
         return [
@@ -78,10 +90,6 @@ export function files(query) {
     const values = { path, after };
     const title = [trail(path), marks];
     const section = panel({ title, route: "files", values, tools, draw, fixed: paging, pause: 10_000 });
-    watch({ route: "files/access", values, pause: MARKS_PAUSE_MS }, ({ records = [] }) => {
-        view.access = new Map(records.map((record) => [record.name, record]));
-        redraw();
-    });
     takeDrops(section, path);
     redraw();
     return withSidebar({ path, onShares: redraw }, uploadList, section);

@@ -7,7 +7,14 @@ const PAUSE_MS = 2000;
 /** Slow routes are polled less often, so that at most a fifth of the time is spent waiting. */
 const BACKOFF_FACTOR = 4;
 
+/** How often an expensive route is polled while nothing suggests that its response is needed or has changed. */
+const IDLE_PAUSE_MS = 600_000;
+
 const shown = new Set();
+
+let lastInput = 0;
+for (const type of ["pointermove", "pointerdown", "keydown", "focus"])
+    window.addEventListener(type, () => (lastInput = performance.now()));
 
 /** Stops polling for the panels of the previous page. */
 export function closePanels() {
@@ -21,23 +28,33 @@ export function refreshPanels() {
 
 /**
  * Polls a route while the page is shown, and passes each response or error to `take`.
- * @param {{ route: string, values?: object, pause?: number }} request
+ * An expensive route has `dependsOn`. While the user is idle, it is polled rarely unless that value changes.
+ * @param {{ route: string, values?: object, pause?: number, dependsOn?: () => unknown }} request
  * @param {(outcome: any) => void} take
  */
-export function watch({ route, values, pause = PAUSE_MS }, take) {
-    let response, timer;
+export function watch({ route, values, pause = PAUSE_MS, dependsOn }, take) {
+    let response, timer, lastRead;
     let turn = 0;
+    const state = () => JSON.stringify([lastInput, dependsOn?.()]);
+
+    function poll() {
+        const isIdle = dependsOn && lastRead.state === state() && performance.now() - lastRead.at < IDLE_PAUSE_MS;
+        if (isIdle && response && shown.has(refresh)) timer = setTimeout(poll, PAUSE_MS);
+        else refresh();
+    }
 
     async function refresh() {
         const own = ++turn;
         const began = performance.now();
         clearTimeout(timer);
         if (!shown.has(refresh)) return;
-        const outcome = document.hidden && response ? response : await read(route, values).catch((error) => error);
+        const isUnseen = document.hidden && response;
+        if (!isUnseen) lastRead = { state: state(), at: began };
+        const outcome = isUnseen ? response : await read(route, values).catch((error) => error);
         if (own !== turn || !shown.has(refresh)) return;
 
         const hasFailed = outcome instanceof Error;
-        timer = setTimeout(refresh, Math.max(pause, hasFailed ? 0 : BACKOFF_FACTOR * (performance.now() - began)));
+        timer = setTimeout(poll, Math.max(pause, hasFailed ? 0 : BACKOFF_FACTOR * (performance.now() - began)));
         response = hasFailed ? undefined : outcome;
         take(outcome);
     }

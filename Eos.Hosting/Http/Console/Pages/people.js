@@ -12,7 +12,7 @@ export function people(query) {
     const search = searchField("User, group or path", () => quotas.redraw());
     const quotas = panel({
         title: "Quota",
-        route: "quota",
+        route: "quota/charged",
         tools: [search, action("Set a quota", "quota/set")],
         draw: (all) => quota(all.filter((row) => search.finds(row.uid, row.gid, row.space))),
         pause: PAUSE_MS,
@@ -66,6 +66,12 @@ function quota(all) {
     const fill = (row) =>
         Math.max(row.maxbytes && row.usedbytes / row.maxbytes, row.maxfiles && row.usedfiles / row.maxfiles);
     const of = (used, max, format) => [format(used), max > 0 && h("small.quiet", `of ${format(max)}`)];
+    const part = (size, place) => size > 0 && h("small.quiet", `${bytes(size)} in ${place}`);
+    const volume = (row) => [
+        of(row.usedbytes, row.maxbytes, bytes),
+        part(row.buckets, "buckets"),
+        part(row.excess, "snapshots"),
+    ];
     const rowActions = (row) => {
         const given = {
             path: row.space,
@@ -88,7 +94,7 @@ function quota(all) {
                 (row) =>
                     fill(row) >= 1 ? badge("fail", "full") : row.maxbytes + row.maxfiles > 0 && bar(fill(row), 1),
             ],
-            ["Bytes", (row) => of(row.usedbytes, row.maxbytes, bytes), "number"],
+            ["Bytes", volume, "number"],
             ["Files", (row) => of(row.usedfiles, row.maxfiles, number), "number"],
             ["", rowActions, "actions"],
         ],

@@ -100,6 +100,9 @@ class Batch {
     /** The bytes that each running item has sent. */
     sent = new Map();
 
+    /** An error that outlasted its retries, such as full disks. It is not retried again until a file succeeds. */
+    lastingError = null;
+
     /** The user's latest answer about an existing file. Each question waits for the one before it. */
     answer = Promise.resolve("");
 
@@ -119,6 +122,7 @@ class Batch {
         this.stop = new AbortController();
         this.directories = new Map();
         this.failed = [];
+        this.lastingError = null;
         this.progress = { done: 0, max: sum(items, weightOf) };
         this.draw();
 
@@ -175,7 +179,8 @@ class Batch {
                 this.delayReason = error.message;
                 this.draw();
                 const isOutage = await find(this.top).then(() => false, isTransient);
-                if (!isOutage && ++retries > MAX_RETRIES) throw error;
+                if (!isOutage && ++retries > MAX_RETRIES) this.lastingError = error;
+                if (!isOutage && this.lastingError?.status === error.status) throw error;
                 await new Promise((resolve) => setTimeout(resolve, RETRY_MS * (retries + 1)));
             }
         }
@@ -238,6 +243,7 @@ class Batch {
         await new Promise((resolve) => (request.onloadend = resolve));
         signal.removeEventListener("abort", abort);
         if (request.status < 200 || request.status >= 300) throw errorOf(request);
+        this.lastingError = null;
         return "uploaded";
     }
 
