@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
