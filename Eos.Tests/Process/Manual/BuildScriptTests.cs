@@ -91,6 +91,22 @@ public sealed class BuildScriptTests : IDisposable
         Assert.Equal((code, call), (outcome.Code, outcome.Output));
     }
 
+    [Theory]
+    [InlineData("true", "--if-changed", false)]
+    [InlineData("true", "", true)]
+    [InlineData("touch global.json", "--if-changed", true)]
+    [InlineData("touch README.md", "--if-changed", true)]
+    [InlineData("rm artifacts/packages/rpm", "--if-changed", true)]
+    [InlineData("! STATUS=1 ./eos package", "--if-changed", true)]
+    public async Task Only_current_and_complete_packages_are_reused(string change, string options, bool isMadeAgain)
+    {
+        _script.WriteProgram("deploy/package", "mkdir -p $2; touch $2/{deb,rpm}; echo made; exit ${STATUS:-0}");
+
+        var outcome = await _script.RunAsync($"(./eos package && {change}) >&2 && ./eos package {options}");
+
+        Assert.Equal((0, isMadeAgain ? "made\n" : ""), (outcome.Code, outcome.Output));
+    }
+
     [Fact]
     public async Task A_suite_records_its_commit_only_if_it_passes()
     {

@@ -4,8 +4,6 @@ namespace Eos.Tests.Processes;
 [Collection(PackagesCollection.Name)]
 public sealed class PackageTests : IAsyncLifetime
 {
-    private static readonly Lazy<Task> Packaging = new(() => ReleaseTests.RunAsync("./eos package"));
-
     private readonly SiteNetwork _site = new();
 
     public Task InitializeAsync() => _site.StartMachinesAsync();
@@ -15,7 +13,7 @@ public sealed class PackageTests : IAsyncLifetime
     [SiteFact("buildah", "jq", "pgrep")]
     public async Task Nodes_from_the_image_store_a_file_with_the_commands_of_the_compose_file()
     {
-        await Packaging.Value;
+        await PackageAsync("x64");
         await RunAsync(
             """
             mkdir tmp
@@ -60,7 +58,7 @@ public sealed class PackageTests : IAsyncLifetime
             on host1 as ann eos cp /mnt/random /eos/dev/home/admin/file
             inside 3 eos cat /eos/dev/home/admin/file | cmp - random
             has nrep=2 "$(inside 2 eos fileinfo /eos/dev/home/admin/file -m)"
-            has anonymous "$(inside 1 eos config dump)"
+            is 401 "$(curl -s -o /dev/null -w '%{http_code}' http://host1:8000/eos/dev/)"
 
             soon test -s volumes/node1/container-set-up
             soon lacks Z ps -o stat= -u 990
@@ -75,7 +73,7 @@ public sealed class PackageTests : IAsyncLifetime
     [SiteFact("rpm", "rpmbuild")]
     public async Task The_RPM_installs_and_runs_and_its_removal_keeps_the_data()
     {
-        await Packaging.Value;
+        await PackageAsync("x64");
         await RunAsync(
             """
             mkdir base; mount --bind base base
@@ -108,7 +106,7 @@ public sealed class PackageTests : IAsyncLifetime
     [SiteFact("qemu-aarch64", "rpmbuild")]
     public async Task The_ARM64_package_stores_replicated_and_erasure_coded_files()
     {
-        await ReleaseTests.RunAsync("./eos package --arch arm64");
+        await PackageAsync("arm64");
         await RunAsync(
             """
             is arm64 "$(dpkg-deb --field $packages-arm64/eos_*.deb Architecture)"
@@ -117,20 +115,31 @@ public sealed class PackageTests : IAsyncLifetime
             for file in arm/lib/eos/{eos,*.so}; do is ' b7' "$(od -An -tx1 -j18 -N1 $file)"; done # ELF's machine
 
             export DOTNET_EnableWriteXorExecute=0 EOS_SOCKET=/run/eos/socket EOS_TIMEOUT=300
-            arm() { qemu-aarch64 -cpu cortex-a72 -L "$tools/arm64" /mnt/arm/lib/eos/eos "$@"; }
+            arm=(qemu-aarch64 -cpu cortex-a72 -L "$tools/arm64" /mnt/arm/lib/eos/eos)
             mkdir /run/eos
-            arm server --data /mnt/data --config /mnt/box/eos.conf --set eos.fst.filesystems=6 >box/log 2>&1 & node=$!
             online() { eos --timeout 20 fs ls -m | grep stat.boot=booted | grep -c stat.active=online || true; }
-            until [ "$(online)" = 6 ]; do kill -0 $node; backoff 2000; done
+            start() {
+              "$@" server --data /mnt/data --config /mnt/box/eos.conf --set eos.fst.filesystems=6 >box/log 2>&1 &
+              node=$!
+              until [ "$(online)" = 6 ]; do kill -0 $node; backoff 2000; done
+            }
+            start "${arm[@]}"
 
             for layout in replica raid6; do
               eos mkdir /eos/dev/$layout; eos attr set default=$layout /eos/dev/$layout
-              arm cp random /eos/dev/$layout/file
-              arm cat /eos/dev/$layout/file | cmp - random
+              "${arm[@]}" cp random /eos/dev/$layout/file
+              "${arm[@]}" cat /eos/dev/$layout/file | cmp - random
               eos cat /eos/dev/$layout/file | cmp - random
             done
             has ' nrep=2 ' "$(eos fileinfo /eos/dev/replica/file -m)"
             has ' layout=raid6 nstripes=6 ' "$(eos fileinfo /eos/dev/raid6/file -m)"
+
+            # Parity has its own code for each processor. x64 must recover two data stripes from ARM's parity.
+            stripes=($(eos fileinfo /eos/dev/raid6/file -m --fullpath | grep -oP 'fullpath=\K\S+'))
+            kill $node; wait $node
+            rm ${stripes[0]} ${stripes[1]}
+            start eos
+            eos cat /eos/dev/raid6/file | cmp - random
             """
         );
     }
@@ -138,7 +147,7 @@ public sealed class PackageTests : IAsyncLifetime
     [SiteFact("jq", "unzip")]
     public async Task Packages_have_notices_for_their_libraries_in_the_locked_versions()
     {
-        await Packaging.Value;
+        await PackageAsync("x64");
         await RunAsync(
             """
             dpkg-deb -x $packages/eos_*.deb deb; unzip -q $packages/Eos.Tool.*.nupkg -d tool
@@ -174,6 +183,9 @@ public sealed class PackageTests : IAsyncLifetime
     [SiteFact("promtool")]
     public Task Prometheus_accepts_the_alert_rules() =>
         _site.RunAsync("promtool check rules --lint-fatal repository/deploy/alerts.yml");
+
+    private static Task<string> PackageAsync(string processor) =>
+        ReleaseTests.RunAsync($"./eos package --arch {processor} --if-changed");
 
     private async Task RunAsync(string lines)
     {
