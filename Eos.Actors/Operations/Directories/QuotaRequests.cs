@@ -1,12 +1,9 @@
 using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Identity;
-using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Scheduling;
-using Eos.Views;
-using static Eos.Gateway.GatewayProtocol;
 using static Eos.Operations.DirectoryClient;
 
 namespace Eos.Operations;
@@ -153,7 +150,8 @@ internal sealed class QuotaRequests(DirectorySession session)
         return charges;
     }
 
-    private async Task<ImmutableArray<OwnerUsage>> ReadBucketsAsync(Account? user) =>
+    /// <summary>Returns the usage in buckets that counts against a user's home.</summary>
+    public async Task<ImmutableArray<OwnerUsage>> ReadBucketsAsync(Account? user) =>
         user is { CountsBuckets: true } ? await Facts.BucketUsage.ReadAsync(user.Uid, Facts, session.Context) : [];
 
     private async Task<QuotaProtocol.QuotaSaid?> AskAsync(
