@@ -292,8 +292,7 @@ internal sealed class AccessHolders(
             .SelectMany(key => GrantRules.Parse(attributes.GetValueOrDefault(key, "")))
             .Select(grant => grant.Grantee)
             .Concat(isGroup[false])
-            .Append(attributes.GetValueOrDefault(AttributeKeys.ShareOwner, ""))
-            .Append($"{RecipientEntries.SharerOf(owner, attributes)}");
+            .Append(attributes.GetValueOrDefault(AttributeKeys.ShareOwner, ""));
         return
         [
             .. AccessComparison.SubjectsOf(owner, attributes),

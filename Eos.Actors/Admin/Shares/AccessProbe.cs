@@ -137,7 +137,7 @@ internal sealed class AccessProbe(AdminFacts admin, OperationFacts facts, IOpera
         return ofGrantee.IsAllowed ? verdict : ofGrantee;
     }
 
-    /// <summary>Returns a verdict if the Deny of another bucket, which S3 does not check, is all that stops a user.</summary>
+    /// <summary>Returns a verdict if only a Deny that S3 does not check, of another bucket, stops a user.</summary>
     private async Task<Verdict?> DecideWithoutGrantAsync(VirtualIdentity user, ProbedAction probed)
     {
         if (Statements.All(statement => statement.Allows) || await DecideAsync(user, probed) is { IsAllowed: true })

@@ -65,7 +65,8 @@ public static class OwnershipRules
             events.Add(new AttributesChanged(changed.Stamp, c.Name, none, [PrivateEntries.InheritedKey]));
 
         // The entry would otherwise stay open to the recipient who created it.
-        if (closes && !staysOpen && RecipientEntries.IsSharer(c.Call.Caller, owner, attributes))
+        var isOnPurpose = PrivateEntries.IsPrivate(changed.Mode) && (c.SetIds & SetIds.StaysOpen) == 0;
+        if (isOnPurpose && RecipientEntries.IsSharer(c.Call.Caller, owner, attributes))
         {
             owner = OwnerOfNew(c.Call.Caller, s.Self!) with { Uid = c.Call.Caller.Uid };
             events.Add(new OwnerChanged(changed.Stamp, c.Name, owner));
