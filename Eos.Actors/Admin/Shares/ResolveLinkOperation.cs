@@ -1,7 +1,6 @@
 using Eos.Api;
 using Eos.Identity;
 using Eos.Instance;
-using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Operations;
 using static Eos.Gateway.GatewayProtocol;

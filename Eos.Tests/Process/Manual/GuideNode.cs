@@ -125,9 +125,6 @@ public sealed partial class GuideNode : IAsyncLifetime
 
     private string Home(string name) => _machine.Of($"/home/{name}");
 
-    /// <summary>The last lines of the node's log.</summary>
-    internal string Log => _machine.Log;
-
     internal Task KillAsync() => _machine.KillAsync();
 
     internal async Task RestartAsync()
