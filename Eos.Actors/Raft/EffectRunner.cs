@@ -48,6 +48,8 @@ internal sealed class EffectRunner
 
     public RaftState State { get; private set; }
 
+    public void NotePeerEpoch(ulong epoch) => State = State with { PeerEpoch = Math.Max(State.PeerEpoch, epoch) };
+
     /// <summary>The time at which the current round started.</summary>
     public Instant Now { get; private set; }
 

@@ -70,13 +70,16 @@ internal sealed class MemberTraces(
             store(member, trace);
     }
 
-    /// <summary>Deletes the traces of former members, so that they may rejoin with any folder.</summary>
+    /// <summary>
+    /// Deletes the traces of former members, so that they may rejoin with any folder. Keeps those which show that the
+    /// given membership is outdated.
+    /// </summary>
     public void RetainOnly(Membership members)
     {
         if (ReferenceEquals(members, _kept))
             return;
         _kept = members;
-        foreach (var gone in _known.Keys.Where(m => !members.Knows(m)).ToList())
+        foreach (var gone in _known.Keys.Where(m => !members.Knows(m) && !members.IsSupersededAt(_known[m].Epoch)).ToList())
         {
             _known.Remove(gone);
             store(gone, null);

@@ -73,14 +73,12 @@ internal sealed partial class RaftNodeActor
         var own = CreateHello(hello.Member).Trace;
         if (hello.Known is { } known && own.Against(known) is { } why && (own.Folder == known.Folder || State.IsVoter))
         {
-            Stop(
-                new InvalidOperationException(
-                    $"{_dependencies.Folder} does not match what {hello.Member} has recorded about this member: {why}"
-                )
-            );
+            var text = $"{_dependencies.Folder} does not match what {hello.Member} has recorded about this member";
+            Stop(new InvalidOperationException($"{text}: {why}"));
             return;
         }
-        if (State.Membership.Knows(hello.Member))
+        _runner.NotePeerEpoch(hello.Trace.Epoch);
+        if (State.Membership.Knows(hello.Member) || State.Membership.IsSupersededAt(hello.Trace.Epoch))
             _traces.Record(hello.Member, hello.Trace, State.Membership.Epoch);
     }
 

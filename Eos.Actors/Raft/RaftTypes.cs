@@ -131,5 +131,11 @@ public sealed record Membership(
 
     public bool Knows(MemberId member) => Voters.Contains(member) || Observers.Contains(member);
 
+    /// <summary>
+    /// Checks whether another member's epoch proves that a later membership is committed. A leader appends a membership
+    /// only after the previous one is committed.
+    /// </summary>
+    internal bool IsSupersededAt(ulong epoch) => epoch > Epoch + 1;
+
     public IEnumerable<MemberId> All => Voters.Concat(Observers);
 }

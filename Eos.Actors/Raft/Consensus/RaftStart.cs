@@ -54,7 +54,8 @@ public static class RaftStart
             seed,
             now
         );
-        return state with { NeedsSnapshot = needsSnapshot };
+        var peerEpoch = log.Traces.Select(trace => trace.Value.Epoch).DefaultIfEmpty().Max();
+        return state with { NeedsSnapshot = needsSnapshot, PeerEpoch = peerEpoch };
     }
 
     /// <summary>Checks whether an empty state can be rebuilt from the local log or from another member.</summary>

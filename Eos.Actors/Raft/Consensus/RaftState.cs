@@ -135,15 +135,19 @@ public sealed record RaftState(
     /// </summary>
     internal bool NeedsSnapshot { get; init; }
 
+    /// <summary>The highest membership epoch that another member has reported.</summary>
+    internal ulong PeerEpoch { get; init; }
+
     public Membership Membership => Memberships[^1].Membership;
 
     public bool IsVoter => Membership.Voters.Contains(Self);
 
     /// <summary>
     /// Whether this member may be a candidate. A voter whose removal is uncommitted may, without its own vote, because
-    /// it may have the only log that can win until then (thesis §4.2.2).
+    /// it may have the only log that can win until then (thesis §4.2.2). A member that is fetching a lost log may not,
+    /// because it passes through old memberships, in which it may even be the only voter.
     /// </summary>
-    public bool MayStand => Memberships.Any(m => m.Membership.Voters.Contains(Self));
+    public bool MayStand => !Membership.IsSupersededAt(PeerEpoch) && Memberships.Any(m => m.Membership.Voters.Contains(Self));
 
     /// <summary>The votes that a candidate starts with: its own, if it is a voter.</summary>
     public ImmutableHashSet<MemberId> OwnVote => IsVoter ? [Self] : [];

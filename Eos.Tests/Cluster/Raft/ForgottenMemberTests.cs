@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Eos.Raft;
 using Eos.Tests.Support;
 using Eos.Tests.Support.Raft;
@@ -71,6 +72,33 @@ public class ForgottenMemberTests
         );
     }
 
+    [Fact]
+    public async Task A_founder_that_has_fetched_only_the_start_of_its_lost_log_does_not_lead()
+    {
+        await using var group = TestGroup.Of(1);
+        var leader = group[0].Id;
+        var founder = group.AddOutsider("eos.raft.timeouts = tight");
+        using var system = ActorSystem.Create("eos", Loopback.At(int.Parse(leader.Value.Split(':')[1])));
+        system.ActorOf(Props.Create(() => new InterruptedLeader(leader)), RaftGroups.Name);
+
+        await founder.Start();
+        await Eventually.Is(founder.Describe, status => status.Log.Applied.Value > 0, "it has the first entry");
+        await system.Terminate();
+        await StaysFollower();
+
+        await founder.Stop();
+        await founder.Start();
+        await StaysFollower();
+        Assert.Equal([founder.Id], (await founder.Describe()).Membership.Voters);
+
+        Task StaysFollower() =>
+            Eventually.Stays(
+                async () => (await founder.Describe()).Leadership.Role == RoleKind.Follower,
+                TimeSpan.FromSeconds(1),
+                "it leads a second group"
+            );
+    }
+
     /// <summary>Copies a member's files, lets the member acknowledge more entries, and restores the copy.</summary>
     /// <returns>The reason why the member stopped, or null if the leader changed meanwhile.</returns>
     private static async Task<string?> RestoreOldCopy(TestGroup group, TestMember old)
@@ -110,5 +138,23 @@ public class ForgottenMemberTests
             "it stops itself, or another leads"
         );
         return old.Stopped.IsCompleted ? (await old.Stopped).Message : null;
+    }
+
+    /// <summary>A leader in a late epoch that sends only the first entry, in which its peer is the sole voter.</summary>
+    private sealed class InterruptedLeader : ReceiveActor
+    {
+        public InterruptedLeader(MemberId self)
+        {
+            if (Self.Path.Name == RaftGroups.Name)
+                Context.ActorOf(Context.Props, "main");
+            Receive<Hello>(hello =>
+            {
+                var trace = new MemberTrace("leader", Epoch: 6, new Term(2), LogPosition.Start);
+                var founders = Membership.FromVoters([hello.Member]);
+                var first = new LogBatch(new Term(1), new LogIndex(1), 1, default, BatchKind.Membership, default, founders);
+                Sender.Tell(hello with { Member = self, Trace = trace, Known = null, Answer = false });
+                Sender.Tell(new RaftProtocol.Append(trace.Term, LogPosition.Start, [first], first.Last, default));
+            });
+        }
     }
 }

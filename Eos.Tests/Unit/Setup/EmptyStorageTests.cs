@@ -54,6 +54,10 @@ public sealed class EmptyStorageTests : IDisposable
         files.MarkSoleFounder();
         Assert.Equal(self, Assert.Single(files.Founders(self, [self, other]).Voters));
 
+        Directory.Delete(_folder.Of("qdb/main"), recursive: true);
+        Assert.Equal(2, files.Founders(self, [self, other]).Voters.Count);
+
+        files.MarkSoleFounder();
         files.MarkRejoined();
         Assert.Empty(files.Founders(self, [self, other]).Voters);
         Assert.True(files.IsEmpty);
