@@ -72,6 +72,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format in which a space can assign the groups of new disks.</summary>
     public const int AutoGroupsFormat = 7;
 
+    /// <summary>The first format in which the leader's node info says that a third voter is expected.</summary>
+    public const int GrowthFormat = 7;
+
     /// <summary>The format that adds exact restores, and the limits of quota nodes to snapshots.</summary>
     public const int ExactRestoreFormat = 7;
 

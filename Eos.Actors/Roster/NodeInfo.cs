@@ -64,6 +64,9 @@ internal sealed record NodeInfo(Incarnation Node, string Name, string Version, L
     /// <summary>The voters that the leader can't reach, or that need a snapshot first.</summary>
     public string UnreachedVoters { get; init; } = "";
 
+    /// <summary>Whether the group has two voters only on its way from one to three.</summary>
+    public bool IsGroupGrowing { get; init; }
+
     public string Address => Node.Place;
 
     public string Site => Scheduling.Geotags.SiteOf(Geotag);
@@ -116,6 +119,8 @@ internal sealed record NodeInfo(Incarnation Node, string Name, string Version, L
         ];
         if (UncoveredNames.Length > 0)
             fields = [.. fields, ("uncovered", UncoveredNames)];
+        if (IsGroupGrowing)
+            fields = [.. fields, ("growing", "yes")];
         return string.Join(' ', fields.Select(field => $"{field.Key}={Uri.EscapeDataString($"{field.Value}")}"));
     }
 
@@ -145,6 +150,7 @@ internal sealed record NodeInfo(Incarnation Node, string Name, string Version, L
             MemberTrouble = Text("member"),
             Voters = Text("voters"),
             UnreachedVoters = Text("unreached"),
+            IsGroupGrowing = Text("growing") == "yes",
         };
 
         string Text(string key) => Uri.UnescapeDataString(fields[key].FirstOrDefault(""));

@@ -19,6 +19,7 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     private readonly ClusterLook _reader = new(client);
+    private readonly VoterGrowth _growth = new();
     private volatile RosterState? _last;
     private SigningKeys? _signing;
     private int _format = file.Read();
@@ -125,7 +126,10 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
             UncoveredNames = roster.Format >= Levels.TakeoverFormat ? UncoveredNames() : "",
         };
         if (Member() is { } member)
-            info = info.WithMember(member);
+        {
+            var isGrowing = _growth.Observe(member.Membership.Voters.Count) && member.Leadership.Serves;
+            info = info.WithMember(member) with { IsGroupGrowing = isGrowing && roster.Format >= Levels.GrowthFormat };
+        }
 
         // A member whose disk is full may be unable to store its node info. This node's health reports it anyway.
         if (

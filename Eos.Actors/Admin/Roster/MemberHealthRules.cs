@@ -17,10 +17,10 @@ internal static class MemberHealthRules
                 $"{HealthRules.FormatSubject("voter", voters)} missing from the metadata store",
                 "See 'eos qdb ls'. Start or replace the node. If it is running, see 'One node has lost its metadata' in the runbook."
             );
-        if (roster.NodeInfos.Length > 2 && roster.Running.Any(info => Split(info.Voters).Length == 2))
+        if (roster.NodeInfos.Length > 2 && roster.Running.Any(ReportsTwoVoters))
             yield return Warning(
                 "the metadata store has only two voters, and stops if either fails",
-                "See 'eos qdb ls'. Add a third node that has the role qdb with 'eos qdb add NODE'."
+                "See 'eos qdb ls'. Wait for a candidate to catch up, or add a node that has the role qdb with 'eos qdb add NODE'."
             );
         foreach (var info in roster.Running.Where(info => info.MemberTrouble.Length > 0))
             yield return Warning(
@@ -60,6 +60,8 @@ internal static class MemberHealthRules
             .Except(roster.Running.SelectMany(info => Split(info.UnreachedVoters)));
         return roster.Voters.Except(reached);
     }
+
+    private static bool ReportsTwoVoters(NodeInfo leader) => Split(leader.Voters).Length == 2 && !leader.IsGroupGrowing;
 
     private static string[] Split(string places) => places.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 

@@ -65,6 +65,24 @@ public sealed class HealthRulesTests
         );
     }
 
+    [Theory]
+    [InlineData("112233", "......")]
+    [InlineData("1222222222222", "...........ww")]
+    [InlineData("123223", "...ww.")]
+    [InlineData("22", "ww")]
+    public void Two_voters_cause_no_warning_on_the_way_from_one_to_three(string counts, string warnings)
+    {
+        var growth = new VoterGrowth();
+
+        var seen =
+            from count in counts.Select(digit => digit - '0')
+            let voters = string.Join(' ', Voters.Split(' ').Take(count))
+            let leader = Info(1) with { Voters = voters, IsGroupGrowing = growth.Observe(count) }
+            select Evaluate(Roster(NodeInfo.Parse($"{leader}")!, Info(2), Info(3))).Problems.Length > 0 ? 'w' : '.';
+
+        Assert.Equal(warnings, string.Concat(seen));
+    }
+
     [Fact]
     public void A_running_voter_that_the_leader_cannot_reach_causes_a_warning() =>
         Assert.Equal(
