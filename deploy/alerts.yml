@@ -46,7 +46,7 @@ groups:
           summary: "Only {{ $value }} voters of the metadata store are up to date"
           description: "Run eos qdb ls."
       - alert: EosTwoVoters
-        expr: eos_qdb_voters == 2 and eos_qdb_is_leader == 1
+        expr: max(eos_qdb_voters and eos_qdb_is_leader == 1) == 2
         for: 30m
         labels: { severity: warning }
         annotations:

@@ -59,12 +59,13 @@ internal sealed class Invitations(
         var request = key.Open<JoinRequest>(message) ?? throw NotValid();
         await members.PublishAsync();
         var present = await members.ReadAsync();
+        var isRepeated = await members.IsUnstartedCandidateAsync(request.Place);
         if (invitation.Use is null)
-            Check(request, present);
+            Check(request, isRepeated ? present.Remove(request.Place) : present);
 
         ImmutableArray<string> roles =
             !request.Roles.IsEmpty ? request.Roles
-            : await members.CanAddVoterAsync(Scheduling.Geotags.SiteOf(request.Geotag))
+            : isRepeated || await members.CanAddVoterAsync(Scheduling.Geotags.SiteOf(request.Geotag))
                 ? [EosNode.Qdb, EosNode.Mgm, EosNode.Fst]
             : [EosNode.Mgm, EosNode.Fst];
         await rows.ChangeAsync(Prefix + id, row =>

@@ -9,7 +9,7 @@ namespace Eos.Host;
 
 /// <summary>Reads the members and candidates of the Raft group on any node, and changes them on the leader.</summary>
 /// <param name="member">This node's Raft member, or <c>Nobody</c> if it has none.</param>
-internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVoters, NodeRoster roster)
+internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVoters, Func<RosterState> roster)
 {
     private const string Members = RosterState.MembersRow,
         Candidates = "qdb/candidates/";
@@ -19,6 +19,7 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVote
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
+    private readonly RejoinRequests _rejoins = new(rows);
     private int _pollsWithRemoteLeader;
 
     /// <summary>The configuration version and the members for which the leader last had nothing to do.</summary>
@@ -38,7 +39,7 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVote
     public async Task<bool> CanAddVoterAsync(string site)
     {
         var all = (await ReadAsync()).Union((await ReadCandidatesAsync()).Keys).ToList();
-        var counts = all.Select(Sites.Of(roster.Last).SiteOf)
+        var counts = all.Select(Sites.Of(roster()).SiteOf)
             .Where(one => one.Length > 0)
             .CountBy(one => one)
             .ToDictionary();
@@ -47,6 +48,13 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVote
                 site.Length > 0
                 && counts.GetValueOrDefault(site) < Math.Min(maxVoters / 2, counts.Values.DefaultIfEmpty().Max() - 1)
             );
+    }
+
+    /// <summary>Checks for a candidate whose node has never started, as after a crash while it was joining.</summary>
+    public async Task<bool> IsUnstartedCandidateAsync(string place)
+    {
+        var hasStarted = (await rows.ReadAsync(RosterState.InfoRowOf(place))).ContainsKey("");
+        return !hasStarted && (await ReadCandidatesAsync()).ContainsKey(place);
     }
 
     public Task NominateAsync(string place) =>
@@ -69,9 +77,9 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVote
     public Task LeadAsync() => SendCommandAsync(new Coup());
 
     /// <summary>Takes over from a leader at another site if this is the home site's first ready voter.</summary>
-    public async Task LeadAtHomeAsync()
+    public async Task LeadAtHomeAsync(string ownAddress)
     {
-        var now = roster.Last;
+        var now = roster();
         var home = Sites.Of(now).HomeNodes;
         var leader = now.Running.FirstOrDefault(info => info.Voters.Length > 0);
         var ready = now
@@ -81,7 +89,7 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVote
             .Except(now.Drains.Keys)
             .Except(leader?.UnreachedVoters.Split(' ') ?? []);
         var isDue =
-            leader is not null && !home.Contains(leader.Address) && ready.FirstOrDefault() == roster.Self.Address;
+            leader is not null && !home.Contains(leader.Address) && ready.FirstOrDefault() == ownAddress;
         _pollsWithRemoteLeader = isDue ? _pollsWithRemoteLeader + 1 : 0;
         if (_pollsWithRemoteLeader < PollsBeforeTakeover)
             return;
@@ -94,16 +102,14 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVote
     {
         if (await DescribeAsync() is not { Leadership.Serves: true } status)
             return;
-        var current = (roster.Last.Version, Members: string.Join(' ', status.Membership.All));
+        var current = (roster().Version, Members: string.Join(' ', status.Membership.All));
         if (current == _idleAt)
             return;
 
         await rows.SetAsync(Members, current.Members);
-        var requests = new RejoinRequests(rows);
-        if (await requests.ReadAsync() is [var damaged, ..])
+        if (await _rejoins.ReadAsync() is [_, ..] requests)
         {
-            await RejoinAsync(damaged, status.Membership);
-            await requests.CompleteAsync(damaged);
+            await RejoinAnyAsync(requests, status);
             return;
         }
 
@@ -118,18 +124,15 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVote
             .Replicas.Where(other => other.Standing == ReplicaStanding.UpToDate)
             .Select(other => other.Member)
             .ToHashSet();
-        var siteOf = Sites.Of(roster.Last).SiteOf;
+        var siteOf = Sites.Of(roster()).SiteOf;
         var ready = upToDate.Where(other => candidates.ContainsKey(other.Value));
-        if (VoterRules.Next(status.Membership, candidates, upToDate, maxVoters, siteOf) is var (change, other))
-        {
+        var self = status.Identity.Self;
+        if (VoterRules.FindUnfinishedSwap(status.Membership, candidates, self, siteOf) is var (promoted, extra))
+            await SwapAsync(promoted, extra, status.Membership);
+        else if (VoterRules.Next(status.Membership, candidates, upToDate, maxVoters, siteOf) is var (change, other))
             await ChangeAsync(change, other);
-        }
-        else if (VoterRules.FindSwap(status.Membership, ready, status.Identity.Self, siteOf) is var (candidate, voter))
-        {
-            await ChangeAsync(RaftProtocol.Change.Promote, candidate);
-            await ChangeAsync(RaftProtocol.Change.Demote, voter);
-            await NominateAsync(voter.Value);
-        }
+        else if (VoterRules.FindSwap(status.Membership, ready, self, siteOf) is var (candidate, voter))
+            await SwapAsync(candidate, voter, status.Membership);
 
         var members = (await DescribeAsync())!.Membership;
         await rows.ChangeAsync(Candidates, all => VoterRules.Settle(members, all));
@@ -142,16 +145,49 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVote
             await rows.SetAsync(Members, string.Join(' ', status.Membership.All));
     }
 
-    /// <summary>Removes a member and adds it again. An observer that is not a candidate stays an observer.</summary>
-    private async Task RejoinAsync(MemberId other, Membership now)
+    /// <summary>Gives a voter's vote to a candidate. The plan is stored first, so that any leader finishes it.</summary>
+    private async Task SwapAsync(MemberId candidate, MemberId voter, Membership now)
     {
-        var staysObserver = now.Observers.Contains(other) && !(await ReadCandidatesAsync()).ContainsKey(other.Value);
-        if (now.Knows(other))
-            await ChangeAsync(RaftProtocol.Change.Remove, other);
-        if (staysObserver)
-            await ChangeAsync(RaftProtocol.Change.AddObserver, other);
+        await rows.ChangeAsync(Candidates, all =>
+            VoterRules.Settle(now, all).SetItem(voter.Value, VoterRules.YieldsTo(candidate))
+        );
+        if (!now.Voters.Contains(candidate))
+            await ChangeAsync(RaftProtocol.Change.Promote, candidate);
+        await ChangeAsync(RaftProtocol.Change.Demote, voter);
+    }
+
+    /// <summary>
+    /// Completes one request. A member that has got its files back leaves its request behind, and may be the leader or
+    /// be needed for a quorum. So those that are offline come first.
+    /// </summary>
+    private async Task RejoinAnyAsync(List<RejoinRequest> requests, MemberStatus status)
+    {
+        var request = requests.MinBy(one =>
+            status.Replicas.Any(other => other.Member == one.Member && other.Standing != ReplicaStanding.Offline)
+        )!;
+        if (request.Member != status.Identity.Self)
+            await RejoinAsync(request, status.Membership);
+        await _rejoins.CompleteAsync(request);
+    }
+
+    /// <summary>
+    /// Removes a member and adds it again. An observer that is not a candidate stays an observer. The role is stored
+    /// first, for a later attempt.
+    /// </summary>
+    private async Task RejoinAsync(RejoinRequest request, Membership now)
+    {
+        var other = request.Member;
+        var isCandidate = (await ReadCandidatesAsync()).ContainsKey(other.Value);
+        if (request.StaysObserver || (now.Observers.Contains(other) && !isCandidate))
+            await _rejoins.MarkObserverAsync(other);
         else
             await rows.SetAsync(Candidates + other.Value, VoterRules.New);
+
+        if (now.Knows(other))
+            await ChangeAsync(RaftProtocol.Change.Remove, other);
+
+        // An earlier attempt's removal may be uncommitted. Only this commit proves that the member has no vote.
+        await ChangeAsync(RaftProtocol.Change.AddObserver, other);
     }
 
     private async Task SendCommandAsync(object order)

@@ -15,6 +15,9 @@ internal static class VoterRules
     public const string New = "new",
         Added = "added";
 
+    /// <summary>Returns the state of a voter that becomes a candidate once the given one is promoted.</summary>
+    public static string YieldsTo(MemberId candidate) => $"yields-to {candidate.Value}";
+
     /// <summary>Returns the next membership change, or null if none is needed.</summary>
     public static (Change Change, MemberId Member)? Next(
         Membership members,
@@ -57,6 +60,24 @@ internal static class VoterRules
                 && difference > 1
             orderby difference descending
             select ((MemberId, MemberId)?)(candidate, voter)
+        ).FirstOrDefault();
+
+    /// <summary>
+    /// Finds a swap that lacks only its demotion. If its voter has become the leader, another one takes its place.
+    /// </summary>
+    public static (MemberId Candidate, MemberId Voter)? FindUnfinishedSwap(
+        Membership members,
+        IReadOnlyDictionary<string, string> candidates,
+        MemberId leader,
+        Func<string, string> siteOf
+    ) =>
+        (
+            from promoted in members.Voters
+            from planned in members.Voters
+            where candidates.GetValueOrDefault(planned.Value) == YieldsTo(promoted)
+            from voter in members.Voters.Except([leader, promoted])
+            orderby voter != planned, siteOf(voter.Value) != siteOf(planned.Value)
+            select ((MemberId, MemberId)?)(promoted, voter)
         ).FirstOrDefault();
 
     /// <summary>Updates the candidates' states, with null for those that became voters or were removed.</summary>

@@ -56,7 +56,7 @@ internal sealed class NodeAdmin
         _settings = MachineSettings.From(new Settings(config, "eos"));
         _names = new NodeNames(parts.Roster);
         _rows = new GroupRows(KvGroup.Get(parts.System).Client);
-        _members = new GroupMembers(_rows, parts.Member?.Member ?? ActorRefs.Nobody, _settings.Voters, parts.Roster);
+        _members = new GroupMembers(_rows, parts.Member?.Member ?? ActorRefs.Nobody, _settings.Voters, () => parts.Roster.Last);
         _memberCommands = new QdbMemberCommands(_names, _members);
         Invitations = new Invitations(parts.HttpAddress, _rows, _members, config, parts.Folder.Keytab, clock)
         {
@@ -91,7 +91,7 @@ internal sealed class NodeAdmin
         );
         _ = RepeatAsync(_members.AdvanceAsync);
         if (_dependencies.Member is not null)
-            _ = RepeatAsync(_members.LeadAtHomeAsync);
+            _ = RepeatAsync(() => _members.LeadAtHomeAsync(Self.Address));
         if (_dependencies.Member is null || NodeRecord.Read(_dependencies.Folder.Path).HasJoined)
             _ = RepeatAsync(FollowMembersAsync);
         if (_backups is null)

@@ -87,7 +87,7 @@ internal static class DiskVerbs
             var revision = Register(now, assigned);
             if (known is not null || !admin.Has("replace"))
                 return revision;
-            foreach (var (lost, keys) in configured.Where(fs => HasSameLocation(fs.Value)))
+            foreach (var (lost, keys) in configured.Where(fs => !fs.Value.IsUnregistered && HasSameLocation(fs.Value)))
                 revision = revision
                     .WithoutDrain(lost)
                     .With(lost, FsConfiguration.StatusKey, "draindead")

@@ -43,7 +43,7 @@ public sealed class HelmChartTests : IAsyncLifetime
         );
 
     [SiteFact("helm")]
-    public Task A_pod_with_a_new_volume_votes_again_but_two_empty_pods_wait() =>
+    public Task A_pod_with_a_new_volume_votes_again_but_two_empty_pods_wait_for_a_restore() =>
         RunWithPodsAsync(
             diskPods: 1,
             """
@@ -59,11 +59,21 @@ public sealed class HelmChartTests : IAsyncLifetime
             soon three; soon healthy; soon four
             for name in 1 2 3 4 5 6; do admin cat /eos/dev/$name | cmp - random; done
 
+            admin mkdir /eos/dev/everywhere
+            admin attr set default=replica /eos/dev/everywhere; admin attr set sys.forced.nstripes=4 /eos/dev/everywhere
+            admin cp /mnt/random /eos/dev/everywhere/file
             touch lose-two; await lost-two
             for machine in host1 host2; do
               soon grep -q 'unreachable or not empty: eos-2' $machine/log
               [ ! -e $machine/lib/eos/node/qdb/main/log.db ]
             done
+
+            echo 'eos.qdb.cluster = dev-2' >settings
+            grep -o 'eos restore .*' repository/docs/guides/kubernetes.md >line; mv line restore; await restored
+            soon three
+            admin ns salvage; admin service release
+            admin cat /eos/dev/everywhere/file | cmp - random
+            admin cp /mnt/random /eos/dev/after
             """
         );
 

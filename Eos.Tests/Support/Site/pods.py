@@ -5,6 +5,7 @@ rolling update, in which each pod gets a new address, and `rolled` appears when 
 
 With the file `lose` instead, the first pod is deleted with its volume, and `replaced` appears when it is ready again.
 After that, `lose-two` kills the first two pods and starts them with empty volumes, and `lost-two` appears.
+Finally, `restore` kills all pods, runs that file in the third, and starts them with the file `settings` added.
 """
 
 import base64
@@ -68,6 +69,8 @@ class Pod:
     def probe(self, process):
         startup, readiness = self.container["startupProbe"], self.container["readinessProbe"]
         while self.spawn(startup["exec"]["command"]).wait(startup["timeoutSeconds"]) != 0:
+            if process.poll() is not None:
+                return
             time.sleep(startup["periodSeconds"])
         url = f"http://{self.address}:{readiness['httpGet']['port']}{readiness['httpGet']['path']}"
         failures = 0
@@ -90,10 +93,15 @@ class Pod:
         self.is_ready = False
         self.as_root("ip addr flush dev eth0")
 
-    def lose_volume(self):
+    def kill(self):
         self.process.kill()
         self.process.wait()
-        self.as_root("ip addr flush dev eth0; rm -r /var/lib/eos/node /var/lib/eos/disk")
+        self.is_ready = False
+        self.as_root("ip addr flush dev eth0")
+
+    def lose_volume(self):
+        self.kill()
+        self.as_root("rm -rf /var/lib/eos/node /var/lib/eos/disk")
         Path(f"{self.machine}/log").write_text("")
 
 
@@ -158,4 +166,15 @@ else:
     for pod in pods[:2]:
         pod.start()
     Path("lost-two").touch()
+    wait_until(Path("restore").exists)
+    for pod in pods[:2]:
+        pod.lose_volume()
+    for pod in pods[2:]:
+        pod.kill()
+    assert pods[2].spawn(["sh", "restore"]).wait() == 0, "the restore has failed"
+    for pod in pods:
+        pod.as_root("cat settings >>/etc/eos/settings/eos.conf")
+        pod.start()
+    wait_until(lambda: all(pod.is_ready for pod in pods))
+    Path("restored").touch()
 wait_until(lambda: False)

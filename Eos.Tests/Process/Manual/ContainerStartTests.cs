@@ -1,0 +1,44 @@
+namespace Eos.Tests.Processes;
+
+/// <summary>Runs the entry point of the image on what an interrupted first start has left behind.</summary>
+public sealed class ContainerStartTests : IAsyncLifetime
+{
+    private readonly SiteNetwork _site = new();
+
+    public Task InitializeAsync() => _site.StartMachinesAsync();
+
+    public Task DisposeAsync() => _site.DisposeAsync();
+
+    [SiteFact]
+    public Task An_interrupted_key_copy_join_or_disk_registration_goes_on_at_the_next_start() =>
+        _site.RunAsync(
+            """
+            start() {
+              EOS_SOCKET=/mnt/$1/socket exec on $1 repository/deploy/container-entrypoint --host $1 --disk /srv/disk \
+                --config $1/eos.conf "${@:2}" >$1/log 2>&1
+            }
+            first() { eos --socket /mnt/host1/socket "$@"; }
+            shows() { first "${@:2}" | grep -E "$1"; }
+
+            echo "akka.remote.embedded.client-key = \"$(openssl rand -hex 32)\"" >keytab
+            install -D -m 600 /dev/null host1/lib/eos/keytab
+            EOS_KEYTAB_FILE=/mnt/keytab start host1 &
+            soon shows leader qdb ls
+            has "$(cat keytab)" "$(cat host1/lib/eos/keytab)"
+
+            (EOS_JOIN_SOCKET=/mnt/host1/socket start host2 --init)
+            soon shows 'host2.*candidate' qdb ls
+            sed -i 's/"token": "[^"]*"/"token": null/' host2/lib/eos/node.json
+            mkdir -p host2/srv/disk; echo reserved >host2/srv/disk/.eosfsuuid
+            EOS_JOIN_SOCKET=/mnt/host1/socket start host2 &
+            soon shows 'candidate +up-to-date' qdb ls
+            soon shows 'uuid=reserved .*stat.boot=booted' fs ls -m
+            is 2 "$(first fs ls -m | wc -l)"
+
+            kill $!; wait $!
+            (EOS_JOIN_SOCKET=/mnt/none start host2 --init)
+            fails 'a member of the metadata store already' \
+              on host2 eos server --init --data /srv/other --host host2 --join "$(first node token)"
+            """
+        );
+}
