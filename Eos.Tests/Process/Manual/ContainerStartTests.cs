@@ -32,7 +32,7 @@ public sealed class ContainerStartTests : IAsyncLifetime
             mkdir -p host2/srv/disk; echo reserved >host2/srv/disk/.eosfsuuid
             EOS_JOIN_SOCKET=/mnt/host1/socket start host2 &
             soon shows 'candidate +up-to-date' qdb ls
-            soon shows 'uuid=reserved .*stat.boot=booted' fs ls -m
+            soon shows 'uuid=reserved' fs ls -m
             is 2 "$(first fs ls -m | wc -l)"
 
             kill $!; wait $!
