@@ -5,7 +5,6 @@ using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
-using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
@@ -133,6 +132,7 @@ public class DirectoryClient
     /// <inheritdoc cref="DirectorySession.Walked"/>
     private protected IReadOnlyCollection<DirectoryId> Walked => _session.Walked;
     private protected QuotaRequests Quota => new(_session);
+    private protected LinkPrivacy LinkPrivacy => new(_session);
 
     /// <summary>Whether the operation accepts a removed file that still has a record; others get ENOENT.</summary>
     protected virtual bool TakesDetached => false;
