@@ -145,7 +145,7 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVote
             await rows.SetAsync(Members, string.Join(' ', status.Membership.All));
     }
 
-    /// <summary>Gives a voter's vote to a candidate. The plan is stored first, so that any leader finishes it.</summary>
+    /// <summary>Gives a voter's vote to a candidate. The plan is stored first, for a later leader.</summary>
     private async Task SwapAsync(MemberId candidate, MemberId voter, Membership now)
     {
         await rows.ChangeAsync(Candidates, all =>

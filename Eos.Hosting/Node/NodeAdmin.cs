@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
-using Eos.Api;
 using Eos.Client;
 using Eos.Journal;
 using Eos.Kernel;

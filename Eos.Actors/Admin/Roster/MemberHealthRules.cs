@@ -20,7 +20,7 @@ internal static class MemberHealthRules
         if (roster.NodeInfos.Length > 2 && roster.Running.Any(ReportsTwoVoters))
             yield return Warning(
                 "the metadata store has only two voters, and stops if either fails",
-                "See 'eos qdb ls'. Wait for a candidate to catch up, or add a node that has the role qdb with 'eos qdb add NODE'."
+                "See 'eos qdb ls'. Wait for a candidate, or add a node with the role qdb by 'eos qdb add NODE'."
             );
         foreach (var info in roster.Running.Where(info => info.MemberTrouble.Length > 0))
             yield return Warning(

@@ -18,7 +18,7 @@ internal sealed class MemberFolder(string path)
 
     private string RejoinMarker => path + ".rejoined";
 
-    /// <summary>It is inside the folder, so that a member that loses the folder does not found a second group.</summary>
+    /// <summary>It is inside the folder, so that a member that loses the folder founds no second group.</summary>
     private string FounderMarker => Path.Combine(path, "founder");
 
     /// <summary>Makes the next start verify the whole log.</summary>

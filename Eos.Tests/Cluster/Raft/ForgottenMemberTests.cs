@@ -140,7 +140,7 @@ public class ForgottenMemberTests
         return old.Stopped.IsCompleted ? (await old.Stopped).Message : null;
     }
 
-    /// <summary>A leader in a late epoch that sends only the first entry, in which its peer is the sole voter.</summary>
+    /// <summary>A late leader that sends only the first entry, in which its peer is the sole voter.</summary>
     private sealed class InterruptedLeader : ReceiveActor
     {
         public InterruptedLeader(MemberId self)
