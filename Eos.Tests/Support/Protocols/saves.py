@@ -16,11 +16,27 @@ from interfaces import OWNER, STRANGER, Http, Node, Refused, admin, request, run
 from model import attempt, require
 from shares import HOME, eos
 
+MODES = re.compile(r"^\S+", re.MULTILINE)
+# Opens, edits and saves the document, as a user of the editor does.
+MACRO = """<script:module xmlns:script="http://openoffice.org/2000/script"
+script:name="Module1" script:language="StarBasic">
+Sub Main
+  doc = StarDesktop.loadComponentFromURL(ConvertToURL(Environ("DOC")), "_blank", 0, Array())
+  doc.Text.String = "second"
+  doc.store()
+  doc.close(True)
+  StarDesktop.terminate()
+End Sub
+</script:module>"""
 SAVES = {
     "sed": 'sed -i s/first/second/ "$1"',
     "rsync": 'rsync -a ~/doc.txt "$1"',
     "vim": "vim -Nes -u NONE -c 'set writebackup backupcopy=no backupskip=' -c s/first/second/ -c wq \"$1\"",
-    "soffice": 'soffice --headless --convert-to txt:Text --outdir "$(dirname "$1")" ~/doc.txt',
+    "soffice": f"""
+        soffice --headless --terminate_after_init &&
+        echo '{MACRO}' > .config/libreoffice/4/user/basic/Standard/Module1.xba &&
+        DOC="$1" timeout 100 soffice --headless macro:///Standard.Module1.Main
+        """.strip(),
 }
 
 
@@ -35,7 +51,9 @@ def check_program(node: Node, name: str) -> None:
     eos("mkdir", f"{HOME}/{name}")
     dav.write(OWNER, path, b"first\n")
     eos("share", "add", path, "--with", "stranger")
+    before = os.stat(node.mounts[0] + path.removeprefix("/eos")).st_ino
     as_owner(node, SAVES[name], path)
+    require(os.stat(node.mounts[0] + path.removeprefix("/eos")).st_ino != before, f"{name} has made no new file")
     require(b"second" in dav.read(STRANGER, path), f"{name} has not saved the document")
 
 
@@ -67,6 +85,24 @@ def check_folder(node: Node) -> None:
     require(names == ["open/", "open/f"], f"the archive has {names}")
 
 
+def check_chmod(node: Node, top: str) -> None:
+    dav = Http(node, "dav")
+    eos("mkdir", "-p", f"{top}/open/deep", f"{top}/closed")
+    for name in "open/deep/f", "closed/f":
+        dav.write(OWNER, f"{top}/{name}", b"text")
+    eos("chmod", "700", f"{top}/closed")
+    eos("share", "add", top, "--with", "stranger")
+    commands = [f"ls -l {top}/{name}" for name in ("", "open", "open/deep", "closed")]
+    before = admin(*commands)
+
+    as_owner(node, 'ls -R "$1" && chmod -R u+w "$1" && chmod -R u-w "$1" && chmod -R u+w "$1"', top)
+
+    after = admin(*commands)
+    require(MODES.findall(before) == MODES.findall(after), f"chmod has changed\n{before}\nto\n{after}")
+    require(dav.read(STRANGER, f"{top}/open/deep/f") == b"text", "chmod has closed a folder")
+    require(isinstance(attempt(dav.read, STRANGER, f"{top}/closed/f"), Refused), "chmod has opened a folder")
+
+
 def main() -> None:
     folder = tempfile.mkdtemp(prefix="eos-saves-", dir="/tmp")
     os.chmod(folder, 0o755)
@@ -81,6 +117,9 @@ def main() -> None:
         for name in sys.argv[1:]:
             check_program(node, name)
         check_folder(node)
+        admin("team add lab owner")
+        for top in HOME, "/eos/dev/teams/lab":
+            check_chmod(node, f"{top}/modes")
     finally:
         node.stop()
         subprocess.run(["rm", "-rf", "--one-file-system", folder], check=False)

@@ -1,5 +1,6 @@
 using Eos.Api;
 using Eos.Fst;
+using Eos.Host;
 using Eos.Host.Http;
 using Eos.Identity;
 using Eos.Kernel;
@@ -119,6 +120,21 @@ public sealed class ShareLinkTests
         foreach (var name in Eos.Ls(Top))
             _lab.Remove(Ann, $"{Top}/{name}");
         Assert.Equal("100000", Resolve(upload)["left"]);
+        Eos.Put($"{Top}/a", Ann, size: 60_000);
+        Assert.Equal("36000", Resolve(upload)["left"]);
+    }
+
+    [Fact]
+    public void A_backup_on_the_data_disks_has_no_link_with_a_password()
+    {
+        Add($"{Top} --password={Hash}");
+        var plain = ShareLink.IdOf(Add($"{Top} --link"));
+
+        var kept = Eos
+            .Instance.State.Section(ShareTable.Section)
+            .Where(row => SecretRows.Redact($"instance/v/{ShareTable.Section}:{row.Key}", row.Value) is not null);
+
+        Assert.Equal(plain, Assert.Single(kept).Key);
     }
 
     [Fact]
@@ -141,6 +157,30 @@ public sealed class ShareLinkTests
         var code = Add($"{Top} {option}");
 
         Assert.Equal((reads, false), (Reads(code, Old), _lab.Reads(Cem, Old)));
+    }
+
+    [Theory]
+    [InlineData(Home, true)]
+    [InlineData(Home, false)]
+    [InlineData("/eos/dev", true)]
+    [InlineData("/eos/dev", false)]
+    public void A_shared_private_directory_stays_closed_to_a_share_above_in_either_order(string place, bool isFirst)
+    {
+        var (outer, inner) = ($"{place}/outer", $"{place}/outer/inner");
+        _lab.Mkdir(Ann, outer, "700");
+        _lab.Mkdir(Ann, inner, "700");
+        string[] shares = [$"{inner} --with=bob", $"{outer} --with=cem"];
+
+        foreach (var share in isFirst ? shares : [shares[1], shares[0]])
+            _lab.Run(Ann, $"share add {share}");
+        _lab.Mkdir(Ann, $"{inner}/later");
+        _lab.Mkdir(Ann, $"{inner}/later/deeper");
+
+        Assert.All([$"{inner}/f", $"{inner}/later/deeper/f"], path =>
+        {
+            _lab.Put(Ann, path);
+            Assert.Equal((true, false), (_lab.Reads(Bob, path), _lab.Reads(Cem, path)));
+        });
     }
 
     [Theory]
