@@ -68,13 +68,6 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
             )
             : null;
 
-    /// <summary>Checks whether an open file counts as removed: it is now a version, recycled or preserved.</summary>
-    private protected bool IsRemovedForHolders(EosPath path) =>
-        path.Role.IsFileHistory()
-        || path.Role.IsObjectHistory()
-        || RecycleBin.IsInside(path, RecycleBin.Root(Facts.Settings.Instance))
-        || RecycleBin.IsInside(path, TreeSnapshotStore.RootOf(Facts.Settings.Instance));
-
     /// <summary>Checks read access. An earlier version of a key also requires access to the current one.</summary>
     private protected async Task<Refusal?> CheckReadAsync(
         EntryAction action,

@@ -197,6 +197,13 @@ public class DirectoryClient
     protected Task<EosPath?> AscendAsync(DirectoryId? directory, Stack<string> names) =>
         _session.AscendAsync(directory, names);
 
+    /// <summary>Checks whether an open file counts as removed: it is now a version, recycled or preserved.</summary>
+    private protected bool IsRemovedForHolders(EosPath path) =>
+        path.Role.IsFileHistory()
+        || path.Role.IsObjectHistory()
+        || RecycleBin.IsInside(path, RecycleBin.Root(Facts.Settings.Instance))
+        || RecycleBin.IsInside(path, TreeSnapshotStore.RootOf(Facts.Settings.Instance));
+
     private protected void IgnoreShares() => _session.IgnoresShares = true;
 
     protected Task<NamespaceIndex.Spot?> ReadSpotAsync(string index, byte[] key) => _session.ReadSpotAsync(index, key);

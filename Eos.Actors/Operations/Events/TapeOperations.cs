@@ -78,7 +78,7 @@ internal sealed class PrepareOperation(WorkflowProtocol.Prepare request, Virtual
         var name = CausedBy ?? NameOf(request.Step);
         var isWanted = events is not null && await events.HasAsync(name, file.Directory);
         if (request.Step is TapeStep.Stage or TapeStep.Abort && !file.Record.IsOnTape() && file.Record.IsOnDisk())
-            return StatusOf(file.Path, file.Record);
+            return StatusOf(file, file.Record);
         if (
             request.Step == TapeStep.Stage
             && file.Record.IsOffline()
@@ -105,7 +105,7 @@ internal sealed class PrepareOperation(WorkflowProtocol.Prepare request, Virtual
                 await OwnStepAsync(file, TapeStep.RetrieveFailed, failure.Text[..Math.Min(failure.Text.Length, 1000)]);
             return failure;
         }
-        return StatusOf(file.Path, now);
+        return StatusOf(file, now);
     }
 
     private static string NameOf(TapeStep step) =>
@@ -128,8 +128,8 @@ internal sealed class PrepareOperation(WorkflowProtocol.Prepare request, Virtual
     /// <summary>Checks for a repeated implicit request; all readers of an offline file share one request id.</summary>
     private bool IsRepeated(FileRecord before) => CausedBy is not null && before.Requests().Length > 0;
 
-    private Status StatusOf(EosPath path, FileRecord file) =>
-        new(Op, path.ToString(), EntryListing.ToEntry(path.Name, file));
+    private Status StatusOf(TapeFile file, FileRecord record) =>
+        new(Op, $"{file.Path}", EntryListing.ToEntry(file.Path.Name, record.ShownTo(Caller, file.Directory)));
 }
 
 /// <summary>Runs <c>file workflow</c>, which fires an event. Tape system events update the file first.</summary>

@@ -45,6 +45,12 @@ internal sealed class HoldOperation(HoldFile request, VirtualIdentity who, Opera
             file.Record,
             rights
         );
-        return answer is FileHeld held ? held with { Entry = held.Entry.WithHome(file.Parent, Walked) } : answer;
+        if (answer is not FileHeld held)
+            return answer;
+
+        // Closing a file needs no rights.
+        var isHidden = rights == Rights.None && !ReferenceEquals(file.ShownTo(Caller), file.Record);
+        var entry = isHidden ? EntryListing.ToEntry(file.Path.Name, file.ShownTo(Caller)) : held.Entry;
+        return held with { Entry = entry.WithHome(file.Parent, Walked) };
     }
 }

@@ -3,6 +3,7 @@ using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Tests.Support;
+using static Eos.Api.HoldProtocol;
 using static Eos.Gateway.GatewayProtocol;
 using static Eos.Tests.Support.LabInMemory;
 
@@ -159,6 +160,7 @@ public sealed class RecipientTests
     public void The_checksum_of_a_private_file_is_hidden()
     {
         const string path = $"{Top}/f";
+        var inode = ((FileInformation)Memory.Do(h => new Inform(h, path))).File.Inode;
         var real = ChecksumsFor(Ann);
         Assert.DoesNotContain(Checksum.None, real);
         Assert.Equal(real, ChecksumsFor(Cem));
@@ -175,7 +177,17 @@ public sealed class RecipientTests
                 ((Listing)Memory.Do(h => new List(h, Top, "", true), uid)).Entries[0].Checksum,
                 ((Listing)Memory.Do(h => new List(h, path, "", true), uid)).Entries[0].Checksum,
                 ((FileInformation)Memory.Do(h => new Inform(h, path), uid)).File.Content.Checksum,
+                ((FileHeld)Memory.Do(h => new HoldFile(h, path, inode, HoldKind.Close, default, false), uid)).Entry.Checksum,
+                FoundIn(Top, uid),
+                FoundIn(path, uid),
             ];
+
+        Checksum FoundIn(string top, uint uid)
+        {
+            Memory.Parts.Clear();
+            Memory.Do(h => new Find(h, top, "", new() { Detail = FindDetail.Records, Directories = false }), uid);
+            return Memory.Parts.SelectMany(part => part.Rows).Single().File!.Content.Checksum;
+        }
     }
 
     [Theory]
