@@ -351,8 +351,14 @@ internal sealed class AttributeRequests(MountContext mount, OpenFiles files)
 
         /// <summary>Leaves out the permissions that the mount only shows, which <c>chmod u+w</c> sends back.</summary>
         public AttributeChange ForStored(Entry entry) =>
-            entry.IsModeInherited && Mode is { } mode && Api.PrivateEntries.FromShown(mode, entry.Attributes.Mode) is { } kept
-                ? this with { Mode = kept, StaysOpen = true }
+            entry.IsModeInherited
+            && Mode is { } mode
+            && Api.PrivateEntries.FromShown(mode, entry.Attributes.Mode) is { } kept
+                ? this with
+                {
+                    Mode = kept,
+                    StaysOpen = true,
+                }
                 : this;
 
         public Entry ApplyTo(Entry entry)

@@ -20,7 +20,8 @@ internal static class EntryListing
     public static Entry WithAccessPath(this Entry entry, DirectoryId last, IReadOnlyCollection<DirectoryId> walked) =>
         entry with
         {
-            AccessPath = walked.Count <= MaxAccessPath && walked.Contains(last) ? [.. walked.Select(id => id.Value)] : [],
+            AccessPath =
+                walked.Count <= MaxAccessPath && walked.Contains(last) ? [.. walked.Select(id => id.Value)] : [],
         };
 
     public static Entry ToEntry(string name, FileRecord file) =>

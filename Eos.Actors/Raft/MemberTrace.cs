@@ -79,7 +79,9 @@ internal sealed class MemberTraces(
         if (ReferenceEquals(members, _kept))
             return;
         _kept = members;
-        foreach (var gone in _known.Keys.Where(m => !members.Knows(m) && !members.IsSupersededAt(_known[m].Epoch)).ToList())
+        foreach (
+            var gone in _known.Keys.Where(m => !members.Knows(m) && !members.IsSupersededAt(_known[m].Epoch)).ToList()
+        )
         {
             _known.Remove(gone);
             store(gone, null);

@@ -88,8 +88,7 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVote
             .Intersect(now.Voters)
             .Except(now.Drains.Keys)
             .Except(leader?.UnreachedVoters.Split(' ') ?? []);
-        var isDue =
-            leader is not null && !home.Contains(leader.Address) && ready.FirstOrDefault() == ownAddress;
+        var isDue = leader is not null && !home.Contains(leader.Address) && ready.FirstOrDefault() == ownAddress;
         _pollsWithRemoteLeader = isDue ? _pollsWithRemoteLeader + 1 : 0;
         if (_pollsWithRemoteLeader < PollsBeforeTakeover)
             return;

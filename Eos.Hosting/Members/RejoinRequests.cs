@@ -80,7 +80,8 @@ internal sealed class RejoinRequests(GroupRows rows)
     public Task CompleteAsync(RejoinRequest request) =>
         ChangeAsync(request.Member, stored => stored.Id == request.Id ? null : stored);
 
-    private async Task<bool> IsPendingAsync(MemberId member) => (await rows.ReadAsync(Prefix)).ContainsKey(member.Value);
+    private async Task<bool> IsPendingAsync(MemberId member) =>
+        (await rows.ReadAsync(Prefix)).ContainsKey(member.Value);
 
     private Task ChangeAsync(MemberId member, Func<RejoinRequest, RejoinRequest?> change) =>
         rows.ChangeAsync(Prefix, all =>

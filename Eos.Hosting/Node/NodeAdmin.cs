@@ -55,7 +55,9 @@ internal sealed class NodeAdmin
         _settings = MachineSettings.From(new Settings(config, "eos"));
         _names = new NodeNames(parts.Roster);
         _rows = new GroupRows(KvGroup.Get(parts.System).Client);
-        _members = new GroupMembers(_rows, parts.Member?.Member ?? ActorRefs.Nobody, _settings.Voters, () => parts.Roster.Last);
+        _members = new GroupMembers(_rows, parts.Member?.Member ?? ActorRefs.Nobody, _settings.Voters, () =>
+            parts.Roster.Last
+        );
         _memberCommands = new QdbMemberCommands(_names, _members);
         Invitations = new Invitations(parts.HttpAddress, _rows, _members, config, parts.Folder.Keytab, clock)
         {

@@ -75,7 +75,10 @@ internal sealed class DirectoryWalker(NodeTable nodes, NodeLocator finder, Kerne
         names.ThrowIfStale(node, request);
         if (!isAtName)
             await finder.LocateAsync(node, caller, needs);
-        if (node is { IsDirectory: false, FullPath: { } path, Open: not { Users: > 1 } } && !await finder.IsInsideAsync(path, caller))
+        if (
+            node is { IsDirectory: false, FullPath: { } path, Open: not { Users: > 1 } }
+            && !await finder.IsInsideAsync(path, caller)
+        )
             throw NodeTable.StaleError();
     }
 

@@ -21,7 +21,6 @@ internal sealed class Node(ulong id, Entry stored)
         FileType = 0x8000,
         LinkType = 0xa000;
 
-
     /// <summary>The exposed mode bits. The attribute inheritance bit would be mistaken for set-group-ID.</summary>
     public const uint PermissionBits = 0x3ff;
 

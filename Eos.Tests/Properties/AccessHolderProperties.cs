@@ -64,7 +64,10 @@ public sealed class AccessHolderProperties
     {
         var added = rows.FindAll(row => row["reason"] == "hard-link");
         foreach (var (_, name) in People.Where(one => AttemptAll(lab, one.Uid, path).Reads))
-            Assert.True(AccessOf([.. RowsAbout(name, [.. rows.Except(added)]), .. added.Where(Includes(name))]).Reads, name);
+            Assert.True(
+                AccessOf([.. RowsAbout(name, [.. rows.Except(added)]), .. added.Where(Includes(name))]).Reads,
+                name
+            );
         if (links.Exists(link => Reads(lab, link, path)))
             Assert.True(AccessOf(rows.FindAll(row => row["kind"] == "link")).Reads);
     }

@@ -91,7 +91,11 @@ internal sealed class AccessFinder(AdminFacts admin, OperationFacts facts, IOper
             var shown = await other.FindObstacleAsync(admin.Who) is null ? $"{path}" : "";
             var holders = await FindHoldersAsync(other);
             await foreach (var row in holders.ListAsync())
-                yield return row with { Reason = HardLink, OtherName = shown };
+                yield return row with
+                {
+                    Reason = HardLink,
+                    OtherName = shown,
+                };
         }
 
         if (untried > 0)

@@ -93,7 +93,9 @@ internal sealed class AccessProbe(AdminFacts admin, OperationFacts facts, IOpera
         // A bucket can be inside another, and a request is checked only against the one that it names.
         var buckets = Enumerable
             .Range(0, Directories.Count)
-            .Where(depth => Directories[depth].Attributes.Keys.Any(key => key is BucketPolicy.Key or GrantRules.BucketKey))
+            .Where(depth =>
+                Directories[depth].Attributes.Keys.Any(key => key is BucketPolicy.Key or GrantRules.BucketKey)
+            )
             .DefaultIfEmpty(Directories.Count - 1);
         var verdict = default(Verdict?);
         foreach (var depth in buckets)

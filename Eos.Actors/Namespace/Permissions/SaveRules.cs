@@ -40,7 +40,10 @@ internal static class SaveRules
         var mode = plan.Import?.Mode ?? PosixCreation.FileMode(s.Self!, c.Name, plan.Mode, facts);
         var file = EntryRules.EmptyFile(s, c.Call, plan.File, mode, default, facts);
         if (FindBackup(s, step) is { } backup && MayTakeShares(s, c, backup, file, facts))
-            plan = plan with { Headers = (plan.Headers ?? None).SetItem(PendingKey, $"{backup.File.ShareId}/{backup.Name}") };
+            plan = plan with
+            {
+                Headers = (plan.Headers ?? None).SetItem(PendingKey, $"{backup.File.ShareId}/{backup.Name}"),
+            };
         if (!c.Call.Caller.HasNoModes || FindPrivate(s, c.Name, c.Call.Caller.Uid, facts) is not { } old)
             return plan;
 
@@ -57,7 +60,9 @@ internal static class SaveRules
 
     /// <summary>Decides whether a file from another directory becomes private when it arrives.</summary>
     public static Displacement? PlanMove(DirectoryState s, PrepareMove c, Facts facts) =>
-        c.Call.Caller.HasNoModes && facts.Format >= Levels.SavesFormat && FindPrivate(s, c.Name, c.Call.Caller.Uid, facts) is not null
+        c.Call.Caller.HasNoModes
+        && facts.Format >= Levels.SavesFormat
+        && FindPrivate(s, c.Name, c.Call.Caller.Uid, facts) is not null
             ? (c.Displaces ?? new(null, null)) with
             {
                 KeepsPrivacy = true,

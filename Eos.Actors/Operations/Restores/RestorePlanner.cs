@@ -190,7 +190,9 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
     ) =>
         Allowed(
             attributes.RemoveRange(
-                attributes.Keys.Where(key => RestoredProperties.IsPermission(key) && key is not (PosixRules.Key or RecipientEntries.Key))
+                attributes.Keys.Where(key =>
+                    RestoredProperties.IsPermission(key) && key is not (PosixRules.Key or RecipientEntries.Key)
+                )
             ),
             inherited
         );

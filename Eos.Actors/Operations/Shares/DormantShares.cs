@@ -65,9 +65,11 @@ internal sealed class DormantShares(List<Share> shares, OperationFacts facts)
             return joined.Exists(gid => IsInTeam($"{path}", gid)) || await OwnerReadsAsync(share, path, after);
         }
 
-        private bool IsReusedUid(uint uid) => (before.User(uid)?.IsRemoved, after.User(uid)?.IsRemoved) is (true, false);
+        private bool IsReusedUid(uint uid) =>
+            (before.User(uid)?.IsRemoved, after.User(uid)?.IsRemoved) is (true, false);
 
-        private bool IsReusedGid(uint gid) => (before.Team(gid)?.IsRemoved, after.Team(gid)?.IsRemoved) is (true, false);
+        private bool IsReusedGid(uint gid) =>
+            (before.Team(gid)?.IsRemoved, after.Team(gid)?.IsRemoved) is (true, false);
 
         private bool IsInTeam(string path, uint gid) =>
             Array.Exists([before.Team(gid), after.Team(gid)], team =>
@@ -76,7 +78,10 @@ internal sealed class DormantShares(List<Share> shares, OperationFacts facts)
 
         private bool IsInBinOf(EosPath path, uint gid) =>
             Array.Exists([BinKind.Team, BinKind.PrivateTeam], kind =>
-                RecycleBin.IsInside(path, RecycleBin.Root(Facts.Settings.Instance).Child($"{new AccountBin(kind, gid)}"))
+                RecycleBin.IsInside(
+                    path,
+                    RecycleBin.Root(Facts.Settings.Instance).Child($"{new AccountBin(kind, gid)}")
+                )
             );
 
         private async Task<List<EosPath>> LocateAsync(SharedEntry entry)

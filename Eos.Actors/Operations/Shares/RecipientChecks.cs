@@ -35,7 +35,14 @@ internal sealed class RecipientChecks(Head head, VirtualIdentity who, OperationF
             ? Usage.Measure(file.Record).Physical
             : choice.Layout.PhysicalOf(((FoundDirectory)moved).Tree.Bytes);
         var files = (moved as FoundDirectory)?.Tree.Files ?? 1;
-        var (exceeded, _) = await Quota.AskQuotaAsync(to, choice.Space, volume, target.Name, replaces: true, files: files);
+        var (exceeded, _) = await Quota.AskQuotaAsync(
+            to,
+            choice.Space,
+            volume,
+            target.Name,
+            replaces: true,
+            files: files
+        );
         return exceeded?.At(target);
     }
 

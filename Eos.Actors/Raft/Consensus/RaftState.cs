@@ -147,7 +147,8 @@ public sealed record RaftState(
     /// it may have the only log that can win until then (thesis §4.2.2). A member that is fetching a lost log may not,
     /// because it passes through old memberships, in which it may even be the only voter.
     /// </summary>
-    public bool MayStand => !Membership.IsSupersededAt(PeerEpoch) && Memberships.Any(m => m.Membership.Voters.Contains(Self));
+    public bool MayStand =>
+        !Membership.IsSupersededAt(PeerEpoch) && Memberships.Any(m => m.Membership.Voters.Contains(Self));
 
     /// <summary>The votes that a candidate starts with: its own, if it is a voter.</summary>
     public ImmutableHashSet<MemberId> OwnVote => IsVoter ? [Self] : [];

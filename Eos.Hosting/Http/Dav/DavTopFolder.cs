@@ -93,7 +93,10 @@ internal static class DavTopFolder
             if (top.Find($"{folder}/{name}") is not { } item)
                 yield return TopFolder.DescribeFolder(name, SystemClock.Instance.Now);
             else if (await call.FindAccessibleAsync(item.Path) is { } entry)
-                yield return entry with { Name = name };
+                yield return entry with
+                {
+                    Name = name,
+                };
         }
     }
 }

@@ -151,7 +151,15 @@ public class ForgottenMemberTests
             {
                 var trace = new MemberTrace("leader", Epoch: 6, new Term(2), LogPosition.Start);
                 var founders = Membership.FromVoters([hello.Member]);
-                var first = new LogBatch(new Term(1), new LogIndex(1), 1, default, BatchKind.Membership, default, founders);
+                var first = new LogBatch(
+                    new Term(1),
+                    new LogIndex(1),
+                    1,
+                    default,
+                    BatchKind.Membership,
+                    default,
+                    founders
+                );
                 Sender.Tell(hello with { Member = self, Trace = trace, Known = null, Answer = false });
                 Sender.Tell(new RaftProtocol.Append(trace.Term, LogPosition.Start, [first], first.Last, default));
             });

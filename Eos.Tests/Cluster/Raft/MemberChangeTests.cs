@@ -132,9 +132,10 @@ public sealed class MemberChangeTests : IAsyncLifetime
 
     private RosterState Roster()
     {
-        var infos = _group.All.Select(member =>
-            new NodeInfo(new(member.Value, 1), member.Value, "1", Levels.Current) { Geotag = member.Value[..1] }
-        );
+        var infos = _group.All.Select(member => new NodeInfo(new(member.Value, 1), member.Value, "1", Levels.Current)
+        {
+            Geotag = member.Value[..1],
+        });
         return new RosterState(++_version, [.. infos], []);
     }
 

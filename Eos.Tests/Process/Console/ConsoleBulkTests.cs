@@ -89,10 +89,24 @@ public sealed class ConsoleBulkTests(ConsoleInstance eos)
         await File.WriteAllTextAsync(local.Of("tree/file"), "text");
         await using var tab = await OpenAsync(top);
         var box = await (await tab.Page.QuerySelectorAsync("[data-route=files]")).BoundingBoxAsync();
-        var data = new { items = Array.Empty<string>(), files = new[] { local.Of("tree") }, dragOperationsMask = 1 };
+        var data = new
+        {
+            items = Array.Empty<string>(),
+            files = new[] { local.Of("tree") },
+            dragOperationsMask = 1,
+        };
 
         foreach (var type in (string[])["dragEnter", "dragOver", "drop"])
-            await tab.Page.Client.SendAsync("Input.dispatchDragEvent", new { type, x = box.X + 9, y = box.Y + 9, data });
+            await tab.Page.Client.SendAsync(
+                "Input.dispatchDragEvent",
+                new
+                {
+                    type,
+                    x = box.X + 9,
+                    y = box.Y + 9,
+                    data,
+                }
+            );
 
         await tab.SeesAsync("uploaded", ".upload .badge");
         Assert.Equal("empty\nfile", await eos.EosAsync("ls", $"{top}/tree"));

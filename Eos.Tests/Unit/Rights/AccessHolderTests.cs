@@ -126,7 +126,8 @@ public sealed class AccessHolderTests
     [Fact]
     public void A_policy_for_other_hosts_or_only_for_objects_is_not_reported_as_private()
     {
-        const string allow = """ "Effect":"Allow","Principal":"*","Action":"s3:GetObject","Resource":"arn:aws:s3:::top/*" """;
+        const string allow =
+            """ "Effect":"Allow","Principal":"*","Action":"s3:GetObject","Resource":"arn:aws:s3:::top/*" """;
         const string condition = """ "Condition":{"IpAddress":{"aws:SourceIp":"192.0.2.0/24"}} """;
 
         _lab.SetPolicy(Top, $"{allow},{condition}");

@@ -72,7 +72,10 @@ public sealed class RecipientTests
 
         Assert.Equal((true, false), (_lab.Reads(Ann, file), _lab.Reads(Bob, file)));
         Assert.Empty(_lab.Run(Bob, "share ls").Records);
-        Assert.Equal("none", _lab.Run(Cem, $"permissions who {file}").Records.Single(row => row["with"] == "bob")["access"]);
+        Assert.Equal(
+            "none",
+            _lab.Run(Cem, $"permissions who {file}").Records.Single(row => row["with"] == "bob")["access"]
+        );
         _lab.Run(Cem, $"share rm {file}");
         Assert.Empty(Memory.Instance.State.Section(ShareTable.LeftSection));
     }
@@ -82,7 +85,11 @@ public sealed class RecipientTests
     [InlineData("team leave lab ann", "team join lab ann", true)]
     [InlineData("team rm lab", "team add lab ann --gid=70003 --reuse-name")]
     [InlineData("team rm lab", "team add other ann --gid=70003")]
-    public void A_share_in_a_team_does_not_resume_when_its_owner_rejoins(string leave, string join, bool isDisabled = false)
+    public void A_share_in_a_team_does_not_resume_when_its_owner_rejoins(
+        string leave,
+        string join,
+        bool isDisabled = false
+    )
     {
         _lab.Put(Bob, $"{Lab}/f");
         _lab.Run(Ann, $"share add {Lab}/f --with=cem");
@@ -177,7 +184,9 @@ public sealed class RecipientTests
                 ((Listing)Memory.Do(h => new List(h, Top, "", true), uid)).Entries[0].Checksum,
                 ((Listing)Memory.Do(h => new List(h, path, "", true), uid)).Entries[0].Checksum,
                 ((FileInformation)Memory.Do(h => new Inform(h, path), uid)).File.Content.Checksum,
-                ((FileHeld)Memory.Do(h => new HoldFile(h, path, inode, HoldKind.Close, default, false), uid)).Entry.Checksum,
+                ((FileHeld)Memory.Do(h => new HoldFile(h, path, inode, HoldKind.Close, default, false), uid))
+                    .Entry
+                    .Checksum,
                 FoundIn(Top, uid),
                 FoundIn(path, uid),
             ];

@@ -152,11 +152,17 @@ public sealed class ShareOwnerTests
         [
             new(KeyAction.Remove, BucketVersioning.Suspended),
             new(KeyAction.Publish, BucketVersioning.Suspended) { Source = upload },
-            .. versions.Select(one => new KeyChange(KeyAction.Remove, BucketVersioning.Enabled) { Version = one.File.VersionId() }),
+            .. versions.Select(one => new KeyChange(KeyAction.Remove, BucketVersioning.Enabled)
+            {
+                Version = one.File.VersionId(),
+            }),
         ];
 
         Assert.All(changes, change =>
-            Assert.Equal(Errno.NotPermitted, Eos.Refusal(h => new KeyProtocol.ChangeKey(h, new(Top, id, "doc"), change), Cem))
+            Assert.Equal(
+                Errno.NotPermitted,
+                Eos.Refusal(h => new KeyProtocol.ChangeKey(h, new(Top, id, "doc"), change), Cem)
+            )
         );
         foreach (var old in versions.Where(one => one.Name != "doc"))
         {

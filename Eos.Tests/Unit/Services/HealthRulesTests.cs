@@ -77,7 +77,11 @@ public sealed class HealthRulesTests
         var seen =
             from count in counts.Select(digit => digit - '0')
             let voters = string.Join(' ', Voters.Split(' ').Take(count))
-            let leader = Info(1) with { Voters = voters, IsGroupGrowing = growth.Observe(count) }
+            let leader = Info(1) with
+            {
+                Voters = voters,
+                IsGroupGrowing = growth.Observe(count),
+            }
             select Evaluate(Roster(NodeInfo.Parse($"{leader}")!, Info(2), Info(3))).Problems.Length > 0 ? 'w' : '.';
 
         Assert.Equal(warnings, string.Concat(seen));
