@@ -40,7 +40,10 @@ internal sealed class BucketInMemory
     {
         eos.Must(h => new MakeDirectory(h, "/eos/dev/s3", true, 0x1ff));
         eos.Must(h => new MakeLink(h, Link, path, true));
-        eos.Must(h => new ChangeAttributes(h, path, NoOptions.Add(ObjectAttributes.Versioning, "Enabled"), "", false));
+        var root = new VirtualIdentity(Caller.Root, "root", "localhost", Proof.AccessKey);
+        var enabled = NoOptions.Add(ObjectAttributes.Versioning, "Enabled");
+        var request = new ChangeAttributes(eos.Head(), path, enabled, "", false);
+        Assert.IsType<Done>(eos.Do(new OwnershipOperation(request, root, eos.Facts).RunAsync));
         eos.ClearPathCache();
     }
 

@@ -33,9 +33,10 @@ SAVES = {
     "rsync": 'rsync -a ~/doc.txt "$1"',
     "vim": "vim -Nes -u NONE -c 'set writebackup backupcopy=no backupskip=' -c s/first/second/ -c wq \"$1\"",
     "soffice": f"""
-        soffice --headless --terminate_after_init &&
-        echo '{MACRO}' > .config/libreoffice/4/user/basic/Standard/Module1.xba &&
-        DOC="$1" timeout 100 soffice --headless macro:///Standard.Module1.Main
+        profile=-env:UserInstallation=file://$HOME/office &&
+        soffice "$profile" --headless --terminate_after_init &&
+        echo '{MACRO}' > office/user/basic/Standard/Module1.xba &&
+        DOC="$1" timeout 100 soffice "$profile" --headless macro:///Standard.Module1.Main
         """.strip(),
 }
 
