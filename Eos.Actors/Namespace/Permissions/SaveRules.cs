@@ -205,7 +205,7 @@ internal static class SaveRules
             .And(new AttributesChanged(StampOf(facts), name, set, [PrivateEntries.InheritedKey]));
     }
 
-    /// <summary>Returns the file that has the name, or from which the user has just taken it, if it is private.</summary>
+    /// <summary>Returns the file that has the name, or from which the user has taken it, if private.</summary>
     private static FileRecord? FindPrivate(DirectoryState s, string name, uint uid, Facts facts)
     {
         var step = s.Saves.Find(name, uid, facts.Now) ?? s.Saves.Find("", uid, facts.Now);

@@ -6,7 +6,7 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>Records that a user has taken the name from a shared or private file, as the first step of a save.</summary>
+/// <summary>Records that a user has taken the name from a shared or private file, which may begin a save.</summary>
 /// <param name="Name">The name, or empty for all private names that exceed the user's limit.</param>
 /// <param name="File">The file, with only the attributes that control access.</param>
 /// <param name="NewName">The file's new name in this directory, or empty if it has none.</param>

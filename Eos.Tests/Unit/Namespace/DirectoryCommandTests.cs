@@ -36,7 +36,7 @@ public class DirectoryCommandTests
     }
 
     /// <summary>
-    /// The events that name an entry. Holding or releasing a name is excluded, since a held name has no index rows.
+    /// The events that name an entry. Held and vacated names are excluded, since they have no index rows.
     /// </summary>
     public static TheoryData<Type> NamedEvents { get; } =
     [
@@ -44,6 +44,7 @@ public class DirectoryCommandTests
             .Assembly.GetTypes()
             .Where(type => type is { IsAbstract: false } && type.IsAssignableTo(typeof(IEvent)))
             .Where(type => type != typeof(MovePrepared) && type != typeof(MoveCancelled))
+            .Where(type => type != typeof(NameVacated))
             .Where(type => NamesOf(type).Any()),
     ];
 
