@@ -170,7 +170,7 @@ public sealed class ShareOwnerTests
             Assert.All(DenialRequests.All.Where(row => (row.Effect & Destructive) != 0), row =>
             {
                 Assert.IsNotType<Redirect>(Eos.Do(row.Create(at)));
-                Assert.Equal(old, Eos.State(id).Entries.Find(old.Name));
+                Assert.True(Samples.Same(old, Eos.State(id).Entries.Find(old.Name)));
             });
         }
         _lab.Put(Cem, Doc);
