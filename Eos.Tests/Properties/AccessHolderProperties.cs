@@ -10,6 +10,9 @@ namespace Eos.Tests.Properties;
 /// <summary>Compares <c>permissions who</c> and <c>explain</c> with real requests.</summary>
 public sealed class AccessHolderProperties
 {
+    /// <summary>A directory without POSIX permissions.</summary>
+    private const string Open = "/eos/dev/open";
+
     private static readonly (uint Uid, string Name)[] People = [(Ann, "ann"), (Bob, "bob"), (Cem, "cem"), (77, "77")];
 
     [Fact]
@@ -17,8 +20,8 @@ public sealed class AccessHolderProperties
         {
             var lab = new LabInMemory();
             lab.Run(Root, "space config default space.token.generation=1");
-            lab.Mkdir(Root, "/eos/dev/open", "777");
-            var top = Choose(chance, Lab, $"{Homes}/ann", "/eos/dev/open") + "/top";
+            lab.Mkdir(Root, Open, "777");
+            var top = Choose(chance, Lab, $"{Homes}/ann", Open) + "/top";
             string[] paths = [top, $"{top}/sub", $"{top}/sub/file"];
             lab.Mkdir(Ann, paths[0]);
             lab.Mkdir(Ann, paths[1]);
@@ -101,7 +104,7 @@ public sealed class AccessHolderProperties
             0 => lab.Eos.Do(h => new ChangeMode(h, path, mode)),
             1 => lab.Eos.Do(h => new ChangeAttributes(h, path, acl, "", false)),
             2 => lab.Eos.Do(h => new ChangeOwner(h, path, $"{user}", "", false)),
-            3 => lab.Eos.Must(h => new ChangeAttributes(h, path, posix, "", false)),
+            3 when !path.StartsWith(Open, StringComparison.Ordinal) => lab.Eos.Must(h => new ChangeAttributes(h, path, posix, "", false)),
             4 => lab.Try(Bob, $"share leave {path}"),
             _ => lab.Try(user, $"share add {path} {recipient}"),
         };

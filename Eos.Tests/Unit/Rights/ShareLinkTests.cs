@@ -108,20 +108,20 @@ public sealed class ShareLinkTests
     [Fact]
     public void An_upload_gets_an_unused_name_and_the_room_that_the_directory_has_not_grown_by()
     {
-        var upload = $"{Add($"{Top} --upload=100k")} --name=old.tar.gz";
+        var upload = $"{Add($"{Top} --upload=9k")} --name=old.tar.gz";
         Assert.Matches($@"^{Top}/old-\w+\.tar\.gz$", Resolve(upload)["path"]);
-        Assert.Equal("100000", Resolve(upload)["left"]);
+        Assert.Equal("9000", Resolve(upload)["left"]);
 
-        Eos.Put($"{Top}/a", Ann, size: 60_000);
-        Assert.Equal("36000", Resolve(upload)["left"]);
-        Eos.Put($"{Top}/b", Ann, size: 60_000);
+        Eos.Put($"{Top}/a", Ann, size: 600);
+        Assert.Equal("4400", Resolve(upload)["left"]);
+        Eos.Put($"{Top}/b", Ann, size: 600);
         Assert.Equal("0", Resolve(upload)["left"]);
 
         foreach (var name in Eos.Ls(Top))
             _lab.Remove(Ann, $"{Top}/{name}");
-        Assert.Equal("100000", Resolve(upload)["left"]);
-        Eos.Put($"{Top}/a", Ann, size: 60_000);
-        Assert.Equal("36000", Resolve(upload)["left"]);
+        Assert.Equal("9000", Resolve(upload)["left"]);
+        Eos.Put($"{Top}/a", Ann, size: 600);
+        Assert.Equal("4400", Resolve(upload)["left"]);
     }
 
     [Fact]
