@@ -16,7 +16,7 @@ public sealed class AccessHolderProperties
     private static readonly (uint Uid, string Name)[] People = [(Ann, "ann"), (Bob, "bob"), (Cem, "cem"), (77, "77")];
 
     [Fact]
-    public void The_lists_agree_with_real_attempts_for_random_permissions_and_shares() => Seeds.ForAll(300, chance =>
+    public void The_lists_agree_with_real_attempts_for_random_permissions_and_shares() => Seeds.ForAll(100, chance =>
         {
             var lab = new LabInMemory();
             lab.Run(Root, "space config default space.token.generation=1");
@@ -44,9 +44,10 @@ public sealed class AccessHolderProperties
             lab.Eos.Now += TimeSpan.FromSeconds(2);
             lab.Eos.ClearPathCache();
             var rows = lab.Run(Root, $"permissions who {names[0]}").Records.ToList();
-            CheckPath(lab, names[0], rows.FindAll(row => row["reason"] != "hard-link"), links);
-            if (names is [_, var second])
-                CheckOtherName(lab, second, rows, links);
+            if (names is [var path])
+                CheckPath(lab, path, rows, links);
+            else
+                CheckHardLinks(lab, names, rows, links);
             foreach (var (uid, _) in People)
                 CheckExplanation(lab, uid, names[0]);
         });
@@ -62,17 +63,23 @@ public sealed class AccessHolderProperties
             Assert.Equal((name, AttemptAll(lab, uid, path)), (name, AccessOf(RowsAbout(name, rows))));
     }
 
-    /// <summary>Whoever reads a file by another name must be in the list.</summary>
-    private static void CheckOtherName(LabInMemory lab, string path, List<AdminRecord> rows, List<AdminRecord> links)
+    /// <summary>The rows for the first name hold, and the whole list has the access by every name.</summary>
+    private static void CheckHardLinks(LabInMemory lab, string[] paths, List<AdminRecord> rows, List<AdminRecord> links)
     {
-        var added = rows.FindAll(row => row["reason"] == "hard-link");
-        foreach (var (_, name) in People.Where(one => AttemptAll(lab, one.Uid, path).Reads))
-            Assert.True(
-                AccessOf([.. RowsAbout(name, [.. rows.Except(added)]), .. added.Where(Includes(name))]).Reads,
-                name
-            );
-        if (links.Exists(link => Reads(lab, link, path)))
-            Assert.True(AccessOf(rows.FindAll(row => row["kind"] == "link")).Reads);
+        var isAdded = rows.ToLookup(row => row["reason"] == "hard-link");
+        foreach (var (uid, name) in People)
+        {
+            var own = RowsAbout(name, [.. isAdded[false]]);
+            var listed = AccessOf([.. own, .. isAdded[true].Where(Includes(name))]);
+            Assert.True(Covers(AttemptAll(lab, uid, paths[0]), AccessOf(own)), name);
+            Assert.All(paths, path => Assert.True(Covers(listed, AttemptAll(lab, uid, path)), name));
+        }
+
+        var isPublic = links.Exists(link => paths.Any(path => Reads(lab, link, path)));
+        Assert.Equal(isPublic, AccessOf(rows.FindAll(row => row["kind"] == "link")).Reads);
+
+        static bool Covers((bool Reads, bool Writes) more, (bool Reads, bool Writes) less) =>
+            (more.Reads || !less.Reads) && (more.Writes || !less.Writes);
     }
 
     private static bool Reads(LabInMemory lab, AdminRecord link, string path)

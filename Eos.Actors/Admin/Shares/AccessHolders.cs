@@ -271,7 +271,7 @@ internal sealed class AccessHolders(
         return rule switch
         {
             AccessRule.None => "parent",
-            AccessRule.FileMode or AccessRule.DirectoryMode => hasPosixAcl ? "acl" : "mode",
+            AccessRule.FileMode or AccessRule.DirectoryMode or AccessRule.HardLink => hasPosixAcl ? "acl" : "mode",
             AccessRule.BucketPolicy => "policy",
             AccessRule.BucketGrant or AccessRule.ObjectGrant => "grant",
             _ => NameOf(rule),

@@ -41,9 +41,9 @@ internal sealed class AccessProbe(AdminFacts admin, OperationFacts facts, IOpera
 
     public bool HasHardLinks => Found.Path.Role == EntryRole.HardLinkTarget;
 
-    /// <summary>The statements of the bucket policies on the path.</summary>
+    /// <summary>The statements of the bucket policies on the path, and at a hard link's target.</summary>
     public IEnumerable<PolicyStatement> Statements =>
-        Directories.SelectMany(directory => BucketPolicy.Of(directory)?.Statements ?? []);
+        Directories.Append(Directory).SelectMany(directory => BucketPolicy.Of(directory)?.Statements ?? []);
 
     public VirtualIdentity Anonymous => VirtualIdentity.Nobody(admin.Who.Host, admin.Who.App);
 
@@ -136,7 +136,11 @@ internal sealed class AccessProbe(AdminFacts admin, OperationFacts facts, IOpera
             return await DecideWithoutGrantAsync(user, probed);
 
         var ofGrantee = await FindObstacleAsync(grantee) ?? await DecideAsync(grantee, probed);
-        return ofGrantee.IsAllowed ? verdict : ofGrantee;
+        if (ofGrantee.IsAllowed)
+            return verdict;
+
+        // An object that the bucket's owner cannot find is read with the caller's own permissions.
+        return isOfObject ? await DecideWithoutGrantAsync(user, probed) ?? ofGrantee : ofGrantee;
     }
 
     /// <summary>Returns a verdict if only a Deny that S3 does not check, of another bucket, stops a user.</summary>
@@ -189,9 +193,9 @@ internal sealed class AccessProbe(AdminFacts admin, OperationFacts facts, IOpera
             };
         }
 
-        /// <summary>Returns the next entry on a path if a share may open the way to it, or else null.</summary>
+        /// <summary>Returns the next entry on a path if a share or its own ACL may open the way to it.</summary>
         private async Task<DirectoryEntry?> FindNextAsync(Place place, EosPath real) =>
-            place.Shares is null
+            place.Shares is null && place.Path.Names.Length < real.Names.Length - 1
                 ? null
                 : (await LookUpInParentAsync(place.Path.Child(real.Names[place.Path.Names.Length]))).Value.Found?.Entry;
 
