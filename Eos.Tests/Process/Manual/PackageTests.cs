@@ -31,12 +31,15 @@ public sealed class PackageTests : IAsyncLifetime
               -f "$(cd "$context" && realpath "$(compose 1 .build.dockerfile)")" "$context"
             builder inspect --type image eos >image.json
             image() { jq -r ".Docker.config | $1" image.json; }
+            is 1 "$(jq '.Docker.rootfs.diff_ids | length' image.json)"
             check=$(image '.Healthcheck.Test[1]')
             is "$check" "$(compose 1 '.healthcheck.test[1]')"
 
             mkdir volumes
             for volume in $(jq -r '.volumes | keys[]' compose.json); do install -d -o 990 volumes/$volume; done
             for n in 1 2 3; do builder from --pull-never --name node$n eos; done
+            # An engine gives a new volume the owner that its folder has in the image.
+            for folder in var/lib/eos run/eos; do is 990 "$(stat -c %u "$(builder mount node1)/$folder")"; done
             for n in 1 2 3; do
               printf '%s\n' 10.9.0.{'1 node1','2 node2','3 node3'} >>host$n/hosts
               on host$n "${buildah[@]}" run --isolation chroot --hostname $(compose $n .hostname) \
@@ -58,7 +61,9 @@ public sealed class PackageTests : IAsyncLifetime
             on host1 as ann eos cp /mnt/random /eos/dev/home/admin/file
             inside 3 eos cat /eos/dev/home/admin/file | cmp - random
             has nrep=2 "$(inside 2 eos fileinfo /eos/dev/home/admin/file -m)"
-            is 401 "$(curl -s -o /dev/null -w '%{http_code}' http://host1:8000/eos/dev/)"
+            list() { curl -fsS http://host1:8000/eos/dev/; }
+            fails 403 list
+            inside 1 eos vid anonymous on; soon list
 
             soon test -s volumes/node1/container-set-up
             soon lacks Z ps -o stat= -u 990

@@ -23,11 +23,12 @@ public sealed class PackagedChartTests : IAsyncLifetime
             helm install trial $chart --set separateVoters=false --set 'nodeSelector.kubernetes\.io/hostname=m1'
             soon placed trial 'm1 m1 m1'
 
-            helm upgrade eos $chart --reuse-values --set image=eos:next
-            replace_pods; soon placed eos 'm1 m2 nowhere'
             add_machine m3; soon placed eos 'm1 m2 m3'
-            is eos:next "$(kubectl get pod eos-0 -o 'jsonpath={.spec.containers[0].image}')"
             before=$(volumes_and_keys)
+            helm upgrade eos $chart --reuse-values --set image=eos:next
+            replace_pods; soon placed eos 'm1 m2 m3'
+            is eos:next "$(kubectl get pod eos-0 -o 'jsonpath={.spec.containers[0].image}')"
+            has requiredDuringScheduling "$(kubectl get pod eos-0 -o 'jsonpath={.spec.affinity.podAntiAffinity}')"
 
             for n in 0 1 2; do
               kubectl patch pvc data-eos-$n -p '{"spec":{"resources":{"requests":{"storage":"200Gi"}}}}'
