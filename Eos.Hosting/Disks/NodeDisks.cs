@@ -156,7 +156,7 @@ internal sealed class NodeDisks(
             && verified.Store == eos.Store?.Id()
         )
             options.Add(new("own", ""));
-        if (MachineSettings.From(new Kernel.Settings(system.Settings.Config, "eos")).ReplacesLost)
+        if (HostSettings.From(new Kernel.Settings(system.Settings.Config, "eos.node")).ReplacesLost)
             options.Add(new("replace", ""));
         var report = await root.AdministerAsync(
             "fs",

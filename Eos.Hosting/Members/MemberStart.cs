@@ -21,7 +21,7 @@ internal sealed class MemberStart(ActorSystem system, DataFolder folder, PeerCar
 
     public async Task<QdbMember.Started> RunAsync(CancellationToken cancel)
     {
-        if (MachineSettings.From(new Settings(system.Settings.Config, "eos")).ReplacesLost)
+        if (HostSettings.From(new Settings(system.Settings.Config, "eos.node")).ReplacesLost)
             await PrepareEmptyMemberAsync(cancel);
 
         try

@@ -8,13 +8,11 @@ namespace Eos.Host;
 /// <param name="Disks">The paths of the disks.</param>
 /// <param name="Voters">The max number of voters that the Raft group promotes automatically.</param>
 /// <param name="TokenLifetime">The lifetime of a join token.</param>
-/// <param name="ReplacesLost">Whether an empty member or disk replaces the one that had its address.</param>
 internal sealed record MachineSettings(
     ImmutableArray<string> Disks,
     int Voters,
     TimeSpan TokenLifetime,
-    BackupSettings Backup,
-    bool ReplacesLost
+    BackupSettings Backup
 )
 {
     /// <param name="eos">The <c>eos</c> section.</param>
@@ -25,8 +23,7 @@ internal sealed record MachineSettings(
             [.. eos.Texts("node.disks")],
             eos.Int("qdb.voters"),
             eos.Duration("node.token-ttl", TimeSpan.FromSeconds(1), TimeSpan.FromDays(1)),
-            BackupSettings.From(eos.Section("backup")),
-            eos.Flag("node.replace-lost")
+            BackupSettings.From(eos.Section("backup"))
         );
         if (settings.Disks.FirstOrDefault(path => !Path.IsPathFullyQualified(path)) is { } relative)
             throw new ConfigurationException($"eos.node.disks must have absolute paths, but has '{relative}'");

@@ -37,6 +37,9 @@ public sealed record HostSettings(
     /// <summary>The idle time after which unused memory is returned to the system, or 0 for never.</summary>
     public TimeSpan TrimAfter { get; init; }
 
+    /// <summary>Whether an empty member or disk replaces the one that had its address.</summary>
+    internal bool ReplacesLost { get; private init; }
+
     /// <exception cref="ConfigurationException">A value is out of range.</exception>
     public static HostSettings From(Settings s)
     {
@@ -56,6 +59,7 @@ public sealed record HostSettings(
                 s.Duration("trim-after") == TimeSpan.Zero
                     ? TimeSpan.Zero
                     : s.Duration("trim-after", TimeSpan.FromSeconds(1), TimeSpan.FromHours(1), "or 0s for never"),
+            ReplacesLost = s.Flag("replace-lost"),
         };
         if (settings.Host.Length == 0)
             throw new ConfigurationException("eos.node.host is empty");
