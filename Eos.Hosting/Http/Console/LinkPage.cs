@@ -44,12 +44,12 @@ internal static class LinkPage
             const request = new XMLHttpRequest();
             request.open("PUT", `${input.dataset.url}/${encodeURIComponent(file.name)}`);
             request.setRequestHeader("Accept", "text/html");
-            request.responseType = "document";
             request.upload.onprogress = ({ loaded, total }) => {
                 status.textContent = `${Math.floor((100 * loaded) / (total || 1))}%`;
             };
             request.onloadend = () => {
-                const reason = request.response?.querySelector("p")?.textContent;
+                const body = request.responseText.split("</style>").pop();
+                const reason = new DOMParser().parseFromString(body, "text/html").querySelector("p")?.textContent;
                 resolve(request.status === 201 ? "" : reason || "The upload failed. Choose the file again.");
             };
             request.send(file);

@@ -32,7 +32,7 @@ internal sealed class LinkUploads
             throw new HttpStatusException(
                 StatusCodes.Status400BadRequest,
                 Errno.Invalid,
-                $"the link must be followed by one file name of at most {MaxNameBytes} bytes, without a leading dot"
+                $"a file needs a name of at most {MaxNameBytes} bytes, without a slash or a leading dot"
             );
         if ((ulong?)http.Request.ContentLength is not { } size || http.Request.Headers.ContentRange.Count > 0)
             throw new HttpStatusException(
