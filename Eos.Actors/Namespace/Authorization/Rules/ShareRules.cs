@@ -80,7 +80,7 @@ internal static class ShareRules
 
         // A version directory can only be removed while it is empty, or follow its file to the recycle bin.
         var isRemoval = intent == Intent.Delete && request.Action != EntryAction.DeleteDirectory;
-        if ((isRemoval || intent is Intent.Read or Intent.RenameOut) && IsHistory(request))
+        if ((isRemoval || intent is Intent.Read or Intent.Update or Intent.RenameOut) && IsHistory(request))
             return false;
         return grant.Reach switch
         {
