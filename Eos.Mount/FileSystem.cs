@@ -179,7 +179,7 @@ internal sealed class FileSystem
             if (_isStopping)
                 request.Fail(Errno.InputOutput);
             else if (_handlers.TryGetValue(request.Opcode, out var handle))
-                await (_top?.Handles(request) == true ? _top.HandleAsync(request) : handle(request));
+                await (_top?.ServeAsync(request, handle) ?? handle(request));
             else
                 request.Fail(Errno.NotImplemented);
             request.Respond();

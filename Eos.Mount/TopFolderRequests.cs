@@ -26,13 +26,36 @@ internal sealed class TopFolderRequests(MountContext mount, TopFolderCache cache
         return Describe("");
     }
 
-    public bool Handles(FuseRequest request) =>
-        mount.Nodes.Find(request.Node) is { IsSynthetic: true }
-        && request.Opcode is not (Opcode.ReadLink or Opcode.StatFilesystem);
-
-    public async Task HandleAsync(FuseRequest request)
+    /// <param name="handle">The request's handler for ordinary nodes.</param>
+    public async Task ServeAsync(FuseRequest request, Func<FuseRequest, Task> handle)
     {
-        var node = mount.Nodes[request.Node];
+        var node = mount.Nodes.Find(request.Node);
+        if (node is { IsSynthetic: true })
+        {
+            await (
+                request.Opcode is Opcode.ReadLink or Opcode.StatFilesystem
+                    ? handle(request)
+                    : HandleAsync(request, node)
+            );
+            return;
+        }
+
+        try
+        {
+            await handle(request);
+        }
+        catch (EosException denied)
+            when (denied.Why is Errno.AccessDenied or Errno.NotPermitted && request.HasCaller && node is not null)
+        {
+            // The server denies the old path of a renamed share. After ESTALE, the kernel repeats the call.
+            if (await mount.Locator.TryFollowItemAsync(node, request.Caller))
+                throw NodeTable.StaleError();
+            throw;
+        }
+    }
+
+    private async Task HandleAsync(FuseRequest request, Node node)
+    {
         var folder = node.Stored.Name;
         switch (request.Opcode)
         {

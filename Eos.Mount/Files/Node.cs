@@ -131,8 +131,8 @@ internal sealed class Node(ulong id, Entry stored)
     public bool IsSynthetic => TreeSnapshotIds.SlotOf(Stored.Id) == SyntheticSlot && FullPath == "/";
 
     /// <summary>
-    /// For a top folder's item, the directories that leases must cover in place of its ancestors, otherwise empty. Those
-    /// above a share decide whether it is active.
+    /// For a top folder's item, the directories that leases must cover in place of its ancestors, otherwise empty.
+    /// Those above a share decide whether it is active.
     /// </summary>
     public ImmutableArray<ulong> ItemPath { get; set; } = [];
 

@@ -111,6 +111,21 @@ internal sealed class NodeLocator(NodeTable nodes, Leases leases, TopFolderCache
         throw NodeTable.StaleError();
     }
 
+    /// <summary>Follows a rename of the top folder's item above a node. Returns false if there was none.</summary>
+    public async Task<bool> TryFollowItemAsync(Node node, EosClient client)
+    {
+        if (NodeTable.WithAncestors([node]) is not [{ IsDirectory: true, FullPath: { } old } item, ..])
+            return false;
+
+        var path = await TryRefreshAsync(item, client, Address.IdPathOf(item, item.Stored.Id), Rights.None);
+        if (path is null || path == old || !await IsInsideAsync(path, client))
+            return false;
+
+        nodes.Relocate(item, path);
+        moved(path);
+        return true;
+    }
+
     /// <summary>Checks whether a path is in the mounted directory, which may itself have been renamed.</summary>
     public async Task<bool> IsInsideAsync(string path, EosClient client)
     {

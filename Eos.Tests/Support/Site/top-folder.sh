@@ -85,7 +85,7 @@ as ned eos mv $N/way/project $N/renamed
 soon prints $M/shared/ned/renamed/d 'ls >/dev/null; env pwd -P'
 mia cd $M/home/tree; as mia eos mv $H/tree /eos/dev/teams/lasers/
 soon prints $M/teams/lasers/tree 'ls >/dev/null; env pwd -P'
-as ned eos rm -r /eos/dev/teams/lasers/tree
+admin mv /eos/dev/teams/lasers/tree /eos/dev/outside
 soon refused Stale mia ls
 
 admin team leave lasers mia

@@ -228,13 +228,13 @@ public sealed class RecipientTests
     }
 
     [Theory]
-    [InlineData("d", "--v=1000")]
+    [InlineData("d", "--v=100")]
     [InlineData("d", "--i=2")]
-    [InlineData("d/large", "--v=1000")]
+    [InlineData("d/large", "--v=100")]
     public void A_move_into_a_share_must_fit_its_quota(string name, string limit)
     {
         _lab.Mkdir(Cem, $"{Homes}/cem/d");
-        Memory.Put($"{Homes}/cem/d/large", Cem, size: 5000);
+        Memory.Put($"{Homes}/cem/d/large", Cem, size: 500);
         _lab.Put(Cem, $"{Homes}/cem/d/second");
         _lab.Put(Cem, $"{Homes}/cem/small");
         _lab.Run(Root, $"quota set --g=99 {limit} --p={Home}");
@@ -258,6 +258,6 @@ public sealed class RecipientTests
         Memory.Now += TimeSpan.FromMinutes(3);
 
         Assert.IsType<Refused>(Memory.Do(h => new ChangeAttributes(h, $"{Top}/f", attributes, "", false), Cem));
-        _lab.Put(Ann, $"{Top}/f");
+        _lab.Remove(Ann, $"{Top}/f");
     }
 }
