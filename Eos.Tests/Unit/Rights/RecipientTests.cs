@@ -229,7 +229,7 @@ public sealed class RecipientTests
 
     [Theory]
     [InlineData("d", "--v=100")]
-    [InlineData("d", "--i=2")]
+    [InlineData("d", "--i=3")]
     [InlineData("d/large", "--v=100")]
     public void A_move_into_a_share_must_fit_its_quota(string name, string limit)
     {
