@@ -14,7 +14,7 @@ export function people(query) {
         title: "Quota",
         route: "quota/charged",
         tools: [search, action("Set a quota", "quota/set")],
-        draw: (all) => quota(all.filter((row) => search.finds(row.uid, row.gid, row.space))),
+        draw: (all) => quota(all.filter((row) => search.finds(ownerOf(row), row.space))),
         pause: PAUSE_MS,
     });
     const half = { pause: PAUSE_MS, wide: false };
@@ -104,7 +104,10 @@ function quota(all) {
     );
 }
 
-const ownerOf = (row) => ("uid" in row ? `user ${row.uid}` : `group ${row.gid}`);
+function ownerOf(row) {
+    if ("uid" in row) return `user ${row.uid}`;
+    return row.gid === "project" ? "everybody" : `group ${row.gid}`;
+}
 
 const mappings = (rules) =>
     table(

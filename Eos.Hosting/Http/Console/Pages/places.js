@@ -132,7 +132,7 @@ export function usage(space) {
         space.limit > 0 && bar(space.used, space.limit),
         h("small.quiet", bytes(space.used), space.limit > 0 && ` of ${bytes(space.limit)}`, " used"),
         space.buckets > 0 && h("small.quiet", `${bytes(space.buckets)} of that in buckets`),
-        h("small.quiet", `${bytes(space.left)} left`),
+        h("small.quiet", `${bytes(space.left)} left`, space.left < space.limit - space.used && " on the disks"),
         isOutOfFiles && h("small.problem", `The limit of ${number(space.maxfiles)} files is reached.`),
     );
 }

@@ -32,7 +32,13 @@ const MAX_MARKS = 2;
 const GRANTS = { read: "can view", write: "can edit" };
 
 /** @type {Record<string, string>} */
-const ACCESS = { ...GRANTS, upload: "can upload", "write-only": "can write but not view", none: "no access" };
+const ACCESS = {
+    ...GRANTS,
+    upload: "can upload",
+    "write-only": "can write but not view",
+    none: "no access",
+    unknown: "may have access",
+};
 
 /** @type {Record<string, string>} */
 const KINDS = {
@@ -42,15 +48,18 @@ const KINDS = {
     link: "Anyone with the link",
     users: "Every user",
     anonymous: "Anyone, without logging in",
+    others: "Possibly others",
 };
 
 /** @type {Record<string, string>} */
 const REASONS = {
     owner: "as the owner",
-    team: "as the team",
+    team: "as members",
     mode: "by the mode",
     acl: "by an ACL",
     parent: "because a directory above is closed",
+    left: "has left the share",
+    "hard-link": "by another hard link",
 };
 
 const LIFETIMES = [
@@ -274,7 +283,7 @@ function holderTable(holders, shares, remove) {
 
     /** @param {Holder} holder */
     function reasonOf({ id, path, reason = "", state }) {
-        if (!id) return `, ${REASONS[reason] ?? `by ${reason}`}`;
+        if (!id) return [`, ${REASONS[reason] ?? `by ${reason}`}`, path && [": ", name(path)]];
         return [!direct.has(id) && [", through ", name(path)], state !== "active" && ` (${state})`];
     }
 
