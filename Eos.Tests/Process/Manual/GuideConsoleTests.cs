@@ -163,6 +163,7 @@ public sealed class GuideConsoleTests(GuideNode node) : IClassFixture<GuideNode>
         await (await cem.Page.QuerySelectorAsync("input[type=file]")).UploadFileAsync(local.Of("edited"));
         await cem.ClickAsync("Replace the file");
         await cem.SeesAsync("uploaded", ".upload .badge");
+        await cem.SeesAsync("(6 bytes)");
         await cem.CaptureAsync("details");
         Assert.Equal("by cem", await node.RunAsync($"eos cat {Home}/letter"));
 

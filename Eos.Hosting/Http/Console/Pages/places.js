@@ -126,13 +126,14 @@ function sidebar({ page, path }) {
 /** @param {Space} space */
 export function usage(space) {
     const isOutOfFiles = space.maxfiles > 0 && space.files >= space.maxfiles;
+    const isLimitedByDisks = !isOutOfFiles && space.left < space.limit - space.used;
     return h(
         "div.usage",
         h("small", space.kind === "team" ? ["Team ", name(space.name)] : "Your storage"),
         space.limit > 0 && bar(space.used, space.limit),
         h("small.quiet", bytes(space.used), space.limit > 0 && ` of ${bytes(space.limit)}`, " used"),
         space.buckets > 0 && h("small.quiet", `${bytes(space.buckets)} of that in buckets`),
-        h("small.quiet", `${bytes(space.left)} left`, space.left < space.limit - space.used && " on the disks"),
+        h("small.quiet", `${bytes(space.left)} left`, isLimitedByDisks && " on the disks"),
         isOutOfFiles && h("small.problem", `The limit of ${number(space.maxfiles)} files is reached.`),
     );
 }

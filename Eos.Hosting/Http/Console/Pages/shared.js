@@ -26,7 +26,13 @@ function download({ path, type }) {
 }
 
 /** @param {Share} share */
-const leave = ({ id, path }) => action("Leave", "shares/leave", { about: path, given: { share: id } });
+const leave = ({ id, path }) =>
+    action("Leave", "shares/leave", {
+        title: "Leave the share",
+        about: path,
+        warning: "To get it back, you must ask its owner to share it again.",
+        given: { share: id },
+    });
 
 /** @param {Share} share */
 const remove = ({ id }) => act("shares/remove", { share: id }).then(refreshPanels, (error) => notify(error.message));
