@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
@@ -19,8 +20,6 @@ internal sealed class Node(ulong id, Entry stored)
         DirectoryType = 0x4000,
         FileType = 0x8000,
         LinkType = 0xa000;
-
-    private const uint ReadAndEnter = 0x140; // 0500
 
     /// <summary>The exposed mode bits. The attribute inheritance bit would be mistaken for set-group-ID.</summary>
     public const uint PermissionBits = 0x3ff;
@@ -131,11 +130,14 @@ internal sealed class Node(ulong id, Entry stored)
     /// <summary>Whether the node is a folder or link of a top folder, and exists only in this mount.</summary>
     public bool IsSynthetic => TreeSnapshotIds.SlotOf(Stored.Id) == SyntheticSlot && FullPath == "/";
 
-    /// <summary>Whether a top folder shows the node as the home or as a team's directory.</summary>
-    public bool IsAccountDirectory { get; set; }
+    /// <summary>
+    /// For a top folder's item, the directories that leases must cover in place of its ancestors, otherwise empty. Those
+    /// above a share decide whether it is active.
+    /// </summary>
+    public ImmutableArray<ulong> ItemPath { get; set; } = [];
 
-    /// <summary>Whether leases need not cover the ancestors. Those of a share decide whether it is active.</summary>
-    public bool IsLeaseRoot => Id == NodeTable.RootId || (IsAccountDirectory && FullPath is not null);
+    /// <summary>Whether leases can cover the path to the node although it has no known parent.</summary>
+    public bool IsLeaseRoot => Id == NodeTable.RootId || (!ItemPath.IsEmpty && FullPath is not null);
 
     public bool IsDirectory => Stored.Kind == EntryKind.Directory;
 
@@ -195,9 +197,8 @@ internal sealed class Node(ulong id, Entry stored)
             _ => (entry.Size, 1 + entry.OtherLinks),
         };
 
-        // Programs copy the mode, and would otherwise make the copy private on purpose.
         if (entry.IsModeInherited)
-            mode |= (mode & ReadAndEnter) >> 3 | (mode & ReadAndEnter) >> 6;
+            mode = Api.PrivateEntries.Shown(mode);
         var accessed = entry.Accessed == Instant.Epoch ? times.Born : entry.Accessed;
         return new FuseAttributes(
             InodeOf(entry),

@@ -5,7 +5,6 @@ using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
-using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
@@ -133,6 +132,7 @@ public class DirectoryClient
     /// <inheritdoc cref="DirectorySession.Walked"/>
     private protected IReadOnlyCollection<DirectoryId> Walked => _session.Walked;
     private protected QuotaRequests Quota => new(_session);
+    private protected LinkPrivacy LinkPrivacy => new(_session);
 
     /// <summary>Whether the operation accepts a removed file that still has a record; others get ENOENT.</summary>
     protected virtual bool TakesDetached => false;
@@ -196,6 +196,13 @@ public class DirectoryClient
 
     protected Task<EosPath?> AscendAsync(DirectoryId? directory, Stack<string> names) =>
         _session.AscendAsync(directory, names);
+
+    /// <summary>Checks whether an open file counts as removed: it is now a version, recycled or preserved.</summary>
+    private protected bool IsRemovedForHolders(EosPath path) =>
+        path.Role.IsFileHistory()
+        || path.Role.IsObjectHistory()
+        || RecycleBin.IsInside(path, RecycleBin.Root(Facts.Settings.Instance))
+        || RecycleBin.IsInside(path, TreeSnapshotStore.RootOf(Facts.Settings.Instance));
 
     private protected void IgnoreShares() => _session.IgnoresShares = true;
 

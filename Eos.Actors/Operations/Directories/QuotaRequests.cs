@@ -1,12 +1,9 @@
 using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Identity;
-using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Scheduling;
-using Eos.Views;
-using static Eos.Gateway.GatewayProtocol;
 using static Eos.Operations.DirectoryClient;
 
 namespace Eos.Operations;
@@ -45,7 +42,8 @@ internal sealed class QuotaRequests(DirectorySession session)
         ulong volume,
         string name,
         bool replaces,
-        Usage credit = default
+        Usage credit = default,
+        ulong files = 1
     )
     {
         if (session.Who.Uid == 0 || !MayApply(place))
@@ -55,14 +53,14 @@ internal sealed class QuotaRequests(DirectorySession session)
         var left = default(ulong?);
         foreach (var charge in await FindChargesAsync(place, space, owner))
         {
-            var said = await AskAsync(charge, owner, volume, 1, credit);
+            var said = await AskAsync(charge, owner, volume, files, credit);
             if (said is { Refusal.Length: > 0 })
             {
                 var share = await session.AskAsync(
                     new QuotaProtocol.AskShare(place.Directory, Facts.NewOp(), name, owner, session.Op, replaces)
                 );
                 if (share is QuotaProtocol.ShareSaid { Share: var counted } && counted != default)
-                    said = await AskAsync(charge, owner, volume, 1, counted + credit);
+                    said = await AskAsync(charge, owner, volume, files, counted + credit);
             }
             if (said is { Refusal.Length: > 0 })
             {
@@ -153,7 +151,8 @@ internal sealed class QuotaRequests(DirectorySession session)
         return charges;
     }
 
-    private async Task<ImmutableArray<OwnerUsage>> ReadBucketsAsync(Account? user) =>
+    /// <summary>Returns the usage in buckets that counts against a user's home.</summary>
+    public async Task<ImmutableArray<OwnerUsage>> ReadBucketsAsync(Account? user) =>
         user is { CountsBuckets: true } ? await Facts.BucketUsage.ReadAsync(user.Uid, Facts, session.Context) : [];
 
     private async Task<QuotaProtocol.QuotaSaid?> AskAsync(

@@ -1,9 +1,8 @@
 using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
-using Eos.Operations;
 
-namespace Eos.Admin;
+namespace Eos.Operations;
 
 /// <summary>Removes shares, and keeps those from the time of snapshots in <see cref="ShareTable.Ended"/>.</summary>
 internal static class ShareRemoval
@@ -45,6 +44,7 @@ internal static class ShareRemoval
         var earlier = ShareTable.Of(instance).Ended;
         var kept = shares
             .Select(share => share.HasExpired(facts.Now) ? share : share with { Expires = facts.Now.Seconds })
+            .Select(share => share with { PasswordHash = "" })
             .Concat(earlier)
             .Where(share => times.Exists(time => share.Created <= time && time < share.Expires))
             .OrderByDescending(share => share.Expires)
