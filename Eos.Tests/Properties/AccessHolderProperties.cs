@@ -111,7 +111,13 @@ public sealed class AccessHolderProperties
             0 => lab.Eos.Do(h => new ChangeMode(h, path, mode)),
             1 => lab.Eos.Do(h => new ChangeAttributes(h, path, acl, "", false)),
             2 => lab.Eos.Do(h => new ChangeOwner(h, path, $"{user}", "", false)),
-            3 when !path.StartsWith(Open, StringComparison.Ordinal) => lab.Eos.Must(h => new ChangeAttributes(h, path, posix, "", false)),
+            3 when !path.StartsWith(Open, StringComparison.Ordinal) => lab.Eos.Must(h => new ChangeAttributes(
+                h,
+                path,
+                posix,
+                "",
+                false
+            )),
             4 => lab.Try(Bob, $"share leave {path}"),
             _ => lab.Try(user, $"share add {path} {recipient}"),
         };
