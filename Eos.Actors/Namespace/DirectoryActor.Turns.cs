@@ -143,7 +143,7 @@ public sealed partial class DirectoryActor
         if (turn.IsCompaction)
             _snapshots.BeginIdleCleanup(turn.After);
         if (!pending.HasUnstoredOpens)
-            _snapshots.Stored(pending.Written, turn.After, LastSequenceNr);
+            _snapshots.Stored(pending.Written, SaveSteps.ForFormat(turn.After, _dependencies.Format()), LastSequenceNr);
         if (turn.IsCompaction)
             HandleCompacted();
         else if (pending.Written > 0)

@@ -54,7 +54,8 @@ public sealed class ConsoleInstance : IAsyncLifetime
     {
         if (_browser is { IsValueCreated: true, Value.IsCompletedSuccessfully: true })
             await (await _browser.Value).DisposeAsync();
-        await Nodes.DisposeAsync();
+        if (Nodes is not null)
+            await Nodes.DisposeAsync();
         await _collector.DisposeAsync();
     }
 

@@ -213,6 +213,16 @@ public sealed class SaveTests
         Assert.Equal(isShared, _lab.Reads(Cem, Doc));
     }
 
+    [Theory]
+    [InlineData(6, 0)]
+    [InlineData(7, 1)]
+    public void A_snapshot_lists_the_files_that_were_moved_in_only_from_format_7(int format, int arrivals)
+    {
+        Play(Ann, "put sub/new; mv sub/new new");
+
+        Assert.Equal(arrivals, SaveSteps.ForFormat(Eos.State(TopId), format).Saves.Arrivals.Length);
+    }
+
     private void Repeat(int times, string steps)
     {
         for (var i = 0; i < times; i++)
