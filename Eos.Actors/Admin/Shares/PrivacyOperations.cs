@@ -50,7 +50,7 @@ internal sealed class OpenToSharesOperation(AdminFacts admin, OperationFacts fac
 
 /// <summary>
 /// Implements <c>share close PATH</c>, which makes an entry private, and ends its shares and those of its owner below
-/// it. The shares of other users below it become inactive if they can no longer enter. Safe to repeat.
+/// it, also in the recycle bin. Those of other users become inactive if they can no longer enter. Safe to repeat.
 /// </summary>
 internal sealed class CloseToSharesOperation(AdminFacts admin, OperationFacts facts) : AccessOperation(admin, facts)
 {
@@ -77,7 +77,12 @@ internal sealed class CloseToSharesOperation(AdminFacts admin, OperationFacts fa
             return end;
         var below = await FindWithinAsync(probe, CurrentShares);
         var ofOwner = below.Where(share => share.Owner == probe.Owner.Uid).Select(share => share.Id).ToHashSet();
+        (var recycled, end) = await FindRecycledAsync(probe);
+        if (end is not null)
+            return end;
+        ofOwner.UnionWith(recycled.Select(share => share.Id));
         var entry = EntryOf(probe.Found);
+        var ended = CurrentShares.Where(IsEnded).Select(share => AccessHolder.Of(share, default, Admin.Users)).ToList();
         if (await ChangeSharesAsync(now => EndShares(now, IsEnded)) is { } failed)
             return failed;
 
@@ -85,9 +90,27 @@ internal sealed class CloseToSharesOperation(AdminFacts admin, OperationFacts fa
         var others = (await ListOthersAsync(probe)).FindAll(holder => holder.Share is null || !IsEnded(holder.Share));
         others.AddRange(await ListRecipientsAsync(below.Where(share => !IsEnded(share))));
         string[] note = others.Count > 0 ? [$"note: still open to {Summarize(others)}; see 'eos permissions who'"] : [];
-        return new Report(Op, [], [$"success: closed {probe.Real}", .. note]);
+        string[] endings = ended.Count > 0 ? [$"note: ended the shares with {Summarize(ended)}"] : [];
+        return new Report(Op, [], [$"success: closed {probe.Real}", .. endings, .. note]);
 
         bool IsEnded(Share share) => share.Entry == entry || ofOwner.Contains(share.Id);
+    }
+
+    /// <summary>Returns the owner's shares of what was deleted at or below the entry's path.</summary>
+    private async Task<Result<List<Share>>> FindRecycledAsync(AccessProbe probe)
+    {
+        var deleted = new List<Share>();
+        foreach (var share in CurrentShares.Where(share => share.Owner == probe.Owner.Uid))
+        {
+            if (await FindStateAsync(share) is { Path: null })
+                deleted.Add(share);
+            Context.NoteProgress();
+        }
+
+        var walk = new RecycledShares($"{probe.Real}", deleted, Facts, Context);
+        if (deleted.Count > 0 && await walk.RunAsync() is { Why: not Errno.NoEntry } failed)
+            return failed with { Op = Op };
+        return walk.Found;
     }
 
     private static uint PrivateModeOf(AccessProbe probe)

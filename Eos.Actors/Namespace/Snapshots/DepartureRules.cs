@@ -123,7 +123,8 @@ internal static class DepartureRules
                 or EntryAcl.EvaluateKey
                 or EntryAcl.OwnerKey
                 or PosixAcl.AccessKey
-                or PosixRules.Key;
+                or PosixRules.Key
+                or PrivateEntries.InheritedKey;
 
     /// <summary>
     /// A directory that no snapshot shows gets its row too, because an older entry may have moved into it.

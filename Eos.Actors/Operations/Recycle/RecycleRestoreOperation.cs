@@ -350,6 +350,26 @@ public sealed class RecycleRestoreOperation(
         if (renamed is not DirectoryProtocol.Done)
             return Refuse(renamed, path);
         _lines.Add($"warning: renamed restore path={path} to backup-path={path.Parent.Child(aside)}");
+        if (!path.Role.IsFileHistory() && await IsSharedAsync(taken))
+            _lines.Add(
+                $"warning: shares and links stay with {path.Parent.Child(aside)}; see 'eos share ls', "
+                    + "end them with 'eos share rm', and share what you restored with 'eos share add'"
+            );
         return null;
+    }
+
+    /// <summary>Checks for a share of an entry, or one of the caller's below it.</summary>
+    private async Task<bool> IsSharedAsync(DirectoryEntry entry)
+    {
+        var shares = ShareTable.Of(Facts.Instance()).All.Where(share => !share.HasExpired(Facts.Now));
+        if (entry is not ChildEntry tree)
+            return shares.Any(share => share.Entry.IsFile && share.Entry.Id == ((FileEntry)entry).File.ShareId);
+        foreach (var share in shares.Where(share => share.Owner == Who.Uid || share.Entry.Id == tree.Id.Value))
+        {
+            if (await Facts.ShareLocations.IsWithinAsync(Context, share.Entry, tree.Id, Facts.Now))
+                return true;
+        }
+
+        return false;
     }
 }

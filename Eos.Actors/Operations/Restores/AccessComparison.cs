@@ -51,6 +51,39 @@ internal sealed class AccessComparison(Caller caller, OperationFacts facts)
                     )
             );
 
+    /// <summary>
+    /// Checks that what was private, itself or by a directory above it, stays closed to shares and links, for which no
+    /// probe stands. Directories above both entries close them equally.
+    /// </summary>
+    public static bool KeepsPrivacy(AccessSite restored, AccessSite earlier) =>
+        IsPrivate(restored)
+        || (!IsPrivate(earlier) && (!HasOwnPrivateWay(earlier, restored) || HasOwnPrivateWay(restored, earlier)));
+
+    private static bool IsPrivate(DirectoryRecord one) => PrivateEntries.IsPrivate(one.Mode, one.Attributes);
+
+    /// <summary>Checks whether any record of the entry is private, including its last one.</summary>
+    private static bool IsPrivate(AccessSite site) =>
+        LimitsOf(site).Any(limit => limit.IsUnknown)
+        || (site.File is null && DirectoriesOf(site).Any(one => IdOf(one) == IdOf(site.Directory) && IsPrivate(one)))
+        || RecordsOf(site)
+            .Files.Concat(LimitsOf(site).Select(limit => limit.File))
+            .OfType<FileRecord>()
+            .Any(one =>
+                PosixRules.ModeApplies(site.Directory, one) && PrivateEntries.IsPrivate(one.Mode, one.Attributes)
+            );
+
+    private static bool HasOwnPrivateWay(AccessSite site, AccessSite other) =>
+        DirectoriesOf(site).Where(IsPrivate).ExceptBy(DirectoriesOf(other).Select(IdOf), IdOf).Any();
+
+    private static ulong IdOf(DirectoryRecord directory) => TreeSnapshotIds.Real(directory.Id).Value;
+
+    private static IEnumerable<DirectoryRecord> DirectoriesOf(AccessSite site) =>
+        [
+            .. RecordsOf(site).Directories,
+            .. site.Way.Select(step => step.Directory),
+            .. LimitsOf(site).Select(limit => limit.Directory).OfType<DirectoryRecord>(),
+        ];
+
     private static EntryAction[] ActionsOf(AccessSite site) => site.File is null ? DirectoryActions : FileActions;
 
     private static IEnumerable<HistoryLimit> LimitsOf(AccessSite site) =>

@@ -62,6 +62,7 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
             PosixAcl.IsKey(key)
             || key is EntryAcl.UserKey or EntryAcl.OwnerKey
             || (key == EntryAcl.SysKey && !isOwnCopy)
+            || (key == PrivateEntries.InheritedKey && !isCopy && PrivateEntries.IsPrivate(live.Mode, live.Attributes))
         );
     }
 

@@ -89,9 +89,7 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
             },
         ];
         AccessSite[] earlier = existing is null ? [source] : [source, new(way, found.Self, existing)];
-        var chosen = candidates.FirstOrDefault(one =>
-            one is not null && comparison.IsNoWider(new(way, found.Self, one), earlier)
-        );
+        var chosen = candidates.FirstOrDefault(one => one is not null && IsSafe(new(way, found.Self, one), earlier));
         if (chosen is null)
             return (null, WideningError);
 
@@ -140,7 +138,6 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
             Attributes = WithoutAcls(directory.Attributes, inherited),
         };
         var way = (await ReadWayAsync(target.Parent)).Add((parent, null));
-        var comparison = new AccessComparison(Caller, Facts);
         DirectoryRecord[] candidates =
         [
             directory,
@@ -151,7 +148,7 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
             },
         ];
         await LearnLinkAsync(directory);
-        return candidates.FirstOrDefault(one => comparison.IsNoWider(new(way, one, null), [source])) is { } chosen
+        return candidates.FirstOrDefault(one => IsSafe(new(way, one, null), [source])) is { } chosen
             ? chosen
             : Refuse(WideningError, target);
 
@@ -173,6 +170,10 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
         var way = await ReadWayAsync(target);
         return !new AccessComparison(Caller, Facts).IsNoWider(source with { Way = way }, [source]);
     }
+
+    private bool IsSafe(AccessSite restored, AccessSite[] earlier) =>
+        earlier.Any(site => AccessComparison.KeepsPrivacy(restored, site))
+        && new AccessComparison(Caller, Facts).IsNoWider(restored, earlier);
 
     private static bool IsSetByAdministrator(string key) => key is EntryAcl.SysKey or EntryAcl.EvaluateKey;
 

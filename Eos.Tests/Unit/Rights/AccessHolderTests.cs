@@ -200,7 +200,10 @@ public sealed class AccessHolderTests
         _lab.Run(Ann, $"share add {Sub} --link");
         _lab.Run(Ann, $"share add {Sub}/f --with=bob");
 
-        Assert.Equal($"success: closed {Sub}", Assert.Single(_lab.Run(Ann, $"share close {Sub}").Lines));
+        Assert.Equal(
+            $"success: closed {Sub}\nnote: ended the shares with anyone with a link, bob",
+            string.Join('\n', _lab.Run(Ann, $"share close {Sub}").Lines)
+        );
 
         Assert.Equal("private", VisibilityOf(Sub));
         Assert.Equal([true, false, false], new[] { Ann, Bob, Cem }.Select(uid => _lab.Reads(uid, $"{Sub}/f")));

@@ -1,0 +1,113 @@
+using Eos.Api;
+using Eos.Tests.Support;
+using static Eos.Gateway.GatewayProtocol;
+using static Eos.Tests.Support.LabInMemory;
+
+namespace Eos.Tests.Unit.Rights;
+
+/// <summary>Tests that a restore from a snapshot or the recycle bin opens nothing to the holders of shares.</summary>
+public sealed class RestoredPrivacyTests
+{
+    private const string Top = $"{Homes}/ann/top",
+        Sub = $"{Top}/sub",
+        Doc = $"{Sub}/f";
+
+    private readonly LabInMemory _lab = new();
+    private readonly SnapshotsInMemory _tree;
+
+    public RestoredPrivacyTests()
+    {
+        _tree = new SnapshotsInMemory(Eos, "/eos/dev").Enable();
+        Eos.Format = null;
+        _lab.Mkdir(Ann, Top);
+        _lab.Mkdir(Ann, Sub);
+        _lab.Put(Ann, Doc);
+    }
+
+    private NamespaceInMemory Eos => _lab.Eos;
+
+    [Theory]
+    [InlineData(Doc, "delete", true)]
+    [InlineData(Sub, "delete", true)]
+    [InlineData(Doc, "purge", true)]
+    [InlineData(Doc, "close open purge", true)]
+    [InlineData(Doc, "close delete", false)]
+    [InlineData(Sub, "close delete", false)]
+    [InlineData(Doc, "close purge", false)]
+    [InlineData(Sub, "close purge", false)]
+    [InlineData(Doc, "close", false)]
+    [InlineData(Doc, "hide", false)]
+    [InlineData(Sub, "hide", false)]
+    public void A_copy_from_a_snapshot_is_as_private_as_its_original_last_was(string path, string steps, bool isOpen)
+    {
+        _lab.Run(Ann, $"share add {Top} --with=cem");
+        _lab.Mkdir(Ann, $"{Top}/private", "700");
+        _tree.Create("s");
+        foreach (var step in steps.Split(' '))
+        {
+            var answer = step switch
+            {
+                "delete" => Eos.Do(head => new RemoveTree(head, path), Ann),
+                "purge" => Eos.Do(head => new RemoveTree(head, path) { IsForced = true }),
+                "hide" => Eos.Do(head => new Rename(head, path, $"{Top}/private/moved", false), Ann),
+                _ => _lab.Try(Ann, $"share {step} {path}"),
+            };
+            Assert.IsNotType<Refused>(answer);
+            Eos.ClearPathCache();
+        }
+
+        _lab.Run(Ann, $"snapshot mkdir {Top}/.snap/s/sub {Sub}");
+        var options = NoOptions.Add(CopyOptions.Restores, $"{Top}/.snap/s/sub/f");
+        var opened = Eos.Do(head => new OpenWrite(head, Doc, 3, true, null) { Options = options }, Ann);
+        Eos.Commit(Assert.IsType<Redirect>(opened), 3);
+
+        Assert.Equal((true, isOpen), (_lab.Reads(Ann, Doc), _lab.Reads(Cem, Doc)));
+        Assert.Equal(isOpen ? [] : [path], new[] { Sub, Doc }.Where(Differs));
+
+        bool Differs(string one) =>
+            _lab.Run(Ann, $"snapshot compare {one} {Top}/.snap/s{one[Top.Length..]} --access").Lines[0].Length > 0;
+    }
+
+    [Theory]
+    [InlineData(Doc, Doc, false)]
+    [InlineData(Doc, Sub, false)]
+    [InlineData(Sub, Sub, false)]
+    [InlineData(Sub, Doc, true)]
+    public void Closing_ends_the_shares_of_what_was_deleted_below(string shared, string deleted, bool removesEmptied)
+    {
+        _lab.Put(Ann, $"{Top}2");
+        _lab.Run(Ann, $"share add {Top}2 --with=bob");
+        _lab.Run(Ann, $"share add {shared} --with=cem");
+        _lab.Remove(Ann, $"{Top}2");
+        var key = _lab.Remove(Ann, deleted);
+        if (removesEmptied)
+            Eos.Must(head => new RemoveDirectory(head, Sub) { IsRecycled = true }, Ann);
+        Eos.Now += TimeSpan.FromSeconds(2);
+
+        Assert.Equal("note: ended the shares with cem", _lab.Run(Ann, $"share close {Top}").Lines[^1]);
+
+        _lab.Run(Ann, $"recycle restore {key} --parents");
+        Eos.Now += TimeSpan.FromSeconds(2);
+        Assert.Equal((true, false), (_lab.Reads(Ann, Doc), _lab.Reads(Cem, Doc)));
+        Assert.Equal("bob", Assert.Single(_lab.Run(Ann, "share ls").Records)["with"]);
+    }
+
+    [Theory]
+    [InlineData(Doc, Doc, true)]
+    [InlineData(Sub, Sub, true)]
+    [InlineData(Sub, Doc, true)]
+    [InlineData(Sub, Top, false)]
+    public void A_forced_restore_says_that_shares_stay_with_the_renamed_entry(string path, string shared, bool warns)
+    {
+        var key = _lab.Remove(Ann, path);
+        if (path == Sub)
+            _lab.Mkdir(Ann, Sub);
+        _lab.Put(Ann, Doc);
+        _lab.Run(Ann, $"share add {shared} --with=cem");
+
+        var lines = _lab.Run(Ann, $"recycle restore {key} --force").Lines;
+
+        Assert.Equal(warns, lines[1].StartsWith($"warning: shares and links stay with {path}.0"));
+        Assert.Equal(!warns, _lab.Reads(Cem, Doc));
+    }
+}
