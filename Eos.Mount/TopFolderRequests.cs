@@ -73,7 +73,12 @@ internal sealed class TopFolderRequests(MountContext mount, TopFolderCache cache
                 SendListing(request, await GetAsync(refreshes: false), folder);
                 break;
             case Opcode.GetExtended:
-                request.Fail(Errno.NoData);
+                // The empty name tells commands that the folder has no path in the instance.
+                var size = request.U32();
+                if (request.Skip(4).ReadName() == "eos.name")
+                    ExtendedRequests.SendValue(request, size, []);
+                else
+                    request.Fail(Errno.NoData);
                 break;
             case Opcode.ListExtended:
                 ExtendedRequests.SendValue(request, request.U32(), []);

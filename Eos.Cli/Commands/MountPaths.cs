@@ -15,7 +15,7 @@ internal static class MountPaths
     /// Resolves a typed path like <see cref="Session.Path"/>, unless that leads outside <c>/eos</c> and the local path
     /// is on a mount. The entry need not exist.
     /// </summary>
-    /// <exception cref="EosException">EXDEV: the mount shows another instance.</exception>
+    /// <exception cref="EosException">EXDEV: the mount shows another instance. EINVAL: a top folder.</exception>
     public static async Task<string> ResolvePathAsync(this Session session, string typed, CancellationToken cancel)
     {
         var remote = session.Path(typed);
@@ -34,12 +34,15 @@ internal static class MountPaths
 
         // The final dot follows a symbolic link to the directory.
         var path = Read(local, NameKey);
-        if (Read($"{directory}/.", NameKey) is { } name)
+        var name = Read($"{directory}/.", NameKey);
+        if (name == "" && string.IsNullOrEmpty(path))
+            throw new EosException(Errno.Invalid, $"{typed}: is not in your home, a team's directory or a share");
+        if (name is [_, ..])
         {
             var stored = await session.Client.StatAsync(name, cancel);
             if (stored.Attributes.Times.Born.ToString() != Read($"{directory}/.", BirthTimeKey))
                 throw new EosException(Errno.CrossDevice, $"{typed}: is on a mount of another instance");
-            path ??= name + local[directory.Length..];
+            path = string.IsNullOrEmpty(path) ? name + local[directory.Length..] : path;
         }
 
         return path is null ? remote : session.Path(typed.EndsWith('/') ? $"{path}/" : path);

@@ -221,12 +221,20 @@ internal sealed class AccessHolders(
             var differing = unlisted | (trial.All ^ ListedFor(user, withShares: true));
             if (uid == probe.Owner.Uid)
                 yield return new(HolderKind.User, user.Name, trial.All, "owner");
+            else if (differing != default && HasRightsAsSharer(user.Caller, trial))
+                yield return new(HolderKind.User, user.Name, trial.All, "share-owner");
             else if (differing != default && unlisted == default && HasLeftShare(uid))
                 yield return new(HolderKind.User, user.Name, trial.All, "left");
             else if (differing != default)
                 yield return new(HolderKind.User, user.Name, trial.All, ReasonOf(trial, differing));
         }
     }
+
+    private bool HasRightsAsSharer(Caller user, Trial trial) =>
+        RecipientEntries.IsSharer(user, probe.Owner, probe.File?.Attributes ?? probe.Directory.Attributes)
+            ? trial.All != default
+            : trial.All != trial.Own
+                && probe.Directory.Attributes.GetValueOrDefault(AttributeKeys.ShareOwner) == $"{user.Uid}";
 
     private bool HasLeftShare(uint uid) =>
         shares.Exists(share => ShareTable.Of(facts.Instance()).LeftBy[share.Id].Contains(uid));

@@ -1,4 +1,5 @@
 using Eos.Identity;
+using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Operations;
 using static Eos.Gateway.GatewayProtocol;
@@ -12,8 +13,6 @@ namespace Eos.Admin;
 /// </summary>
 internal abstract class AccessOperation(AdminFacts admin, OperationFacts facts) : ShareOperation(Elevate(admin), facts)
 {
-    protected const string NotForOthers = "only its owner, its team and administrators can see who has access";
-
     /// <summary>The max number of holders that a note names.</summary>
     private const int MaxNamed = 20;
 
@@ -49,6 +48,16 @@ internal abstract class AccessOperation(AdminFacts admin, OperationFacts facts) 
     /// <summary>Checks for an administrator, or a user who may share the entry.</summary>
     protected bool MaySeeHolders(AccessProbe probe) =>
         Who.IsRoot || (!IsRecipient(probe) && Decide(EntryAction.AddShare, probe.Found).IsAllowed);
+
+    /// <summary>Returns the error for a caller who may not see who has access.</summary>
+    protected Refused RefuseToList(AccessProbe probe)
+    {
+        var reason =
+            probe.Directory.InSnapshot is not null ? "is in a snapshot; ask about the current entry instead"
+            : IsRecipient(probe) ? "is shared with you; ask the owner of the share who has access"
+            : "only its owner, its team and administrators can see who has access";
+        return Refuse(Errno.NotPermitted, $"{Admin.Word(0)}: {reason}");
+    }
 
     /// <summary>Returns those who have access, other than the caller or, if root asks, the entry's owner.</summary>
     protected async Task<List<AccessHolder>> ListOthersAsync(AccessProbe probe)

@@ -67,7 +67,7 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
         if (!share.IsUpload)
             await opener.RunAsync(found.Path);
         var record = RecordOf(share, state);
-        return new Report(Op, [record], [.. Describe(record, share), .. NoteOf(opener, found.Path)]);
+        return new Report(Op, [record], [.. Describe(record, share, found), .. NoteOf(opener, found.Path)]);
     }
 
     private Refused HasNoAccess(EosPath path) =>
@@ -228,7 +228,7 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
         return ShareRemoval.AddTo(added, [.. hasEnded[true]], instance, Facts);
     }
 
-    private IEnumerable<string> Describe(AdminRecord record, Share share)
+    private IEnumerable<string> Describe(AdminRecord record, Share share, FoundEntry found)
     {
         var field = record.Pairs.ToDictionary(pair => pair.Key, pair => pair.Value);
         var until =
@@ -250,6 +250,10 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
             yield return field["url"];
         else if (Scopes.IsWithin(field["path"], ObjectNames.BucketsOf(Facts.Settings.Instance)))
             yield return "note: a share does not apply to S3 requests; those need a bucket policy or an S3 ACL";
+        if (found is FoundFile { Record: var file } && PrivateEntries.IsPrivate(file.Mode, file.Attributes))
+            yield return "note: the file is private, so the share ends when an editor replaces it; to prevent that, "
+                + $"run 'eos chmod {Convert.ToString(PrivateEntries.Shown(file.Mode & 0x1ff), 8)} {found.Path}', "
+                + "which also opens it to everybody who can read its directory";
         if (Admin.Option("expires") is { Length: > 0 } number && number.All(char.IsAsciiDigit))
             yield return $"note: --expires {number} means {number} seconds; for days, write {number}d";
     }

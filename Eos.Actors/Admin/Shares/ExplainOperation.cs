@@ -51,7 +51,7 @@ internal sealed class ExplainOperation(AdminFacts admin, OperationFacts facts) :
             return end;
         var seesShares = MaySeeHolders(probe);
         if (!seesShares && (IsRecipient(probe) || !IsOwnerOrMember(probe)))
-            return Refuse(Errno.NotPermitted, $"{Admin.Word(0)}: {NotForOthers}");
+            return RefuseToList(probe);
         if (FindUser(probe) is not { } user)
             return Refuse(Errno.Invalid, $"there is no user '{Admin.Option("user")}'; see 'eos user ls'");
 

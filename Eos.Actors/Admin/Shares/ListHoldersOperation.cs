@@ -1,4 +1,3 @@
-using Eos.Kernel;
 using Eos.Operations;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -19,7 +18,7 @@ internal sealed class ListHoldersOperation(AdminFacts admin, OperationFacts fact
         if (end is not null)
             return end;
         if (!MaySeeHolders(probe))
-            return Refuse(Errno.NotPermitted, $"{Admin.Word(0)}: {NotForOthers}");
+            return RefuseToList(probe);
 
         if (Admin.Has("summary"))
             return new Report(Op, [], [await FindVisibilityAsync(probe)]);

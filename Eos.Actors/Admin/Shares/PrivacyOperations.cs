@@ -65,6 +65,12 @@ internal sealed class CloseToSharesOperation(AdminFacts admin, OperationFacts fa
             return Refuse(Errno.NotPermitted, $"{probe.Real}: you can close only what you can share");
         if (probe.File is { } file && !PosixRules.ModeApplies(probe.Directory, file))
             return Refuse(Errno.NotSupported, $"{probe.Real}: has no permissions of its own; close its directory");
+        if (Decide(EntryAction.ChangeMode, probe.Found) is { IsAllowed: false, Rule: AccessRule.Owner })
+            return Refuse(
+                Errno.NotPermitted,
+                $"{probe.Real}: only its owner ({Admin.Users.User(probe.Owner.Uid)}) or root can close it; "
+                    + "'eos share rm' ends its shares"
+            );
 
         var chmod = new ChangeMode(Admin.Request.Head, $"{probe.Real}", PrivateModeOf(probe));
         var changed = await new OwnershipOperation(chmod, Requester, Facts).RunAsync(Context);

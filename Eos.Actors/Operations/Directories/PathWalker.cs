@@ -372,10 +372,13 @@ internal sealed class PathWalker(DirectorySession session)
             return false;
         if (!found.Self.IsPosix() || session.Authorize(EntryAction.Enter, place.Path, found.Self) is not null)
             return false;
-        if (await SharedFiles.Of(session).FindAsync(place.Directory, file.Name) is not { } home)
+        var shared = SharedFiles.Of(session);
+        if (await shared.FindAsync(place.Directory, file.Name) is not { } home)
             return false;
         var creator = HardLinkRules.CreatorOf(link.File)?.Uid;
         if (creator != 0 && creator != home.File.File.Owner.Uid)
+            return false;
+        if (await shared.IsOutsidersLinkAsync(home, new(place.Directory, name)))
             return false;
         session.LearnLinkedFile(file.Parent, new(home.Directory, home.File.File.Id));
         return true;

@@ -1,3 +1,4 @@
+using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
@@ -172,9 +173,33 @@ internal sealed class SharedFiles(DirectorySession session)
         }
     }
 
+    /// <summary>
+    /// Checks whether a link leads into a team of which its creator is not a member, or into another user's share.
+    /// Whoever saves a document there owns it, which must not give access that outlasts the membership or the share.
+    /// </summary>
+    public async Task<bool> IsOutsidersLinkAsync(Home home, NamespaceIndex.Spot name)
+    {
+        var named = await session.AskAsync(session.Lookup(name.Directory, name.Name));
+        if (named is not DirectoryProtocol.Found { Entry: FileEntry link, Self: var there })
+            return true;
+        if (HardLinkRules.CreatorOf(link.File) is not { Uid: not 0 } maker)
+            return false;
+        if (await session.AskAsync(session.Lookup(home.Directory, "")) is not DirectoryProtocol.Found { Self: var own })
+            return true;
+
+        var user = session.Caller.As(Mapping.WithGroups(maker.Uid, maker.Gid, session.Facts.Users()));
+        if (TeamDirectory.Is(own))
+            return !user.IsIn(own.Owner.Gid) && !(TeamDirectory.Is(there) && there.Owner.Gid == own.Owner.Gid);
+        return own.Attributes.TryGetValue(AttributeKeys.ShareOwner, out var sharer)
+            && sharer != $"{maker.Uid}"
+            && sharer != there.Attributes.GetValueOrDefault(AttributeKeys.ShareOwner, $"{there.Owner.Uid}");
+    }
+
     private async Task<NamespaceIndex.Spot?> FindBestNameAsync(Home home)
     {
-        var (inBin, ofStranger) = (default(NamespaceIndex.Spot?), default(NamespaceIndex.Spot?));
+        NamespaceIndex.Spot? ofOutsider = null,
+            inBin = null,
+            ofStranger = null;
         foreach (var link in SharedNames.Of(home.File.File).Remote.Reverse())
         {
             if (
@@ -186,11 +211,13 @@ internal sealed class SharedFiles(DirectorySession session)
                 ofStranger ??= name;
             else if (IsInBin(await session.AscendAsync(name.Directory, [])))
                 inBin ??= name;
+            else if (await IsOutsidersLinkAsync(home, name))
+                ofOutsider ??= name;
             else
                 return name;
         }
 
-        return inBin ?? ofStranger;
+        return ofOutsider ?? inBin ?? ofStranger;
     }
 
     /// <summary>

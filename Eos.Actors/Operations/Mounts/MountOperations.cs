@@ -186,6 +186,12 @@ internal sealed class MakeHardLinkOperation(MakeHardLink request, VirtualIdentit
             ?? CheckTreeBoundary(file.Path, file.Above ?? directory.Record, directory.Record);
         if (limit is not null)
             return Refuse(limit);
+        if (
+            file.Above is { } above
+            && Authorization.IsRecipient(Caller, above)
+            && !Caller.ShareIn(above.Id)!.Overlaps(Caller.ShareIn(directory.Directory))
+        )
+            return Refuse(Errno.NotPermitted, $"{request.Path}: cannot be linked out of a share; copy it instead");
         if (!file.Path.Role.IsListed() && file.Path.Role != EntryRole.HardLinkTarget)
             return Refuse(Errno.NotPermitted, $"{to}: versions and unfinished uploads cannot have hard links");
         var bucket = BucketRulesOf(directory);

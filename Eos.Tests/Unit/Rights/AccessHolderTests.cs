@@ -275,6 +275,40 @@ public sealed class AccessHolderTests
         Assert.Equal(expected, record is null ? null : $"{record.Operation} {record.Path} {record.After[^1]}");
     }
 
+    [Fact]
+    public void The_owner_of_a_share_is_listed_as_such_for_what_is_created_or_moved_in()
+    {
+        _lab.Run(Ann, $"share add {Top} --with=cem --write");
+        _lab.Put(Cem, $"{Top}/made");
+        _lab.Put(Cem, $"{Homes}/cem/f");
+        _lab.Eos.Must(h => new Rename(h, $"{Homes}/cem/f", $"{Top}/moved", false), Cem);
+
+        Assert.All(["made", "moved"], name => Assert.Contains("user ann write share-owner", Holders($"{Top}/{name}")));
+    }
+
+    [Theory]
+    [InlineData(Cem, $"permissions who {Top}/his", "ask the owner of the share")]
+    [InlineData(Ann, $"permissions who {Top}/.snap/s/f", "is in a snapshot")]
+    [InlineData(Bob, $"share close {Data}/f", "only its owner (ann) or root")]
+    public void An_error_says_what_to_do_instead(uint uid, string command, string advice)
+    {
+        _lab.Run(Ann, $"share add {Top} --with=cem --write");
+        _lab.Put(Cem, $"{Top}/his");
+        new SnapshotsInMemory(_lab.Eos, $"{Homes}/ann").Enable().Create("s");
+
+        Assert.Contains(advice, $"{Assert.IsType<Refused>(_lab.Try(uid, command))}");
+    }
+
+    [Fact]
+    public void Sharing_a_private_file_names_the_mode_that_survives_a_save()
+    {
+        _lab.Run(Ann, $"share close {Top}/f");
+        Assert.Contains($"'eos chmod 644 {Top}/f'", _lab.Run(Ann, $"share add {Top}/f --with=bob").Lines[^1]);
+
+        _lab.Chmod($"{Top}/f", "644");
+        Assert.Single(_lab.Run(Ann, $"share add {Top}/f --with=bob").Lines);
+    }
+
     private static string SignatureOf(Report added) => added.Records[0]["url"]![^10..];
 
     private static List<string> RowsOf(IFinal answer) =>

@@ -219,5 +219,54 @@ public sealed class ShareOwnerTests
         Assert.All(paths, path => Eos.Must(h => new ChangeMode(h, path, 0x1ed), Ann));
     }
 
+    [Theory]
+    [InlineData(Top)]
+    [InlineData(Lab)]
+    public void A_recipient_links_his_file_only_within_the_share(string parent)
+    {
+        var top = $"{parent}/e";
+        _lab.Mkdir(Ann, top, "775");
+        _lab.Run(Ann, $"share add {top} --with=cem --write");
+        _lab.Mkdir(Cem, $"{top}/d");
+        _lab.Put(Cem, $"{top}/tmp");
+
+        Assert.Equal(Errno.NotPermitted, LinkOut("tmp"));
+        Eos.Must(h => new MountProtocol.MakeHardLink(h, $"{top}/tmp", $"{top}/same"), Cem);
+        Eos.Must(h => new MountProtocol.MakeHardLink(h, $"{top}/tmp", $"{top}/d/f"), Cem);
+        Assert.Equal(Errno.NotPermitted, LinkOut("d/f"));
+        Assert.All(["tmp", "same"], name => Eos.Must(h => new RemoveFile(h, $"{top}/{name}"), Cem));
+
+        Assert.All([Ann, Cem], uid => Assert.True(_lab.Reads(uid, $"{top}/d/f")));
+
+        Errno? LinkOut(string name) =>
+            Eos.Refusal(h => new MountProtocol.MakeHardLink(h, $"{top}/{name}", $"{Homes}/cem/link"), Cem);
+    }
+
+    [Theory]
+    [InlineData(Top, $"share rm {Top}")]
+    [InlineData(Lab, "team leave lab bob")]
+    public void An_existing_hard_link_ends_with_the_share_or_membership(string top, string end)
+    {
+        const string link = $"{Homes}/bob/link";
+        _lab.Chmod(Top, "755");
+        _lab.Run(Ann, $"share add {Top} --with=bob --write");
+        _lab.Mkdir(Ann, $"{top}/d");
+        _lab.Put(Bob, $"{top}/f");
+        Eos.Must(h => new MountProtocol.MakeHardLink(h, $"{top}/f", $"{top}/d/f"), Bob);
+        Eos.Must(h => new MountProtocol.MakeHardLink(h, $"{top}/f", $"{top}/link"), Bob);
+        Eos.Must(h => new Rename(h, $"{top}/link", link, false));
+        Assert.True(_lab.Reads(Bob, link));
+
+        _lab.Run(Root, end);
+
+        Assert.False(_lab.Reads(Bob, link));
+        Assert.IsType<Refused>(Eos.Do(h => new OpenUpdate(h, link), Bob));
+        var rows = _lab.Run(Ann, $"permissions who {top}/f").Records;
+        Assert.Equal("none", Assert.Single(rows, row => row["with"] == "bob")["access"]);
+
+        Eos.Must(h => new RemoveFile(h, $"{top}/f"), Ann);
+        Assert.Equal((true, false), (_lab.Reads(Ann, $"{top}/d/f"), _lab.Reads(Bob, link)));
+    }
+
     private IEnumerable<uint> Readers(string path) => new[] { Ann, Bob, Cem }.Where(uid => _lab.Reads(uid, path));
 }

@@ -54,6 +54,7 @@ const KINDS = {
 /** @type {Record<string, string>} */
 const REASONS = {
     owner: "as the owner",
+    "share-owner": "as the owner of the share",
     team: "as members",
     mode: "by the mode",
     acl: "by an ACL",
