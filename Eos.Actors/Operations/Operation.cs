@@ -36,8 +36,21 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
     /// </summary>
     internal virtual string? RealNameOf(string text) => PathsOfIds.GetValueOrDefault(text);
 
-    private protected EntryFate PlanRemoval(Removal removal) =>
-        RemovalPlan.For(removal, Facts.Instance(), Facts.Settings.Instance);
+    /// <summary>Chooses an entry's fate. A version that a share's recipient adds displaces no earlier one.</summary>
+    private protected EntryFate PlanRemoval(Removal removal)
+    {
+        var fate = RemovalPlan.For(removal, Facts.Instance(), Facts.Settings.Instance);
+        var directory = removal switch
+        {
+            Removal.OfFile backup => backup.Directory,
+            Removal.ByRename rename => rename.Directory,
+            Removal.ByUpload upload => upload.Directory,
+            _ => null,
+        };
+        return fate is EntryFate.Version && directory is not null && Authorization.IsRecipient(Caller, directory)
+            ? new EntryFate.Version(VersionRules.All)
+            : fate;
+    }
 
     /// <summary>Allocates an id for the version directory, which is used if the file has none yet.</summary>
     private protected async Task<DirectoryProtocol.VersionPlan> PrepareVersionAsync(EntryFate.Version version) =>

@@ -130,7 +130,8 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
     private async Task<IFinal> KeepAsVersionAsync(Removal.OfFile backup, DirectoryId parent, EntryFate.Version version)
     {
         var real = backup.Path;
-        await new VersionMover(Facts, Context).MoveAsync(parent, real.Name, parent, backup.BackupOf!);
+        var mover = new VersionMover(Facts, Context) { KeepsAll = version.MaxVersions == VersionRules.All };
+        await mover.MoveAsync(parent, real.Name, parent, backup.BackupOf!);
         var plan = await PrepareVersionAsync(version);
         return await ChangeAtAsync(real.Parent, real, at => new DirectoryProtocol.RemoveFile(at, Call, real.Name)
         {
@@ -259,7 +260,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
             return Refuse(denied, path); // Checked before the versions are moved.
         if (FileHolder.Recall(Op, found.Directory, file, Facts, Context) is { } recalled)
             return recalled; // The commit may change the id that the next steps rely on.
-        if (await IsLastNameInTeamAsync(real, found.Directory, file))
+        if (await IsLastNameInsideAsync(real, found.Self, file))
         {
             var (isCopied, failed) = await UnshareAsync(home, file, isForBin: true);
             if (failed is not null)
@@ -273,25 +274,6 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
             return refused;
         RestoreKey = file.File.IsHardLink ? "" : $"{new RecycleKey(file.File.Id.Value, IsTree: false)}";
         return await RecycleFileAsync(real, found, file, Call, versions);
-    }
-
-    /// <summary>
-    /// Checks whether removing a hard link would leave its file only to others, so that the team's bin needs a copy.
-    /// </summary>
-    private async Task<bool> IsLastNameInTeamAsync(EosPath path, DirectoryId directory, FileEntry link)
-    {
-        if (!link.File.IsHardLink || Facts.Format < Levels.TakeoverFormat)
-            return false;
-        if (await Locator.FindBinAsync(path) is not { IsOfTeam: true } bin)
-            return false;
-
-        await foreach (var other in Shared.FindOtherNamesAsync(directory, link))
-            if (
-                await Locator.FindBinAsync(other) is { } same
-                && (same == bin || same == new AccountBin(BinKind.Team, bin.Id))
-            )
-                return false;
-        return true;
     }
 
     /// <summary>

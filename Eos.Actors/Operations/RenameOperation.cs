@@ -210,7 +210,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         (var to, end) = await GetEffectiveDirectoryAsync(target.Path.Parent);
         if (end is not null)
             return end;
-        var (displacement, refused) = await PlanDisplacementAsync(target);
+        var (displacement, refused) = await PlanDisplacementAsync(file.File, to, target);
         if (file.File.IsHardLink)
             refused ??= await LinkPrivacy.AnnounceAsync(order.Source, source);
         if (target.Existing is FileEntry { File.IsHardLink: true })
@@ -240,7 +240,8 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
 
         if (BucketRulesOf(from) is not null)
             await MarkDeletedAsync(order.Source, order.Name);
-        await new VersionMover(Facts, Context).MoveAsync(order.Source, order.Name, order.Target, target.Path);
+        var mover = new VersionMover(Facts, Context) { KeepsAll = Authorization.IsRecipient(Caller, to.Record) };
+        await mover.MoveAsync(order.Source, order.Name, order.Target, target.Path);
 
         if (events is null)
             return new Done(Op);
@@ -345,10 +346,25 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
     /// Plans whether a file that has, or is about to get, the new name becomes a version or goes to the recycle bin.
     /// </summary>
     /// <returns>The plan, or null if the file is simply removed.</returns>
-    private async Task<Result<DirectoryProtocol.Displacement?>> PlanDisplacementAsync(Target target)
+    private async Task<Result<DirectoryProtocol.Displacement?>> PlanDisplacementAsync(
+        FileRecord moved,
+        KnownPlace to,
+        Target target
+    )
     {
         var directory = target.Directory with { Attributes = await EffectiveAsync(target.Directory) };
-        return PlanRemoval(new Removal.ByRename(target.Path, directory, request.Overwrite)) switch
+        var fate = PlanRemoval(new Removal.ByRename(target.Path, directory, request.Overwrite));
+        var isKept = request.Overwrite && fate is EntryFate.Version or EntryFate.Recycle;
+        if (isKept && BucketRulesOf(to) is null && await NeedsCopyAsync(moved, target))
+        {
+            var (isCopied, failed) = await UnshareAsync(to, target.Existing, isForBin: true);
+            if (failed is not null)
+                return new(failed);
+            if (isCopied && await LookUpInParentAsync(target.Path, Op) is ((_, { Entry: FileEntry copy }), null))
+                target = target with { Existing = copy };
+        }
+
+        return fate switch
         {
             EntryFate.Rejected rejected => Refuse(rejected.Error, target.Path),
             EntryFate.Version version => new DirectoryProtocol.Displacement(await PrepareVersionAsync(version), null),
@@ -356,6 +372,12 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
             _ => new(Value: null, End: null),
         };
     }
+
+    private async Task<bool> NeedsCopyAsync(FileRecord moved, Target target) =>
+        target.Existing is FileEntry { File.IsHardLink: true } link
+        && link.File.Link != moved.Link
+        && Authorize(EntryAction.Replace, target.Path, target.Directory, link) is null
+        && await IsLastNameInsideAsync(target.Path, target.Directory, link);
 
     private async Task<Result<DirectoryProtocol.Displacement?>> PrepareRecyclingAsync(Target target)
     {

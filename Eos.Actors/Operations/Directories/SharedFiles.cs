@@ -78,6 +78,8 @@ internal sealed class SharedFiles(DirectorySession session)
             return null;
 
         var isMisplaced = home.IsStranded || (IsInBin(above) && !IsInBin(link));
+        if (isMisplaced && !home.IsStranded && await IsRevokedAsync(home, new(directory, link.Name)))
+            return above?.Child(hidden); // The file stays in the bin, to be restored with its tree.
         return isMisplaced && await MoveAsync(home, new(directory, link.Name)) ? null : above?.Child(hidden);
     }
 
@@ -195,6 +197,28 @@ internal sealed class SharedFiles(DirectorySession session)
             && sharer != there.Attributes.GetValueOrDefault(AttributeKeys.ShareOwner, $"{there.Owner.Uid}");
     }
 
+    /// <summary>Checks for an outsider's link whose creator still has it, but can no longer reach its target.</summary>
+    private async Task<bool> IsRevokedAsync(Home home, NamespaceIndex.Spot name)
+    {
+        var named = await session.AskAsync(session.Lookup(name.Directory, name.Name));
+        if (named is not DirectoryProtocol.Found { Entry: FileEntry link, Self: var there })
+            return false;
+        if (HardLinkRules.CreatorOf(link.File) is not { } maker || !await IsOutsidersLinkAsync(home, name))
+            return false;
+        if (await MayEnterAsync(maker.Uid, home.Directory))
+            return false;
+        return there.Owner.Uid == maker.Uid || await MayEnterAsync(maker.Uid, name.Directory);
+    }
+
+    private async Task<bool> MayEnterAsync(uint uid, DirectoryId directory)
+    {
+        var facts = session.Facts;
+        var user = ShareWalk.MapUser(uid, session.Who.Host, facts.Users(), facts);
+        var checks = new RecipientChecks(new Head(facts.NewOp(), 0, Claim.Nobody), user, facts, session.Context);
+        var path = await session.AscendAsync(directory, []);
+        return path is not null && await checks.MayEnterAsync(path);
+    }
+
     private async Task<NamespaceIndex.Spot?> FindBestNameAsync(Home home)
     {
         NamespaceIndex.Spot? ofOutsider = null,
@@ -231,6 +255,8 @@ internal sealed class SharedFiles(DirectorySession session)
             is not DirectoryProtocol.Found { Entry: FileEntry link } there
         )
             return true;
+        if (await IsRevokedAsync(home, name))
+            return false;
         var maker = HardLinkRules.CreatorOf(link.File) ?? there.Self.Owner;
         if (maker.Uid == 0 || maker.Uid == home.File.File.Owner.Uid)
             return true;

@@ -14,6 +14,9 @@ namespace Eos.Operations;
 internal sealed class VersionMover(OperationFacts facts, IOperationContext context)
     : DirectoryClient(new Head(facts.NewOp(), 0, Claim.Nobody), RecycleBin.Keeper, facts, context)
 {
+    /// <summary>Whether the version limit is ignored, as it is for a share's recipient.</summary>
+    public bool KeepsAll { get; init; }
+
     /// <summary>Merges the versions with any that the new name has, up to its directory's version limit.</summary>
     /// <param name="to">The file's new path, in <paramref name="target"/>.</param>
     public async Task MoveAsync(DirectoryId source, string name, DirectoryId target, EosPath to)
@@ -46,7 +49,7 @@ internal sealed class VersionMover(OperationFacts facts, IOperationContext conte
         await AskAsync(Lookup(others.Id, ""));
         await MergeAsync(versions.Id, others.Id);
         await WithOwnIdAsync(call => RemoveDirectoryAsync(order.Name, parent.Self, versions, call));
-        if (!Facts.DeletionPause.Allows(DeletionKind.Expiry))
+        if (KeepsAll || !Facts.DeletionPause.Allows(DeletionKind.Expiry))
             return;
 
         var merged = to.Parent.Child(order.NewName);

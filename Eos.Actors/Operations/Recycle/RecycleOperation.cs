@@ -77,6 +77,26 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
         return null;
     }
 
+    /// <summary>
+    /// Checks whether removing a hard link in a team or a writable share would leave its file only to others, so that
+    /// the bin needs a copy.
+    /// </summary>
+    private protected async Task<bool> IsLastNameInsideAsync(EosPath path, DirectoryRecord directory, FileEntry link)
+    {
+        if (!link.File.IsHardLink || Facts.Format < Levels.TakeoverFormat)
+            return false;
+        if (await Locator.FindBinAsync(path) is not { } bin)
+            return false;
+        if (!bin.IsOfTeam && !directory.Attributes.ContainsKey(AttributeKeys.ShareOwner))
+            return false;
+
+        var open = bin.IsOfTeam ? new AccountBin(BinKind.Team, bin.Id) : bin;
+        await foreach (var other in Shared.FindOtherNamesAsync(directory.Id, link))
+            if (await Locator.FindBinAsync(other) is { } same && (same == bin || same == open))
+                return false;
+        return true;
+    }
+
     /// <summary>Checks for a non-empty directory in a versioned bucket.</summary>
     private async Task<bool> HasObjectHistoryAsync(EosPath path)
     {

@@ -62,6 +62,13 @@ internal sealed class RecipientChecks(Head head, VirtualIdentity who, OperationF
         return false;
     }
 
+    /// <summary>Checks whether the caller can reach and enter a directory, with or without a share.</summary>
+    public async Task<bool> MayEnterAsync(EosPath path)
+    {
+        var (place, end) = await GetCachedDirectoryAsync(path);
+        return end is null && Authorize(EntryAction.Enter, place.Path, place.Record) is null;
+    }
+
     private bool NeedsShareIn(DirectoryRecord directory)
     {
         if (Caller.ShareIn(directory.Id) is not { } scope)

@@ -29,9 +29,12 @@ internal sealed record ShareWalk(DirectorySession Session, ShareScope Scope, Imm
         return facts.CheckAccount(owner) is null ? owner : null;
     }
 
-    public static VirtualIdentity MapOwner(Share share, string host, UserBook users, OperationFacts facts)
+    public static VirtualIdentity MapOwner(Share share, string host, UserBook users, OperationFacts facts) =>
+        MapUser(share.Owner, host, users, facts);
+
+    public static VirtualIdentity MapUser(uint uid, string host, UserBook users, OperationFacts facts)
     {
-        var ids = (Uid: share.Owner, Gid: users.PrimaryGroupOf(share.Owner));
+        var ids = (Uid: uid, Gid: users.PrimaryGroupOf(uid));
         var credentials = new Credentials(Proof.Login, ids.Uid, ids.Gid, users.User(ids.Uid), host, "");
         return Mapping.Map(credentials, Proof.Login, ids, facts.Vid, users).Who;
     }

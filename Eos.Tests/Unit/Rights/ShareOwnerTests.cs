@@ -268,5 +268,102 @@ public sealed class ShareOwnerTests
         Assert.Equal((true, false), (_lab.Reads(Ann, $"{top}/d/f"), _lab.Reads(Bob, link)));
     }
 
+    [Theory]
+    [InlineData(Top, $"share rm {Top}", "save")]
+    [InlineData(Top, $"share rm {Top}", "d/f")]
+    [InlineData(Top, $"share rm {Top}", "d")]
+    [InlineData(Top, null, "save")]
+    [InlineData(Lab, "team leave lab bob", "save")]
+    [InlineData(Lab, "team leave lab bob", "d/f")]
+    [InlineData(Lab, "team leave lab bob", "d")]
+    [InlineData(Lab, null, "save")]
+    public void The_last_name_inside_goes_to_the_bin_and_revives_no_hard_link(string top, string? end, string removal)
+    {
+        const string link = $"{Homes}/bob/link";
+        _lab.Run(Ann, $"share add {Top} --with=bob --write");
+        _lab.Mkdir(Ann, $"{top}/d", "775");
+        _lab.Put(Ann, $"{top}/d/new");
+        _lab.Put(Bob, $"{top}/d/f");
+        Eos.Must(h => new MountProtocol.MakeHardLink(h, $"{top}/d/f", $"{top}/d/link"), Bob);
+        Eos.Must(h => new Rename(h, $"{top}/d/link", link, false));
+        if (end is not null)
+            _lab.Run(Root, end);
+
+        if (removal == "save")
+            Eos.Must(h => new Rename(h, $"{top}/d/new", $"{top}/d/f", true), Ann);
+        else
+            _lab.Remove(Ann, $"{top}/{removal}");
+
+        Assert.Equal(end is null, _lab.Reads(Bob, link));
+        RestoreOnlyDeletion();
+        Assert.Equal(Bob, Assert.IsType<Status>(Eos.Do(h => new Stat(h, $"{top}/d/f"))).Entry.Attributes.Owner.Uid);
+        Assert.True(_lab.Reads(Ann, $"{top}/d/f"));
+    }
+
+    [Theory]
+    [InlineData("overwrite")]
+    [InlineData("rename")]
+    [InlineData("backup")]
+    public void The_saves_of_a_recipient_displace_no_version(string way)
+    {
+        var versions = EnableVersions(1);
+        _lab.Put(Ann, Doc);
+        _lab.Put(Ann, Doc);
+        var hers = Assert.Single(Eos.Ls(versions));
+
+        if (way == "backup")
+            Eos.Must(h => new Rename(h, Doc, $"{Doc}.old", false), Cem);
+        for (var i = 0; i < 3; i++)
+            _lab.Put(Cem, way == "rename" ? $"{Doc}.new" : Doc);
+        if (way == "rename")
+            Eos.Must(h => new Rename(h, $"{Doc}.new", Doc, true), Cem);
+        if (way == "backup")
+            Eos.Must(h => new RemoveFile(h, $"{Doc}.old"), Cem);
+
+        Assert.Contains(hers, Eos.Ls(versions));
+        _lab.Put(Ann, Doc);
+        Assert.Single(Eos.Ls(versions));
+    }
+
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(true, 0)]
+    [InlineData(false, 5)]
+    [InlineData(true, 5)]
+    public void The_owner_recovers_a_document_that_a_recipient_replaced_with_a_private_file(bool isLink, int keep)
+    {
+        const string his = $"{Homes}/cem/f";
+        var versions = EnableVersions(keep);
+        _lab.Put(Ann, Doc);
+        _lab.Put(Cem, his);
+        if (isLink)
+            Eos.Must(h => new MountProtocol.MakeHardLink(h, his, $"{Top}/link"), Cem);
+        Eos.Must(h => new Rename(h, isLink ? $"{Top}/link" : his, Doc, true), Cem);
+        _lab.Chmod(Doc, "600");
+
+        var recovered = keep == 0 ? Doc : $"{versions}/{Assert.Single(Eos.Ls(versions))}";
+        if (keep == 0)
+            RestoreOnlyDeletion();
+        else
+        {
+            _lab.Put(Ann, $"{Top}/new");
+            Eos.Must(h => new Rename(h, $"{Top}/new", Doc, true), Ann);
+        }
+
+        Assert.Equal(Ann, _lab.OwnerOf(Doc).Uid);
+        Assert.True(_lab.Reads(Ann, recovered));
+    }
+
+    /// <summary>Sets the share's version limit, and returns the document's version directory.</summary>
+    private string EnableVersions(int keep)
+    {
+        Eos.Must(h => new ChangeAttributes(h, Top, NoOptions.Add("sys.versioning", $"{keep}"), "", false));
+        Eos.ClearPathCache();
+        return $"{Top}/{HiddenNames.VersionsOf("doc")}";
+    }
+
+    private void RestoreOnlyDeletion() =>
+        _lab.Run(Ann, $"recycle restore {Assert.Single(_lab.Run(Ann, "recycle ls").Records)["restore-key"]} --force");
+
     private IEnumerable<uint> Readers(string path) => new[] { Ann, Bob, Cem }.Where(uid => _lab.Reads(uid, path));
 }
