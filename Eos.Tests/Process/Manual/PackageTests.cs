@@ -119,18 +119,26 @@ public sealed class PackageTests : IAsyncLifetime
             mkdir arm; tar -C arm --strip-components 1 -xf $packages-arm64/eos-*-linux-arm64.tar.gz
             for file in arm/lib/eos/{eos,*.so}; do is ' b7' "$(od -An -tx1 -j18 -N1 $file)"; done # ELF's machine
 
-            export DOTNET_EnableWriteXorExecute=0 EOS_SOCKET=/run/eos/socket EOS_TIMEOUT=300
+            export DOTNET_EnableWriteXorExecute=0 EOS_SOCKET=/mnt/socket EOS_TIMEOUT=300
             arm=(qemu-aarch64 -cpu cortex-a72 -L "$tools/arm64" /mnt/arm/lib/eos/eos)
-            mkdir /run/eos
+            printf '%s\n' 'eos.socket.path = "/mnt/socket"' 'eos.fst.pack-up-to = 0' >>host1/eos.conf
             online() { eos --timeout 20 fs ls -m | grep stat.boot=booted | grep -c stat.active=online || true; }
+            await_disks() { until [ "$(online)" = $1 ]; do kill -0 $!; backoff 2000; done; }
             start() {
-              "$@" server --data /mnt/data --config /mnt/box/eos.conf --set eos.fst.filesystems=6 >box/log 2>&1 &
+              on host1 "$@" server --data /mnt/data --config /mnt/host1/eos.conf --host host1 \
+                $(printf ' --disk /mnt/disk%s' {1..6}) >host1/log 2>&1 &
               node=$!
-              until [ "$(online)" = 6 ]; do kill -0 $node; backoff 2000; done
             }
-            start "${arm[@]}"
+            start "${arm[@]}"; await_disks 6
+
+            # The second replica needs another node.
+            token=$(eos node token)
+            EOS_SOCKET=/mnt/socket2 on host2 eos server --data /mnt/data2 --config /mnt/host2/eos.conf \
+              --host host2 --roles fst --disk /mnt/disk7 --join "$token" >host2/log 2>&1 &
+            await_disks 7
 
             for layout in replica raid6; do
+              [ $layout = replica ] || eos fs config 7 configstatus=ro # so that no stripe moves there
               eos mkdir /eos/dev/$layout; eos attr set default=$layout /eos/dev/$layout
               "${arm[@]}" cp random /eos/dev/$layout/file
               "${arm[@]}" cat /eos/dev/$layout/file | cmp - random
@@ -143,7 +151,7 @@ public sealed class PackageTests : IAsyncLifetime
             stripes=($(eos fileinfo /eos/dev/raid6/file -m --fullpath | grep -oP 'fullpath=\K\S+'))
             kill $node; wait $node
             rm ${stripes[0]} ${stripes[1]}
-            start eos
+            start eos; await_disks 7
             eos cat /eos/dev/raid6/file | cmp - random
             """
         );
