@@ -75,6 +75,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format in which the leader's node info says that a third voter is expected.</summary>
     public const int GrowthFormat = 7;
 
+    /// <summary>The first format in which rejoins and swaps of members store their plans for a later leader.</summary>
+    public const int MemberPlansFormat = 7;
+
     /// <summary>The format that adds exact restores, and the limits of quota nodes to snapshots.</summary>
     public const int ExactRestoreFormat = 7;
 
