@@ -7,6 +7,7 @@ configure() {
   tee -a host{1,2,3}/eos.conf <<END
 eos.feed.keep = 2m
 eos.gateway.path-cache-size = 200
+eos.namespace.snapshot-every = 50
 eos.raft.keep-entries = 2000
 eos.raft.tail-size = 4 MiB
 eos.qdb.state.cache-size = 8 MiB
@@ -21,6 +22,9 @@ prepare() {
   admin recycle config --lifetime 60s --collect-interval 10s --remove-interval 10s
   # An hourly snapshot would add a step to the disk use.
   admin snapshot schedule /eos/dev off
+  # The oldest snapshot keeps a row for each name that is created after it.
+  local name
+  for name in $(admin snapshot ls -m | grep -oP ' name=\K\S+'); do admin snapshot rm /eos/dev "$name"; done
   as vic sh -ec 'mkdir m; eos mount m --path /eos/dev/home/vic'
   soon dav vic "$team/" -X PROPFIND -H 'Depth: 0'
   bucket '' -X PUT
