@@ -184,30 +184,40 @@ internal sealed class SharedFiles(DirectorySession session)
         var named = await session.AskAsync(session.Lookup(name.Directory, name.Name));
         if (named is not DirectoryProtocol.Found { Entry: FileEntry link, Self: var there })
             return true;
-        if (HardLinkRules.CreatorOf(link.File) is not { Uid: not 0 } maker)
+        return await IsOutsiderAsync(HardLinkRules.CreatorOf(link.File) ?? there.Owner, home, there);
+    }
+
+    /// <param name="there">The link's directory.</param>
+    private async Task<bool> IsOutsiderAsync(Owner holder, Home home, DirectoryRecord there)
+    {
+        if (holder.Uid == 0)
             return false;
         if (await session.AskAsync(session.Lookup(home.Directory, "")) is not DirectoryProtocol.Found { Self: var own })
             return true;
 
-        var user = session.Caller.As(Mapping.WithGroups(maker.Uid, maker.Gid, session.Facts.Users()));
+        var user = session.Caller.As(Mapping.WithGroups(holder.Uid, holder.Gid, session.Facts.Users()));
         if (TeamDirectory.Is(own))
             return !user.IsIn(own.Owner.Gid) && !(TeamDirectory.Is(there) && there.Owner.Gid == own.Owner.Gid);
         return own.Attributes.TryGetValue(AttributeKeys.ShareOwner, out var sharer)
-            && sharer != $"{maker.Uid}"
+            && sharer != $"{holder.Uid}"
             && sharer != there.Attributes.GetValueOrDefault(AttributeKeys.ShareOwner, $"{there.Owner.Uid}");
     }
 
-    /// <summary>Checks for an outsider's link whose creator still has it, but can no longer reach its target.</summary>
+    /// <summary>
+    /// Checks for an outsider's link whose creator can no longer reach its target. A link that a member has moved out
+    /// of the creator's reach is the member's.
+    /// </summary>
     private async Task<bool> IsRevokedAsync(Home home, NamespaceIndex.Spot name)
     {
         var named = await session.AskAsync(session.Lookup(name.Directory, name.Name));
         if (named is not DirectoryProtocol.Found { Entry: FileEntry link, Self: var there })
             return false;
-        if (HardLinkRules.CreatorOf(link.File) is not { } maker || !await IsOutsidersLinkAsync(home, name))
+        var maker = HardLinkRules.CreatorOf(link.File) ?? there.Owner;
+        if (!await IsOutsiderAsync(maker, home, there) || await MayEnterAsync(maker.Uid, home.Directory))
             return false;
-        if (await MayEnterAsync(maker.Uid, home.Directory))
-            return false;
-        return there.Owner.Uid == maker.Uid || await MayEnterAsync(maker.Uid, name.Directory);
+        return there.Owner.Uid == 0
+            || await IsOutsiderAsync(there.Owner, home, there)
+            || await MayEnterAsync(maker.Uid, name.Directory);
     }
 
     private async Task<bool> MayEnterAsync(uint uid, DirectoryId directory)
