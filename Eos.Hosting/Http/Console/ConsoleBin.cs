@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
-/// <summary>Searches the recycle bin and lists it in pages, with the latest deletion first.</summary>
+/// <summary>Searches and lists the recycle bin. Pages have the latest deletion first.</summary>
 internal static class ConsoleBin
 {
     public const string Parameters = "{text?} {limit?} {after?}";
@@ -24,8 +24,9 @@ internal static class ConsoleBin
         var found = report.Records.Where(item => HasText(item["restore-path"]!) || HasText(RemoverOf(item))).ToList();
         var rest = found
             .Where(item => call["after"] == "" || string.CompareOrdinal(CursorOf(item), call["after"]) < 0)
-            .OrderByDescending(CursorOf, StringComparer.Ordinal)
             .ToList();
+        if (call["limit"] != "")
+            rest = [.. rest.OrderByDescending(CursorOf, StringComparer.Ordinal)];
         var page = new
         {
             Records = rest.Take(limit).Select(Describe),

@@ -245,7 +245,7 @@ public sealed class ConsoleBulkTests(ConsoleInstance eos)
         const string top = "/eos/dev/cursor";
         await FillBinAsync(top, 3);
         using var root = await eos.ClientAsync();
-        var all = await root.GetAsync($"bins?text={top}");
+        var all = await root.GetAsync($"bins?text={top}&limit=10");
         Assert.All(all.Records, item => Assert.Equal(ConsoleInstance.User, (string?)item!["user"]));
         Assert.All(all.Records, item => Assert.Equal("root", (string?)item!["deleted-by"]));
         Assert.Empty(KeysOf(all).Except(KeysOf(await root.GetAsync("bins?text=ROOT"))));
