@@ -34,10 +34,16 @@ internal static class PrivateEntries
     public static bool MarksChildren(ImmutableSortedDictionary<string, string> attributes) =>
         attributes.ContainsKey(InheritedKey) || attributes.ContainsKey(AttributeKeys.ShareTop);
 
-    /// <summary>Returns what a mount shows for an inherited mode, so that programs make no private copies.</summary>
+    /// <summary>
+    /// Returns the mode that a mount shows for an inherited one: 755 for 700, and 644 for 600. Programs copy the mode
+    /// that they see, and a copy with 700 would be private.
+    /// </summary>
     public static uint Shown(uint mode) => mode | (mode & OwnerReadsAndEnters) >> 3 | (mode & OwnerReadsAndEnters) >> 6;
 
-    /// <summary>Reverses <see cref="Shown"/> for a new mode. Null if it changes the group's or others' bits.</summary>
+    /// <summary>
+    /// Returns the mode to store for a mount's <c>chmod</c> that changes only the owner's bits of the
+    /// <see cref="Shown"/> mode, or null for any other change.
+    /// </summary>
     public static uint? FromShown(uint wanted, uint stored)
     {
         var kept = (wanted & ~GroupAndOthers) | (stored & GroupAndOthers);

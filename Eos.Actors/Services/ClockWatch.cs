@@ -29,7 +29,7 @@ public sealed class ClockWatch : ReceiveActor, IWithTimers
 {
     public const string Name = "clock-watch";
 
-    /// <summary>Reports queue up while a node starts, which makes their clocks seem behind for a while.</summary>
+    /// <summary>A starting node handles reports late, so their senders' clocks briefly seem to be behind.</summary>
     private const int ComparisonsToConfirm = 4;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);

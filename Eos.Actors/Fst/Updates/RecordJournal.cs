@@ -93,7 +93,7 @@ internal sealed class RecordJournal(IVolumeFile file, long recordLength)
             file.SetLength(PatchesStart);
     }
 
-    /// <summary>Makes <see cref="HasExcess"/> true, without using space.</summary>
+    /// <summary>Extends the file by a hole, so that <see cref="HasExcess"/> is true, also after a restart.</summary>
     public void RequestTrim()
     {
         if (file.Length <= PatchesStart + RetainedPatchBytes)

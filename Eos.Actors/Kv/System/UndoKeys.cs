@@ -59,7 +59,7 @@ internal static class UndoKeys
 
     public static byte[] InodeLocation(DirectoryId mark, ulong inode) => Location(mark, $"//{new FileId(inode)}");
 
-    /// <summary>Returns the prefix that replaces a location's when its entry is purged.</summary>
+    /// <summary>Returns the key prefix that a location's rows get when its entry is purged.</summary>
     public static byte[] Purged(ReadOnlySpan<byte> location) =>
         [.. location[..MarkLength], (byte)'g', .. location[(MarkLength + 1)..]];
 

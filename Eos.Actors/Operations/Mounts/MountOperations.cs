@@ -96,7 +96,10 @@ internal sealed class MountStatOperation(Look request, VirtualIdentity who, Oper
             : status;
     }
 
-    /// <summary><c>mkdir -p</c> changes into each directory of its path. That opens no name in it.</summary>
+    /// <summary>
+    /// Checks for a directory above one of the caller's shares. He may change into it, as <c>mkdir -p</c> does, but
+    /// gets no access to its other entries.
+    /// </summary>
     private async Task<bool> LeadsToShareAsync(FoundEntry found)
     {
         if (found is not FoundDirectory directory)
