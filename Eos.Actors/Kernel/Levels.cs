@@ -129,6 +129,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format with public access blocks of buckets.</summary>
     public const int PublicAccessBlockFormat = 7;
 
+    /// <summary>The first format in which a removed directory is buried a second time.</summary>
+    public const int TombstoneFormat = 7;
+
     /// <summary>Each range includes the highest level of the previous release.</summary>
     public static Levels Current { get; } = Parse("messages 1..3, formats 3..7")!;
 

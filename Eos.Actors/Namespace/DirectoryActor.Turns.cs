@@ -140,6 +140,8 @@ public sealed partial class DirectoryActor
             SendReply(asker, decision.Reply, unknown, turn.IsQuery);
         foreach (var effect in decision.Effects)
             RunEffect(effect);
+        if (turn.After.Life == Life.Gone && TombstoneTimer.IsNeeded(turn, Facts))
+            TombstoneTimer.Start(Context.System, _dependencies.Directories(), new Condense(_id, _ops.Next()));
         if (turn.IsCompaction)
             _snapshots.BeginIdleCleanup(turn.After);
         if (!pending.HasUnstoredOpens)

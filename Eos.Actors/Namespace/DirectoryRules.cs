@@ -32,7 +32,7 @@ public static class DirectoryRules
             TotalsProtocol.TotalsKept m => (TotalsRules.HandleKept(reports, s, m), Decision.Nothing),
             TotalsProtocol.ReportDue => (reports, Decision.Nothing), // Activation is enough.
             TotalsTick => TotalsRules.HandleTick(reports, s, facts.Settings.Totals, facts.Now),
-            Condense m => (reports, Decision.Answer(new Done(m.Directory, m.Op))), // The actor compacts.
+            Condense m => (reports, TombstoneRules.Decide(s, m, facts)), // The actor compacts.
             CompactJournal => (reports, Decision.Nothing),
             MoveDecided => null, // This reply stands in for a lost FinishMove request.
             RemovalDecided answer => (reports, RemovalRules.HandleDecided(s, answer, facts)),

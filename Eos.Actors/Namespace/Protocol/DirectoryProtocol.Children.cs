@@ -126,11 +126,19 @@ public static partial class DirectoryProtocol
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
     }
 
+    /// <summary>Ends a directory. A second one shrinks it to a tombstone.</summary>
     public sealed record Buried(Stamp Stamp) : IRepeatableEvent
     {
-        DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory with { Life = Life.Gone, Removal = null };
+        DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
+            directory.Life == Life.Gone
+                ? TombstoneRules.Shrink(directory)
+                : directory with
+                {
+                    Life = Life.Gone,
+                    Removal = null,
+                };
 
-        Touched IEvent.TouchedIn(DirectoryState before) => Touched.Self;
+        Touched IEvent.TouchedIn(DirectoryState before) => before.Life == Life.Gone ? Touched.Nothing : Touched.Self;
     }
 
     /// <summary>Records that the removal of a sealed sub-directory was aborted.</summary>
