@@ -211,7 +211,7 @@ public sealed class HttpDoors : IAsyncDisposable
             {
                 null => HttpFailure.WriteErrorAsync(http, Errno.Invalid, RequestPath.InvalidPathMessage),
                 "/health" => HealthPage.WriteAsync(http, health()),
-                "/metrics" => _metrics.WriteAsync(http),
+                "/metrics" when settings.ServesMetricsOverTls || !http.Request.IsHttps => _metrics.WriteAsync(http),
                 "/join" when Join is { } join => join(http),
                 var path when console is not null && NamespaceCall.IsWithin(path, ConsoleEndpoint.Path) =>
                     console.RunAsync(http, path),

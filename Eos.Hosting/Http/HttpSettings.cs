@@ -48,6 +48,9 @@ public sealed record HttpSettings(
     /// <summary>Whether console logins from other machines require TLS.</summary>
     internal bool ConsoleNeedsTls { get; init; } = true;
 
+    /// <summary>Whether the namespace's TLS ports serve <c>/metrics</c>.</summary>
+    internal bool ServesMetricsOverTls { get; init; } = true;
+
     /// <summary>Whether a port that is in use is replaced by a free one, for all protocols.</summary>
     internal bool HasPortFallback { get; init; }
 
@@ -134,6 +137,7 @@ public sealed record HttpSettings(
             RelaysContents = s.Flag("relay-contents"),
             PublicUrl = UrlOf(s.Text("public-url")),
             ConsoleNeedsTls = s.Flag("console-needs-tls"),
+            ServesMetricsOverTls = s.Flag("metrics-over-tls"),
             StripePatience = s.Duration("stripe-timeout", TimeSpan.FromMilliseconds(1)),
         };
         if (!IPAddress.TryParse(settings.Bind, out _))

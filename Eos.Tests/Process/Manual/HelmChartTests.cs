@@ -29,6 +29,8 @@ public sealed class HelmChartTests : IAsyncLifetime
             http() { web -H "Authorization: Bearer $token" "https://localhost:8443$H/$1" "${@:2}"; }
             http first | cmp - random
             has anonymous "$(admin config dump)"
+            for port in 8443 8444; do fails 404 web https://localhost:$port/metrics; done
+            has eos_ "$(on host1 curl -fsS http://localhost:8000/metrics)"
 
             touch roll; written=0
             until [ -f rolled ]; do
@@ -202,6 +204,8 @@ public sealed class HelmChartTests : IAsyncLifetime
         _site.RunAsync(
             $$"""
             cat >values.yaml <<'END'
+            service:
+              tlsOnly: true
             diskPods:
               count: {{diskPods}}
             settings:

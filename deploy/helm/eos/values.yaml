@@ -16,7 +16,7 @@ publicUrl: https://localhost:8443
 service:
   type: ClusterIP
   annotations: {}
-  # Leaves out the ports without TLS. Set it for a LoadBalancer.
+  # Leaves out the ports without TLS, and /metrics on the others. Set it for a LoadBalancer.
   tlsOnly: false
 
 # Size and class of each node's volume, which holds metadata and file contents.

@@ -81,6 +81,10 @@ spec:
             # Not in the settings file, which pods of an earlier version also read during an upgrade.
             - --set
             - eos.node.replace-lost=on
+            {{- if .Values.service.tlsOnly }}
+            - --set
+            - eos.http.metrics-over-tls=off
+            {{- end }}
             {{- if not .votes }}
             - --roles
             - fst
