@@ -29,7 +29,9 @@ public sealed class HelmChartTests : IAsyncLifetime
             http() { web -H "Authorization: Bearer $token" "https://localhost:8443$H/$1" "${@:2}"; }
             http first | cmp - random
             has anonymous "$(admin config dump)"
-            for port in 8443 8444; do fails 404 web https://localhost:$port/metrics; done
+            for port in 8443 8444; do
+              fails 404 on host1 curl -fsS --cacert /mnt/ca.pem https://localhost:$port/metrics
+            done
             has eos_ "$(on host1 curl -fsS http://localhost:8000/metrics)"
 
             touch roll; written=0
@@ -102,6 +104,7 @@ public sealed class HelmChartTests : IAsyncLifetime
             fails nodeSelecter render --set nodeSelecter.pool=a
             fails count render --set diskPods.count=-1
             fails size render --set storage.size=100GB
+            fails admin render --set admin=Admin
             """
         );
 
