@@ -30,7 +30,7 @@ internal static class TombstoneRules
         s with
         {
             Seen = Outcomes.Empty,
-            Saves = SaveSteps.None,
+            Saves = DirectoryState.Unborn.Saves,
             Departed = [],
             Away = [],
         };

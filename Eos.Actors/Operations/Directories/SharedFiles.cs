@@ -213,11 +213,13 @@ internal sealed class SharedFiles(DirectorySession session)
         if (named is not DirectoryProtocol.Found { Entry: FileEntry link, Self: var there })
             return false;
         var maker = HardLinkRules.CreatorOf(link.File) ?? there.Owner;
-        if (!await IsOutsiderAsync(maker, home, there) || await MayEnterAsync(maker.Uid, home.Directory))
+        if (!await IsOutsiderAsync(maker, home, there))
             return false;
-        return there.Owner.Uid == 0
-            || await IsOutsiderAsync(there.Owner, home, there)
-            || await MayEnterAsync(maker.Uid, name.Directory);
+        if (await MayEnterAsync(maker.Uid, home.Directory))
+            return false;
+        if (there.Owner.Uid == 0 || await IsOutsiderAsync(there.Owner, home, there))
+            return true;
+        return await MayEnterAsync(maker.Uid, name.Directory);
     }
 
     private async Task<bool> MayEnterAsync(uint uid, DirectoryId directory)
