@@ -175,6 +175,12 @@ public sealed class PackageTests : IAsyncLifetime
                 repository/Eos.Program/packages.lock.json | sort >locked
               silent comm -23 <(grep -vF .App.Runtime. bundled) locked
             done
+
+            min=$(grep -oP '<MinRuntime>\K[^<]+' repository/build/Precompile.props)
+            for name in NETCore AspNetCore; do
+              patch=$(grep -m1 -oP "$name.App.Runtime.linux-x64/\K[0-9.]+" deb/usr/lib/eos/eos.deps.json)
+              printf '%s\n' $min $patch | sort -CV
+            done
             """
         );
     }
