@@ -125,7 +125,8 @@ public sealed class PackageTests : IAsyncLifetime
             online() { eos --timeout 20 fs ls -m | grep stat.boot=booted | grep -c stat.active=online || true; }
             await_disks() { until [ "$(online)" = $1 ]; do kill -0 $!; backoff 2000; done; }
             start() {
-              on host1 "$@" server --data /mnt/data --config /mnt/host1/eos.conf --host host1 \
+              # Under qemu, getcwd fails for a working directory from another mount namespace.
+              on host1 env -C /mnt "$@" server --data /mnt/data --config /mnt/host1/eos.conf --host host1 \
                 $(printf ' --disk /mnt/disk%s' {1..6}) >host1/log 2>&1 &
               node=$!
             }
