@@ -18,7 +18,8 @@ public sealed class StartScriptTests : IDisposable
     [Fact]
     public async Task A_client_explains_how_to_start_an_instance_that_is_missing_or_stopped()
     {
-        var none = await _script.RunAsync("./eos --timeout 3 ls /eos");
+        // In its own network namespace, the client cannot find another node on the default port.
+        var none = await _script.RunAsync("unshare -rn ./eos --timeout 3 ls /eos");
         Assert.Equal(64, none.Code);
         Assert.Contains("'eos up'", none.Error, StringComparison.Ordinal);
 
