@@ -66,13 +66,19 @@ public sealed class DrainTests(ServiceInstance instance) : ServiceTest(instance)
     public async Task A_second_drain_on_a_node_waits_and_a_canceled_drain_leaves_no_partial_copies()
     {
         var space = await NewSpaceAsync("plain", 0, 0);
-        await MustAsync($"space config {space.Name} space.scheduler.type=rr");
-        await space.PutManyAsync(6);
         var (first, second) = (space.Filesystems[0], space.Filesystems[1]);
+
+        // The drain of an empty filesystem would end at once.
+        var empty = space.Filesystems.ToHashSet();
+        for (var i = 0; i < 100 && empty.Count > 0; i++)
+            empty.ExceptWith((await space.PutAsync($"f{i}")).Content.Locations);
+        Assert.Empty(empty);
+
         var target = (await space.AddAsync(0, [1]))[0];
         Instance.VolumeOf(target).Writable.Reset();
         await SetAsync("ns drain set max-fs-per-node=", "1", "5");
         await MustAsync($"fs config {second} configstatus=ro");
+        await StateAsync(second, "configstatus=ro ");
         await MustAsync($"fs config {first} configstatus=drain");
         await MustAsync($"fs config {second} configstatus=drain");
         await StateAsync(second, "local.drain=waiting ");
