@@ -4,21 +4,33 @@ using Xunit.Sdk;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Runs collections that start processes one at a time, including their fixtures, because several clusters on a small
-/// machine would time out. Other collections run in parallel.
+/// Runs at most two collections that start processes at a time, including their fixtures, because more clusters on a
+/// small machine would time out. They take turns in the order of <c>suites.txt</c>. Other collections run in parallel.
 /// </summary>
-internal sealed class SuiteRunner(
-    ITestAssembly assembly,
-    IEnumerable<IXunitTestCase> allTests,
-    IMessageSink diagnostics,
-    IMessageSink results,
-    ITestFrameworkExecutionOptions options
-) : XunitTestAssemblyRunner(assembly, allTests, diagnostics, results, options)
+internal sealed class SuiteRunner : XunitTestAssemblyRunner
 {
-    private static readonly SemaphoreSlim ProcessLane = new(1);
+    /// <summary>Their tests keep all cores busy, or build into the same folders.</summary>
+    private static readonly string[] SerialSuites = [Suites.Smoke, "release", "packages"];
 
-    /// <summary>Whether a collection that starts processes is running, which blocks other such collections.</summary>
-    public static bool IsProcessLaneTaken => ProcessLane.CurrentCount == 0;
+    private static ProcessLanes _lanes = new(1);
+
+    public SuiteRunner(
+        ITestAssembly assembly,
+        IEnumerable<IXunitTestCase> allTests,
+        IMessageSink diagnostics,
+        IMessageSink results,
+        ITestFrameworkExecutionOptions options
+    )
+        : base(assembly, allTests, diagnostics, results, options)
+    {
+        // Nodes that are not precompiled need a whole core each while they start.
+        var isOptimized = Environment.GetEnvironmentVariable("EOS_NODE") is not null;
+        var isSerial = TestCases.Any(test => SerialSuites.Contains(RowOf(test).Suite));
+        _lanes = new ProcessLanes(isOptimized && !isSerial ? Math.Min(2, Environment.ProcessorCount) : 1);
+    }
+
+    /// <summary>Whether a collection that starts processes is running.</summary>
+    public static bool IsProcessLaneTaken => _lanes.Taken > 0;
 
     protected override async Task<RunSummary> RunTestCollectionAsync(
         IMessageBus bus,
@@ -32,15 +44,19 @@ internal sealed class SuiteRunner(
         if (!tests.Any(test => Suites.StartsProcesses(test.TestMethod.TestClass.Class.Name)))
             return await Run();
 
-        await ProcessLane.WaitAsync(cancel.Token);
+        var rows = tests.Select(RowOf).ToHashSet();
+        await _lanes.EnterAsync(rank: Suites.Rows.TakeWhile(row => !rows.Contains(row)).Count());
         try
         {
-            var isGate = tests.All(test => test.Traits[Suites.Trait].Contains(Suites.Smoke));
+            var isGate = rows.All(row => row.Suite == Suites.Smoke);
             return await (isGate ? GateNodes.CountDuringAsync(Run) : Run());
         }
         finally
         {
-            ProcessLane.Release();
+            _lanes.Exit();
         }
     }
+
+    private static (string Suite, string Prefix) RowOf(IXunitTestCase test) =>
+        Suites.RowOf(test.TestMethod.TestClass.Class.Name, test.TestMethod.Method.Name);
 }

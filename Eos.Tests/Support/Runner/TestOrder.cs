@@ -6,7 +6,7 @@ namespace Eos.Tests.Support;
 
 /// <summary>
 /// Orders the test collections; three run at a time. The cluster collection is first, because it uses little CPU.
-/// Collections that start processes are last, and <see cref="SuiteRunner"/> runs them one at a time.
+/// Collections that start processes are last, and <see cref="SuiteRunner"/> gives them their turns.
 /// </summary>
 public sealed class TestOrder : ITestCollectionOrderer
 {
