@@ -47,7 +47,7 @@ public sealed record Content(ulong Size, Checksum Checksum, LayoutId Layout, Imm
 
     /// <summary>
     /// The contents that this data extends by appends, or that it is a copy of. Null if the data begins with its own
-    /// file and generation. Replica records repeat it, so it survives a metadata restore. Requires format 7.
+    /// file and generation. Replica records repeat it, so it survives a metadata restore.
     /// </summary>
     internal PreservedName? Lineage { get; init; }
 }

@@ -24,7 +24,7 @@ internal enum OrderKind
     /// <summary>Lists the records of files with ids above the given one. Needs no capability.</summary>
     List = 6,
 
-    /// <summary>Computes missing stripes and sends them to their new locations. Requires format 5.</summary>
+    /// <summary>Computes missing stripes and sends them to their new locations.</summary>
     Rebuild = 7,
 }
 

@@ -7,7 +7,7 @@ namespace Eos.Instance;
 
 /// <summary>
 /// The directories that root has excluded from snapshots. Each is stored with the ids from itself up to the top of its
-/// tree, so that a rename finds those below it without a search. Some may have been removed since. Requires format 7.
+/// tree, so that a rename finds those below it without a search. Some may have been removed since.
 /// </summary>
 internal sealed class ExcludedDirectories
 {

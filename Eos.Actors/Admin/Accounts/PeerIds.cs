@@ -8,7 +8,7 @@ namespace Eos.Admin;
 
 /// <summary>
 /// The ids of the sites that this one mirrors, or is mirrored by. They are assigned only to the same names here,
-/// because mirrored files carry them. Requires format 6.
+/// because mirrored files carry them.
 /// <code>
 ///   key            value
 ///   tree TREE      the store id of the tree's other site

@@ -6,7 +6,7 @@ namespace Eos.Api;
 
 /// <summary>
 /// The bucket that an S3 upload was prepared for without a lookup. The upload fails with <see cref="StaleError"/> if
-/// the bucket has changed, or if its path within the bucket has a symbolic link. Requires format 6.
+/// the bucket has changed, or if its path within the bucket has a symbolic link.
 /// </summary>
 internal sealed record CachedBucket(string Path, DirectoryId Id, ulong Digest)
 {

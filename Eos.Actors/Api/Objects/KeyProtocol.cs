@@ -36,7 +36,7 @@ internal static class KeyProtocol
     /// </summary>
     public sealed record PrepareKey(Head Head, KeyAddress At) : IKeyRequest
     {
-        /// <summary>The bucket to verify first, or null. Before format 7, a gateway may ignore it.</summary>
+        /// <summary>The bucket to verify first, or null.</summary>
         internal CachedBucket? Bucket { get; init; }
 
         string IRequest.Command => "Mkdir";
@@ -91,7 +91,7 @@ internal static class KeyProtocol
         /// <summary>The read redirect, or null if not requested or the open failed; reopen to get the error.</summary>
         public Redirect? Opened { get; init; }
 
-        /// <summary>Whether an upload may supply its own version id, which requires format 5.</summary>
+        /// <summary>Whether an upload may supply its own version id. Always true; earlier releases read it.</summary>
         public bool TakesVersionIds { get; init; }
     }
 
@@ -167,7 +167,7 @@ internal enum KeyAction
 
     /// <summary>
     /// Replaces the current version's metadata like a copy onto itself, but keeps its data. Fails with ENOTSUP if a new
-    /// file is needed. Requires format 5.
+    /// file is needed.
     /// </summary>
     ReplaceMetadata = 7,
 }

@@ -1,7 +1,7 @@
 namespace Eos.Api;
 
 /// <summary>
-/// The latest range of snapshots that leave out a directory's contents. The default is empty. Requires format 7.
+/// The latest range of snapshots that leave out a directory's contents. The default is empty.
 /// </summary>
 /// <param name="After">The last epoch before the range.</param>
 /// <param name="Until">The last epoch in the range.</param>

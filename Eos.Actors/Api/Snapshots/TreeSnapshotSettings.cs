@@ -23,7 +23,7 @@ internal sealed record TreeSnapshot(ulong Epoch, int Slot, string Name, long Cre
 
     public bool IsScheduled { get; init; }
 
-    /// <summary>The end of the grace time after a new schedule has dropped the snapshot, or 0. Format 7.</summary>
+    /// <summary>The end of the grace time after a new schedule has dropped the snapshot, or 0.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long KeptUntil { get; init; }
 
@@ -85,15 +85,15 @@ internal sealed record TreeSnapshotSettings(ulong Top)
     /// <summary>The size of the preserved files at which no further snapshot is created, or 0 for no limit.</summary>
     public ulong MaxBytes { get; init; }
 
-    /// <summary>When <see cref="MaxBytes"/> prevented scheduled snapshots, or null if it has not. Format 7.</summary>
+    /// <summary>When <see cref="MaxBytes"/> prevented scheduled snapshots, or null if it has not.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public IReadOnlyList<long>? SkippedAt { get; init; }
 
-    /// <summary>When the schedule was paused, or 0 if it runs. Format 7.</summary>
+    /// <summary>When the schedule was paused, or 0 if it runs.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long PausedAt { get; init; }
 
-    /// <summary>The allowance of each home and team, or null if history counts against no quota. Format 7.</summary>
+    /// <summary>The allowance of each home and team, or null if history counts against no quota.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public HistoryAllowance? Allowance { get; init; }
 

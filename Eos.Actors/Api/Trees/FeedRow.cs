@@ -80,7 +80,7 @@ internal sealed record FeedRow(ChangeKind Kind, TreeName At, bool IsDirectory, u
 
     public string ETag { get; init; } = "";
 
-    /// <summary>The ETag that S3 shows for a file without a stored <see cref="ETag"/>. Format 6.</summary>
+    /// <summary>The ETag that S3 shows for a file without a stored <see cref="ETag"/>.</summary>
     public string DerivedETag { get; init; } = "";
 
     public KeyEffect Effect { get; init; }

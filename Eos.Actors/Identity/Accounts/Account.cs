@@ -34,7 +34,7 @@ internal sealed record Account(string Name, uint Uid, uint Gid)
     /// <summary>The time at which <see cref="Subject"/> was bound, which distinguishes its bindings.</summary>
     public long BoundAt { get; init; }
 
-    /// <summary>The store id of the site from which a mirror took the user, or null. Requires format 6.</summary>
+    /// <summary>The store id of the site from which a mirror took the user, or null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? Peer { get; init; }
 
@@ -42,7 +42,7 @@ internal sealed record Account(string Name, uint Uid, uint Gid)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool AwaitsPromotion { get; init; }
 
-    /// <summary>Whether the user's files in buckets count against the home's quota. Requires format 6.</summary>
+    /// <summary>Whether the user's files in buckets count against the home's quota.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool CountsBuckets { get; init; }
 

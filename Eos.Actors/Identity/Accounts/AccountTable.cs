@@ -126,7 +126,7 @@ internal sealed class AccountTable
         return id;
     }
 
-    /// <summary>Returns the change after which <see cref="NextId"/> skips the ids. It needs format 6.</summary>
+    /// <summary>Returns the change after which <see cref="NextId"/> skips the ids.</summary>
     public Revision Reserve(IEnumerable<uint> ids) =>
         ids.Where(id => id >= FirstId && !UsedIds.Contains(id))
             .Aggregate(Revision.None, (revision, id) => revision.And(ReservedSection, $"{id}", "restore"));

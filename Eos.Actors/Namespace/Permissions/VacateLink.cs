@@ -7,7 +7,7 @@ using static Eos.Namespace.DirectoryWire;
 namespace Eos.Namespace;
 
 /// <summary>
-/// Announces that a hard link is about to lose its name, with its file from another directory. Requires format 7.
+/// Announces that a hard link is about to lose its name, with its file from another directory.
 /// </summary>
 internal sealed record VacateLink(DirectoryId Directory, Call Call, string Name, FileRecord File) : INamedCommand
 {

@@ -104,7 +104,7 @@ public static partial class DirectoryProtocol
         /// <summary>The attributes for the content type and encoding of an HTTP upload, or null.</summary>
         internal ImmutableSortedDictionary<string, string>? Headers { get; init; }
 
-        /// <summary>Whether the open is stored together with its commit. Requires format 6.</summary>
+        /// <summary>Whether the open is stored together with its commit.</summary>
         internal bool IsInline { get; init; }
 
         /// <summary>The epoch of the tree's latest snapshot when an update was opened, or 0 if it had none.</summary>
@@ -356,7 +356,7 @@ public static partial class DirectoryProtocol
 
         /// <summary>
         /// The position among the concurrent uploads of the name; a later one has a higher rank. An open of rank 0
-        /// ended all earlier ones. Other ranks require format 6.
+        /// ended all earlier ones.
         /// </summary>
         internal ulong Rank { get; init; }
     }

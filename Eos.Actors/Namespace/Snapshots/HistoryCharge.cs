@@ -4,7 +4,7 @@ using Eos.Wire;
 
 namespace Eos.Namespace;
 
-/// <summary>The physical bytes that the snapshots of one tree hold for a quota node. Requires format 7.</summary>
+/// <summary>The physical bytes that the snapshots of one tree hold for a quota node.</summary>
 /// <param name="Owner">The ids of the home's user or of the team, whose limits are charged.</param>
 internal sealed record HistoryCharge(DirectoryId Mark, Owner Owner, ulong Bytes, HistoryAllowance Allowance)
 {

@@ -10,7 +10,7 @@ namespace Eos.Namespace;
 
 /// <summary>
 /// Sets all properties of a file in one commit, or those of the directory if the name is empty. The gateway has limited
-/// them to what the caller may set. Requires format 7.
+/// them to what the caller may set.
 /// </summary>
 /// <param name="Properties">The owner, mode and time, and the attributes to set.</param>
 internal sealed record RestoreEntry(DirectoryId Directory, Call Call, string Name, FileImport Properties) : ICommand

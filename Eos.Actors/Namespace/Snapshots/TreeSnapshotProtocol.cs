@@ -8,7 +8,7 @@ using static Eos.Namespace.DirectoryWire;
 
 namespace Eos.Namespace;
 
-/// <summary>The directory commands and events for snapshots of trees. Requires format 6.</summary>
+/// <summary>The directory commands and events for snapshots of trees.</summary>
 internal static class TreeSnapshotProtocol
 {
     /// <summary>The application name with which root may change the directories of preserved files.</summary>
@@ -72,7 +72,7 @@ internal static class TreeSnapshotProtocol
 
     /// <summary>
     /// Takes names out of snapshots. It goes to the directory whose id is the tree's mark, because those of the names
-    /// may be gone. Its event changes nothing, and only carries the undo rows. Requires format 7.
+    /// may be gone. Its event changes nothing, and only carries the undo rows.
     /// </summary>
     public sealed record PurgeEntries(DirectoryId Directory, Call Call, ImmutableArray<PurgedEntry> Entries)
         : IWholeCommand

@@ -7,7 +7,7 @@ using static Eos.Namespace.DirectoryWire;
 
 namespace Eos.Namespace;
 
-/// <summary>The directory commands and events that limit the space of snapshots. Requires format 7.</summary>
+/// <summary>The directory commands and events that limit the space of snapshots.</summary>
 internal static class TreeSnapshotSpaceProtocol
 {
     /// <summary>Begins or ends the exclusion of one directory, and of its new subdirectories.</summary>

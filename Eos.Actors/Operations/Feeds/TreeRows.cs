@@ -63,7 +63,7 @@ internal sealed record KeeperStatus(ulong Number, ulong Cursor)
 /// <param name="Cursor">The last change that was delivered to all webhooks.</param>
 internal sealed record NotifierStatus(string Cursor)
 {
-    /// <summary>The cursor of each webhook, or null if only <see cref="Cursor"/> is stored. Format 6.</summary>
+    /// <summary>The cursor of each webhook, or null if only <see cref="Cursor"/> is stored.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, string>? Webhooks { get; init; }
 
@@ -99,15 +99,15 @@ internal sealed record MirrorSettings(ImmutableArray<string> Endpoints, string P
     /// <summary>Incremented by each <c>verify</c>.</summary>
     public ulong Verifications { get; init; }
 
-    /// <summary>Whether the mirror also follows users, teams, quotas and bins. Requires format 6.</summary>
+    /// <summary>Whether the mirror also follows users, teams, quotas and bins.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool FollowsAccounts { get; init; }
 
-    /// <summary>The max download rate in bytes per second, or 0 for no limit. Requires format 6.</summary>
+    /// <summary>The max download rate in bytes per second, or 0 for no limit.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public ulong MaxRate { get; init; }
 
-    /// <summary>The max bytes of replaced entries, or 0 for the default. Requires format 6.</summary>
+    /// <summary>The max bytes of replaced entries, or 0 for the default.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public ulong MaxReplaced { get; init; }
 

@@ -29,7 +29,7 @@ internal sealed record HeldHistory(HistoryHolder Holder, ulong Files, ulong Byte
     public ulong Node { get; init; }
 }
 
-/// <summary>The result of the last <see cref="HistoryCensus"/> of a tree. Requires format 7.</summary>
+/// <summary>The result of the last <see cref="HistoryCensus"/> of a tree.</summary>
 /// <param name="MeasuredAt">The start of the census, in Unix seconds.</param>
 /// <param name="Holders">The holders with an excess, and then the largest.</param>
 /// <param name="Exclusive">By epoch, the size of the preserved files that only that snapshot shows.</param>
