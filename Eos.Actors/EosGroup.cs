@@ -3,7 +3,7 @@ using Akka.Actor;
 
 namespace Eos;
 
-/// <summary>Describes a node's connection to the instance's metadata group.</summary>
+/// <summary>Describes a node's connection to the instance's metadata store.</summary>
 /// <param name="Member">The group member on this node, or <c>Nobody</c> if there is none.</param>
 /// <param name="Members">The remoting addresses of all members, as "host:port".</param>
 public sealed record EosGroup(IActorRef Member, ImmutableArray<string> Members)

@@ -7,7 +7,7 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Host;
 
-/// <summary>Creates a single-member metadata group from a checkpoint while the node is stopped.</summary>
+/// <summary>Creates a single-member metadata store from a checkpoint while the node is stopped.</summary>
 public static class RestoreCommand
 {
     public const string Word = "restore";

@@ -2,7 +2,7 @@ using Eos.Kernel;
 
 namespace Eos.Benchmarks;
 
-/// <summary>Runs the rows of docs/reference/benchmarks-hard-disks.md.</summary>
+/// <summary>Runs the cases on simulated hard disks of docs/reference/benchmarks.md.</summary>
 internal sealed class HardDisksBench : IBenchmark
 {
     public string Name => "hard-disks";

@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>Builds the paths of a mount's files, which are listed in docs/internals/data-path.md.</summary>
+/// <summary>Builds the paths of a mount's files, which are listed in docs/internals/stored-data.md.</summary>
 internal sealed class FolderPaths(string root)
 {
     public const string PartSuffix = ".part",
