@@ -31,9 +31,6 @@ public sealed record EosHandles(IActorRef Directories, IActorRef Views, IActorRe
 
     /// <summary>The uplink of a disk-only node to its gateways, or null for a cluster member.</summary>
     internal IActorRef? Uplink { get; init; }
-
-    /// <summary>Returns the storage format that this node currently writes.</summary>
-    internal Func<int> Format { get; init; } = () => Kernel.Levels.Current.Formats.Highest;
 }
 
 /// <summary>Refers to a filesystem running in this process: its actor and its interface for data endpoints.</summary>

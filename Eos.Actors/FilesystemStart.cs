@@ -32,6 +32,7 @@ internal static class FilesystemStart
         FstProtocol.FsIdentity identity,
         FstProtocol.ConfigStatus status,
         IDisk disk,
+        FilesystemSettings settings,
         IClock? clock
     )
     {
@@ -42,7 +43,6 @@ internal static class FilesystemStart
         var endpoints = new Settings(config, "eos.http");
         var isEncrypted = endpoints.Flag("encrypt-contents") || endpoints.Flag("ssl.automatic");
         identity = identity with { IsEncrypted = isEncrypted };
-        var settings = FilesystemSettings.From(new Settings(config, "eos.fst"));
         var packed = disk is FolderDisk folder ? WithPacks(folder, handles, identity.Id, settings) : null;
         disk = packed ?? disk;
         var index = NodeShards.UsesRaftJournal(system)
@@ -100,8 +100,7 @@ internal static class FilesystemStart
                 new ScanNames(rows, handles.Directories, identity.Id),
                 handles.Instance,
                 clock ?? SystemClock.Instance,
-                settings.ReportInterval,
-                handles.Format
+                settings.ReportInterval
             );
 
         ActorGate Gate(IActorRef filesystem) =>
@@ -120,19 +119,15 @@ internal static class FilesystemStart
 
     private static PackedDisk WithPacks(FolderDisk folder, EosHandles handles, FsId id, FilesystemSettings settings)
     {
-        folder.Offers.AreEnabled = () => handles.Format() >= Levels.SegmentsFormat;
         var traffic = handles.Traffic;
         folder.Deleting = (file, path) =>
         {
             if (traffic is not null && folder.Volume.Stat(path) is { } data)
                 traffic.Deleting(file, id, (ulong)data.Length, folder.Volume.ChangedAt(path));
         };
-        folder.JournalsUpdates = () => handles.Format() >= Levels.UpdateJournalFormat;
-        return new PackedDisk(folder, () => settings.ItemBytesAt(handles.Format()), PackLimits.Default)
+        return new PackedDisk(folder, settings.ItemBytes, PackLimits.Default)
         {
             Deleting = item => traffic?.Deleting(item.File, id, item.Size, item.Modified),
-            ChecksumsIndex = () => handles.Format() >= Levels.VerifiedMetadata,
-            MarksCleanStop = () => handles.Format() >= Levels.PacksFormat,
         };
     }
 

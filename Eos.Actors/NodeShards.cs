@@ -22,7 +22,6 @@ internal static class NodeShards
         IActorRef views,
         AwakeDirectories awake,
         Func<DirectoryId, Task> changed,
-        Func<int> format,
         NodeRoster? roster,
         IClock clock
     )
@@ -46,7 +45,6 @@ internal static class NodeShards
             View = () => view.State,
             Awake = awake,
             Changed = changed,
-            Format = format,
             Uptime = CreateUptime(system, clock),
             FindHome = hidden =>
                 UsesRaftJournal(system)

@@ -26,7 +26,6 @@ public sealed class AdminOperation(Administer request, AdminVerdict verdict, Vir
             new AdminFacts(request, who, facts.Instance(), facts.View(), facts.Now, facts.Settings)
             {
                 Users = facts.Users(),
-                Format = facts.Format,
                 Sessions = facts.Sessions,
                 Endpoints = facts.Endpoints(),
                 TokenSigners = () => IssuedToken.SignersOf(facts),

@@ -44,17 +44,8 @@ public sealed record AdminFacts(
     /// <summary>The status of the endpoints that routes point to.</summary>
     public EndpointStandings Endpoints { get; init; } = EndpointStandings.None;
 
-    /// <summary>The storage format of the instance.</summary>
-    internal int Format { get; init; } = Levels.Current.Formats.Highest;
-
     /// <inheritdoc cref="IssuedToken.SignersOf"/>
     internal Func<ImmutableArray<string>> TokenSigners { get; init; } = () => [];
-
-    /// <summary>Returns an error if the storage format does not support accounts yet, or else null.</summary>
-    internal AdminVerdict? RequireAccounts() =>
-        Levels.RequireAccounts(Format, $"'{Request.Noun} {Request.Verb}'") is { } error
-            ? new AdminVerdict.No(error)
-            : null;
 
     /// <summary>Returns the argument at the index, or an empty string if there is none.</summary>
     public string Word(int index) => index < Request.Arguments.Length ? Request.Arguments[index] : "";

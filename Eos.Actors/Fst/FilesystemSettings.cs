@@ -39,16 +39,8 @@ public sealed record FilesystemSettings
     /// <summary>How long an upload interrupted by a server stop is kept for its client to resume.</summary>
     public TimeSpan InterruptedLife { get; private init; }
 
-    private int ItemBytes { get; init; }
-
-    /// <summary>Returns the max size of a replica or stripe that is stored in a pack. 0 disables packing.</summary>
-    internal int ItemBytesAt(int format) =>
-        format switch
-        {
-            >= Levels.LargeItemsFormat => ItemBytes,
-            >= Levels.PacksFormat => Math.Min(ItemBytes, BlockTable.UsualBlockSize),
-            _ => 0,
-        };
+    /// <summary>The max size of a replica or stripe that is stored in a pack. 0 disables packing.</summary>
+    internal int ItemBytes { get; private init; }
 
     public static FilesystemSettings From(Settings s) =>
         new(

@@ -87,7 +87,7 @@ internal sealed class HomeRelay : ReceiveActor, IWithTimers
     /// <summary>Picks a fixed home gateway per node, so its path cache sees that node's changes.</summary>
     private static string? FindGateway(NodeRoster? roster)
     {
-        if (roster is not { Self.Geotag.Length: > 0, Format: >= Levels.SitesFormat })
+        if (roster is not { Self.Geotag.Length: > 0 })
             return null;
         var sites = Sites.Of(roster.Last);
         return sites.HomeGateways is [_, ..] home && roster.Self.Site != sites.Home

@@ -54,7 +54,7 @@ internal static class TreeSnapshotChanges
 
     /// <summary>
     /// Records a period whose snapshot the size limit prevents, so that old snapshots expire as they would without the
-    /// limit. The snapshot stays due. Requires format 7.
+    /// limit. The snapshot stays due.
     /// </summary>
     public static Revision SkipIfFull(InstanceState now, DirectoryId mark, Instant time, ulong heldBytes)
     {
@@ -74,8 +74,7 @@ internal static class TreeSnapshotChanges
     public static (TreeSnapshotSettings Tree, List<TreeSnapshot> Dropped) Reschedule(
         TreeSnapshotSettings tree,
         TreeSnapshotSchedule schedule,
-        Instant time,
-        int format
+        Instant time
     )
     {
         var dropped = new HashSet<ulong>();
@@ -100,9 +99,6 @@ internal static class TreeSnapshotChanges
         {
             if (!dropped.Contains(snapshot.Epoch))
                 return snapshot with { KeptUntil = 0 };
-            // A master of the previous release respects only locks.
-            if (format < Levels.SnapshotSpaceFormat)
-                return snapshot with { LockedUntil = Math.Max(snapshot.LockedUntil, until) };
             return snapshot.KeptUntil > 0 ? snapshot : snapshot with { KeptUntil = until };
         }
     }

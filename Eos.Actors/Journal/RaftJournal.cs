@@ -178,7 +178,7 @@ public sealed class RaftJournal : WriteJournalBase
         var answer = await answered.Task.ConfigureAwait(false);
         if (answer is Refused && entry.ExpectedSequenceNr == 0 && ClaimsByAppending(fence))
         {
-            // A store that was restored from an older backup has an older format than this node.
+            // A store that has no format, because its nodes run without a roster, requires a separate claim.
             await ClaimAsync(id).ConfigureAwait(false);
             answer = await _group.Client.DoAsync(entry).ConfigureAwait(false);
         }
@@ -228,8 +228,7 @@ public sealed class RaftJournal : WriteJournalBase
     /// Checks whether the claim of an empty journal can wait for its first append. A shard's lease excludes other
     /// writers until then, whereas every node has a valid session.
     /// </summary>
-    private bool ClaimsByAppending(Fence fence) =>
-        fence.Lease != _group.Session.LeaseName && _group.Format() >= Levels.DeferredEventsFormat;
+    private bool ClaimsByAppending(Fence fence) => fence.Lease != _group.Session.LeaseName;
 
     private async Task<bool> NeedsClaimAsync(ReplayMessages m)
     {

@@ -15,9 +15,6 @@ public sealed record Facts(Instant Now, DirectorySettings Settings)
     /// <inheritdoc cref="DeletionPause.ExpiryTime"/>
     internal Instant ExpiryTime => DeletionPause.ExpiryTime(Now);
 
-    /// <inheritdoc cref="DirectoryParts.Format"/>
-    internal int Format { get; init; } = Levels.Current.Formats.Highest;
-
     /// <inheritdoc cref="DirectoryParts.Uptime"/>
     internal TimeSpan Uptime { get; init; } = TimeSpan.MaxValue;
 

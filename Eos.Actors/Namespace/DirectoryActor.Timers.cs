@@ -20,8 +20,7 @@ public sealed partial class DirectoryActor
         var hasOrders = !_state.Opens.IsEmpty || !_state.Unlinked.IsEmpty || !_state.Prepared.IsEmpty;
         var facts = Facts;
         if (
-            !Timers.IsTimerActive("tick")
-            && (hasOrders || !_state.Locked.IsEmpty || OpenRules.HasBookingsBelow(_state, facts))
+            !Timers.IsTimerActive("tick") && (hasOrders || !_state.Locked.IsEmpty || OpenRules.HasBookingsBelow(_state))
         )
             Timers.StartSingleTimer(
                 "tick",

@@ -140,12 +140,12 @@ public sealed partial class DirectoryActor
             SendReply(asker, decision.Reply, unknown, turn.IsQuery);
         foreach (var effect in decision.Effects)
             RunEffect(effect);
-        if (turn.After.Life == Life.Gone && TombstoneTimer.IsNeeded(turn, Facts))
+        if (turn.After.Life == Life.Gone && TombstoneTimer.IsNeeded(turn))
             TombstoneTimer.Start(Context.System, _dependencies.Directories(), new Condense(_id, _ops.Next()));
         if (turn.IsCompaction)
             _snapshots.BeginIdleCleanup(turn.After);
         if (!pending.HasUnstoredOpens)
-            _snapshots.Stored(pending.Written, SaveSteps.ForFormat(turn.After, _dependencies.Format()), LastSequenceNr);
+            _snapshots.Stored(pending.Written, turn.After, LastSequenceNr);
         if (turn.IsCompaction)
             HandleCompacted();
         else if (pending.Written > 0)

@@ -242,7 +242,6 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
             return new Facts(now, _dependencies.Settings)
             {
                 DeletionPause = _deletion.PauseAt(now),
-                Format = _dependencies.Format(),
                 Uptime = _dependencies.Uptime(),
             };
         }

@@ -39,9 +39,6 @@ public sealed record DirectoryParts(
     /// <summary>Finds the directory that holds a hard link's hidden file, or null if the file does not exist.</summary>
     internal Func<string, Task<DirectoryId?>> FindHome { get; init; } = _ => Task.FromResult<DirectoryId?>(null);
 
-    /// <summary>Returns the instance's storage format, which determines what may be stored.</summary>
-    internal Func<int> Format { get; init; } = () => Levels.Current.Formats.Highest;
-
     /// <summary>Returns the time since the node's last outage. Mounts could not renew their locks before.</summary>
     internal Func<TimeSpan> Uptime { get; init; } = () => TimeSpan.MaxValue;
 

@@ -79,7 +79,7 @@ public static class DirectoryRules
         return new Decision(
             expired.IsEmpty ? [.. swept] : [new OpensEnded(stamp, expired), .. swept],
             null,
-            [.. deletions, .. MoveRules.Overdue(s, facts), .. OpenRules.ActivateChildrenWithBookings(s, facts, op)]
+            [.. deletions, .. MoveRules.Overdue(s, facts), .. OpenRules.ActivateChildrenWithBookings(s, op)]
         );
     }
 

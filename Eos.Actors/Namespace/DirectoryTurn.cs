@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Eos.Fst;
 using Eos.Journal;
-using Eos.Kernel;
 using static Eos.Kv.SystemProtocol;
 using static Eos.Namespace.DirectoryProtocol;
 
@@ -38,9 +37,8 @@ internal static class DirectoryTurn
         {
             var rows = last.Rows;
             rows = rows.AddRange(TreeRules.RowsFor(before, message, decision, after, facts));
-            rows = rows.AddRange(UndoRules.RowsFor(before, message, decision, after, facts.Format));
-            if (facts.Format >= Levels.SnapshotPrivacyFormat)
-                rows = rows.AddRange(DepartureRules.RowsFor(before, message, decision, after));
+            rows = rows.AddRange(UndoRules.RowsFor(before, message, decision, after));
+            rows = rows.AddRange(DepartureRules.RowsFor(before, message, decision, after));
             stored[^1] = last with { Rows = rows };
         }
 
@@ -59,7 +57,7 @@ internal static class DirectoryTurn
             ? OpenStateRules.Guard(s, command, facts, DecideEntries)
             : DecideEntries(s, message, facts);
         decision = VersionModes.Add(s, decision);
-        decision = TapeNotices.Add(s, message, decision, facts);
+        decision = TapeNotices.Add(s, message, decision);
         return decision;
     }
 
@@ -99,9 +97,7 @@ internal static class DirectoryTurn
         TurnContext context
     )
     {
-        var rows = IndexRules.Changes(before, e, after, context.Facts.Format);
-        if (context.Facts.Format >= Levels.VerifiedMetadata)
-            rows = CrowdedIndex.AddChanges(rows, before, e, after, context.View());
-        return rows;
+        var rows = IndexRules.Changes(before, e, after);
+        return CrowdedIndex.AddChanges(rows, before, e, after, context.View());
     }
 }

@@ -123,7 +123,7 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
             _ => new Done(Op),
         };
 
-    private bool IsHeld => request.Opens != default && Facts.Format >= Levels.OpenStateFormat;
+    private bool IsHeld => request.Opens != default;
 
     /// <summary>Holds a new file open for its creator, who may use it regardless of its mode.</summary>
     private async Task<IFinal> HoldAsync(DirectoryRecord directory, EosPath path, FileRecord file)

@@ -82,10 +82,7 @@ public sealed class MakeDirectoryOperation(MakeDirectory request, VirtualIdentit
             await ChangeWithOwnIdAsync(call => new DirectoryProtocol.Begin(made.Seed.Id, call, made.Seed));
         else
             Context.TellDirectory(
-                new DirectoryProtocol.Begin(made.Seed.Id, new(Facts.NewOp(), 0, Caller), made.Seed)
-                {
-                    MayDefer = Facts.Format >= Levels.DeferredEventsFormat,
-                }
+                new DirectoryProtocol.Begin(made.Seed.Id, new(Facts.NewOp(), 0, Caller), made.Seed) { MayDefer = true }
             );
         var isClosed =
             !request.IsPosix

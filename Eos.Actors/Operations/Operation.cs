@@ -61,9 +61,7 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
     /// mirror, whose copies keep the version ids and locks of their originals.
     /// </summary>
     private protected BucketRules? BucketRulesOf(KnownPlace directory) =>
-        directory.Bucket is { } bucket && Facts.Format >= Levels.EntryRolesFormat && !TreeRules.IsMirror(Caller)
-            ? BucketRules.Of(bucket, Facts.Now)
-            : null;
+        directory.Bucket is { } bucket && !TreeRules.IsMirror(Caller) ? BucketRules.Of(bucket, Facts.Now) : null;
 
     /// <summary>
     /// Returns EXDEV if an entry would cross the boundary of a closed tree. Uploads and versions are exempt.

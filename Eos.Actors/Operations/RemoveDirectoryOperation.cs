@@ -32,8 +32,7 @@ public sealed class RemoveDirectoryOperation(RemoveDirectory request, VirtualIde
             return Refuse(Errno.NoEntry, $"{path}: no such file or directory");
         Learn(found.Directory, child);
 
-        var wantsBin = request.IsRecycled && Facts.Format >= Levels.EntryRolesFormat;
-        var fate = PlanRemoval(new Removal.OfEmptyDirectory(real, found.Self, wantsBin));
+        var fate = PlanRemoval(new Removal.OfEmptyDirectory(real, found.Self, request.IsRecycled));
         return fate is EntryFate.Recycle
             ? await RecycleAsync(path, real, found.Self, child)
             : await UnlinkAsync(path, found.Self, child);

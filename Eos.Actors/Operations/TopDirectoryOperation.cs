@@ -57,7 +57,7 @@ internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, Oper
         var tokens = KeyOf(LayoutPolicy.DefaultSpace, TokenRules.GenerationKey);
         var first = Revision.Set(ViewConfiguration.Section, tokens, now[ViewConfiguration.Section, tokens] ?? "1");
         var lifecycle = KeyOf(LayoutPolicy.DefaultSpace, SpaceKeys.Lifecycle);
-        if (Facts.Roster() is { Format: >= Levels.TakeoverFormat })
+        if (Facts.Roster() is not null)
             first = first.And(ViewConfiguration.Section, lifecycle, now[ViewConfiguration.Section, lifecycle] ?? "on");
         return settings.IsReachable
             ? first.And(ViewConfiguration.Section, KeyOf(settings.Usual.Space, GatewaySettings.RedundantKey), "on")

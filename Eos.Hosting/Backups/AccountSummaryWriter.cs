@@ -5,7 +5,6 @@ using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
 using Eos.Remoting;
-using Eos.Roster;
 
 namespace Eos.Host;
 
@@ -28,7 +27,6 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
         $"/user/{Context.System.NameOf(InstanceProtocol.Name)}"
     );
     private readonly string _cluster = Context.System.Settings.Config.GetString("eos.qdb.cluster");
-    private readonly NodeRoster _roster;
     private readonly string _dataFolder;
     private readonly NodeDisks? _disks;
 
@@ -38,9 +36,8 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
     private AccountSummary? _summary;
 
     /// <param name="disks">Null if the node does not have the fst role.</param>
-    public AccountSummaryWriter(NodeRoster roster, string dataFolder, NodeDisks? disks)
+    public AccountSummaryWriter(string dataFolder, NodeDisks? disks)
     {
-        _roster = roster;
         _dataFolder = dataFolder;
         _disks = disks;
         ReceiveAsync<InstanceProtocol.Published>(published =>
@@ -53,8 +50,8 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(NodeRoster roster, string dataFolder, NodeDisks? disks) =>
-        Akka.Actor.Props.Create(() => new AccountSummaryWriter(roster, dataFolder, disks));
+    public static Props Props(string dataFolder, NodeDisks? disks) =>
+        Akka.Actor.Props.Create(() => new AccountSummaryWriter(dataFolder, disks));
 
     protected override void PreStart()
     {
@@ -74,7 +71,7 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
 
     private async Task WriteAllAsync()
     {
-        if (_summary is null || _roster.Last.Format < Levels.TakeoverFormat)
+        if (_summary is null)
             return;
 
         await WriteAsync(_dataFolder, gate: null);

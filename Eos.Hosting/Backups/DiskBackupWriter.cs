@@ -28,9 +28,8 @@ internal sealed class DiskBackupWriter(
 
     private static readonly TimeSpan ChunkTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>Whether the instance has data disks and its format level allows backups on them.</summary>
-    public bool IsEnabled =>
-        roster.Last.Format >= Levels.VerifiedMetadata && roster.Last.NodeInfos.Any(info => info.DataAddress.Length > 0);
+    /// <summary>Whether the instance has data disks.</summary>
+    public bool IsEnabled => roster.Last.NodeInfos.Any(info => info.DataAddress.Length > 0);
 
     /// <summary>Lists this member's backups on the local disks.</summary>
     public IEnumerable<string> ListLocal() => Local?.List().Select(backup => backup.Folder) ?? [];

@@ -147,10 +147,9 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVote
     /// <summary>Gives a voter's vote to a candidate. The plan is stored first, for a later leader.</summary>
     private async Task SwapAsync(MemberId candidate, MemberId voter, Membership now)
     {
-        if (await rows.HasFormatAsync(Levels.MemberPlansFormat))
-            await rows.ChangeAsync(Candidates, all =>
-                VoterRules.Settle(now, all).SetItem(voter.Value, VoterRules.YieldsTo(candidate))
-            );
+        await rows.ChangeAsync(Candidates, all =>
+            VoterRules.Settle(now, all).SetItem(voter.Value, VoterRules.YieldsTo(candidate))
+        );
         if (!now.Voters.Contains(candidate))
             await ChangeAsync(RaftProtocol.Change.Promote, candidate);
         await ChangeAsync(RaftProtocol.Change.Demote, voter);

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using Eos.Journal;
 using Eos.Kernel;
 using static Eos.Kv.SystemProtocol;
@@ -15,13 +14,6 @@ internal sealed class GroupRows(KvClient client)
     /// <exception cref="EosException">EAGAIN: the metadata store does not respond.</exception>
     public async Task<ImmutableSortedDictionary<string, string>> ReadAsync(string prefix) =>
         (await ReadVersionedAsync(prefix)).Rows;
-
-    /// <summary>Checks whether the instance has begun a storage format.</summary>
-    public async Task<bool> HasFormatAsync(int format)
-    {
-        var row = (await ReadAsync(Kv.SystemConfiguration.FormatKey)).GetValueOrDefault("", "0");
-        return int.Parse(row, CultureInfo.InvariantCulture) >= format;
-    }
 
     /// <summary>Sets a row, or removes it if the value is null. Writes nothing if it is unchanged.</summary>
     /// <exception cref="EosException">EAGAIN: no response; the change may have been applied.</exception>

@@ -4,7 +4,7 @@ using Eos.Raft;
 namespace Eos.Host;
 
 /// <summary>A member's request to be removed and added again.</summary>
-/// <param name="Id">Distinguishes the request from a later one of the same member, from format 7 on.</param>
+/// <param name="Id">Distinguishes the request from a later one of the same member.</param>
 /// <param name="StaysObserver">Whether a leader has found the member to be an observer that is no candidate.</param>
 internal sealed record RejoinRequest(MemberId Member, string Id, bool StaysObserver)
 {
@@ -64,7 +64,7 @@ internal sealed class RejoinRequests(GroupRows rows)
     /// <summary>Stores a new request in place of an earlier one, and returns its id.</summary>
     public async Task<string> AskAsync(MemberId member)
     {
-        var id = await rows.HasFormatAsync(Levels.MemberPlansFormat) ? $"{Guid.NewGuid():n}" : "asked";
+        var id = $"{Guid.NewGuid():n}";
         await rows.ChangeAsync(Prefix, all =>
         {
             var earlier = RejoinRequest.Parse(member.Value, all.GetValueOrDefault(member.Value) ?? "");
@@ -73,11 +73,8 @@ internal sealed class RejoinRequests(GroupRows rows)
         return id;
     }
 
-    public async Task MarkObserverAsync(MemberId member)
-    {
-        if (await rows.HasFormatAsync(Levels.MemberPlansFormat))
-            await ChangeAsync(member, stored => stored with { StaysObserver = true });
-    }
+    public Task MarkObserverAsync(MemberId member) =>
+        ChangeAsync(member, stored => stored with { StaysObserver = true });
 
     /// <summary>Deletes a request, unless the member has made a new one, which needs a removal of its own.</summary>
     public Task CompleteAsync(RejoinRequest request) =>

@@ -87,7 +87,7 @@ internal sealed class NodeAdmin
     public void Start()
     {
         _dependencies.System.ActorOf(
-            AccountSummaryWriter.Props(_dependencies.Roster, _dependencies.Folder.Path, _dependencies.Disks),
+            AccountSummaryWriter.Props(_dependencies.Folder.Path, _dependencies.Disks),
             AccountSummaryWriter.Name
         );
         _ = RepeatAsync(_members.AdvanceAsync);

@@ -66,19 +66,6 @@ public class ConcurrentUploadProperties
     }
 
     [Fact]
-    public void Before_format_6_an_open_ends_the_earlier_one()
-    {
-        var directory = DirectoryModel.Begun();
-        var first = Open(directory);
-        directory.Format = Levels.TakeoverFormat - 1;
-
-        Open(directory);
-
-        Assert.Equal(0ul, Assert.Single(directory.State.Opens).Value.Rank);
-        directory.Ask<FstProtocol.CommitRefused>(directory.CommitOf(first));
-    }
-
-    [Fact]
     public void The_number_of_opens_of_one_name_is_bounded()
     {
         var directory = DirectoryModel.Begun();

@@ -222,13 +222,13 @@ public sealed class MirrorProperties
             InstanceState.Empty
         );
 
-        Assert.DoesNotContain("SECRET", PeerSite.Encode(source, "a", "a", hasHistory: true).Text);
+        Assert.DoesNotContain("SECRET", PeerSite.Encode(source, "a", "a").Text);
         Assert.Empty(revision.Values);
         Assert.Equal("user ann (uid 70000)", Assert.Single(skipped));
     }
 
     private static PeerSite SiteOf(InstanceState state, string name) =>
-        PeerSite.Parse(PeerSite.Encode(state, name, name, hasHistory: true).Text);
+        PeerSite.Parse(PeerSite.Encode(state, name, name).Text);
 
     private static UserBook UsersOf(InstanceState state) => UserBook.Empty.With(AccountTable.Of(state));
 

@@ -17,7 +17,8 @@ public class PackRecoveryProperties
 
     private sealed class Run(Random random) : IDisposable
     {
-        private readonly PackBench _bench = new() { ChecksumsIndex = random.Next(4) > 0 };
+        private readonly PackBench _bench = new();
+        private readonly bool _hasOldIndex = random.Next(4) == 0;
 
         /// <summary>Copies of every pack and of the index, taken at each stop.</summary>
         private readonly List<(string Path, byte[] Bytes)> _backups = [];
@@ -31,6 +32,8 @@ public class PackRecoveryProperties
             {
                 Work();
                 _bench.Stop();
+                if (_hasOldIndex)
+                    _bench.RemoveIndexChecksums();
                 _backups.AddRange(_bench.Packs.Append(_bench.Index).Select(path => (path, File.ReadAllBytes(path))));
                 var duplicated = _bench.FindFiles(intact => intact > 1);
                 for (var harms = 1 + random.Next(3); harms > 0 && _bench.Packs.Count > 0; harms--)

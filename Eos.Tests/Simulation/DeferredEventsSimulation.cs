@@ -1,5 +1,4 @@
 using Eos.Fst;
-using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Tests.Support.Files;
 using static Eos.Gateway.GatewayProtocol;
@@ -143,7 +142,7 @@ public class DeferredEventsSimulation
     [Fact]
     public void A_new_directory_that_restarts_accepts_the_commit_of_its_first_open()
     {
-        var eos = new Support.NamespaceInMemory { Format = Levels.DeferredEventsFormat };
+        var eos = new Support.NamespaceInMemory();
         eos.Must(h => new MakeDirectory(h, "/eos/dev/new", false, null));
         var opened = Assert.IsType<Redirect>(eos.Do(h => new OpenWrite(h, "/eos/dev/new/f", 3, true, null)));
 

@@ -4,28 +4,24 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Tests.Simulation;
 
 /// <summary>
-/// Holds the cost of creating and removing trees with first-day settings, including the deferred writes. Format 6
-/// defers only the ends of handovers.
+/// Holds the cost of creating and removing trees with first-day settings, including the deferred writes.
 /// </summary>
 public class DirectoryStepCountTests
 {
     private static readonly string[] Files = [.. Enumerable.Range(0, 10).Select(n => $"f{n}")];
 
-    [Theory]
-    [InlineData(6, 2)]
-    [InlineData(7, 1)]
-    public void A_new_directory_is_read_without_a_commit_of_its_own(int format, int commits) =>
+    [Fact]
+    public void A_new_directory_is_read_without_a_commit_of_its_own() =>
         FirstDay.Run(async world =>
         {
             var tree = new TreeRequests(world);
-            world.Eos.Format = format;
             var count = await CountAsync(world, async () =>
             {
                 await tree.RunAsync(tree.MakeDirectory("sub"));
                 await tree.RunAsync(new Stat(world.Eos.Head(FirstDay.User), TreeRequests.PathOf("sub")));
                 Assert.Empty(world.Eos.Ls(TreeRequests.PathOf("sub")));
             });
-            Assert.Equal(new(RoundTrips: 4, commits, Syncs: 0, Bytes: 0), count);
+            Assert.Equal(new(RoundTrips: 4, Commits: 1, Syncs: 0, Bytes: 0), count);
         });
 
     [Fact]
@@ -60,22 +56,19 @@ public class DirectoryStepCountTests
             Assert.Equal(new(RoundTrips: 50, Commits: 20, Syncs: 20, Bytes: 81920), count);
         });
 
-    [Theory]
-    [InlineData(6, 21)]
-    [InlineData(7, 12)]
-    public void Files_that_a_mount_removes_share_the_commits_of_the_bin(int format, int commits) =>
+    [Fact]
+    public void Files_that_a_mount_removes_share_the_commits_of_the_bin() =>
         FirstDay.Run(async world =>
         {
             var tree = new TreeRequests(world);
             await tree.UseBinAsync();
             await tree.CopyAsync(Files);
-            world.Eos.Format = format;
             var count = await CountAsync(world, async () =>
             {
                 foreach (var name in Files)
                     await tree.RunAsync(tree.Unlink(name));
             });
-            Assert.Equal(new(RoundTrips: 30, commits, Syncs: 0, Bytes: 0), count);
+            Assert.Equal(new(RoundTrips: 30, Commits: 12, Syncs: 0, Bytes: 0), count);
         });
 
     [Fact]

@@ -1,5 +1,4 @@
 using Eos.Api;
-using Eos.Kernel;
 using Eos.Tests.Support.Files;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -29,20 +28,6 @@ public class MultipartStepCountTests
             Assert.Equal((2, syncs), (steps.Commits, steps.Syncs));
             Assert.InRange(steps.Bytes, 0, bytes.Length / 100);
             Assert.InRange(BytesRead(world) - read - (2 * readAgain), 0, bytes.Length / 100);
-            await client.CheckAsync(bytes);
-        });
-
-    [Fact]
-    public void Before_the_upgrade_is_finished_a_join_copies_into_an_ordinary_file() =>
-        FirstDay.Run(async world =>
-        {
-            world.Eos.Format = Levels.SegmentsFormat - 1;
-            var client = new WriteOnceClient(world);
-            var bytes = await client.PutPartsAsync(2 * MiB, 2 * MiB);
-
-            var steps = await world.CountAsync(() => client.JoinAsync(bytes.Length));
-
-            Assert.InRange(steps.Bytes, 2 * bytes.Length, 2.1 * bytes.Length);
             await client.CheckAsync(bytes);
         });
 

@@ -157,11 +157,7 @@ public class PackSimulation
             if (_medium.Names.ContainsKey(index) && _chances.Chance(0.2))
                 _medium.Remove(index);
             _volume = new SimVolume(_medium, Die);
-            _disk = new PackedDisk(
-                new FolderDisk(SimDisk.Root) { Volume = _volume, JournalsUpdates = () => true },
-                () => ItemBytes,
-                limits ?? Limits
-            );
+            _disk = new PackedDisk(new FolderDisk(SimDisk.Root) { Volume = _volume }, ItemBytes, limits ?? Limits);
             Disk.Attach(new FsId(1), "uuid", labelled: false);
             CheckFiles(Disk);
             Disk.Delete(_deleting);

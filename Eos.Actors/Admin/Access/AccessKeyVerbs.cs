@@ -75,8 +75,6 @@ internal static class AccessKeyVerbs
             return CredentialRules.RejectInAssumedRole("key");
         if (KeyScope.Read(f.Request.Options, f.Now) is not { } scope)
             return Refuse(Errno.Invalid, "a prefix requires a bucket, and the expiry time must be in the future");
-        if (scope != KeyScope.Unlimited && f.RequireAccounts() is { } tooEarly)
-            return tooEarly;
 
         var key = new AccessKey(id, uid, gid, f.Now.Seconds, secret) { Scope = scope };
         if (known.FirstOrDefault(other => other.Id == id) is { } there)

@@ -50,7 +50,7 @@ public sealed class TokenOperation(Administer request, VirtualIdentity who, Oper
         {
             Lineage = Lineage.Join(Lineage.Derive(Who, uid, Facts.Instance()), IssuedToken.IdOf(token)),
         };
-        if (Facts.Format >= Levels.AccountsFormat && !await IssuedToken.RecordAsync(Context, uid, token, Facts))
+        if (!await IssuedToken.RecordAsync(Context, uid, token, Facts))
             return new Unknown(Op, "the token could not be recorded: the metadata store does not respond");
         return new Report(Op, [], [SignedToken.Sign(token, Facts.TokenKey())]);
     }

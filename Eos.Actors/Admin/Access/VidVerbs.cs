@@ -58,7 +58,7 @@ internal static class VidVerbs
         new("vid", "anonymous", AdminRight.Root, f => f.Word(0) switch
             {
                 "on" => Set(VidBook.AnonymousKey, null),
-                "off" => f.RequireAccounts() ?? Set(VidBook.AnonymousKey, "off"),
+                "off" => Set(VidBook.AnonymousKey, "off"),
                 var other => InvalidArgument($"vid anonymous takes on or off, not '{other}'"),
             }),
         new("vid", "tokensudo", AdminRight.Root, f =>

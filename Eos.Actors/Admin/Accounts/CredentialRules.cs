@@ -17,9 +17,8 @@ namespace Eos.Admin;
 /// </summary>
 internal static class CredentialRules
 {
-    /// <summary>Returns the lineage for a new credential, or "" if the storage format records none.</summary>
-    public static string OriginOf(AdminFacts f, uint uid) =>
-        f.Format >= Levels.AccountsFormat ? Lineage.Derive(f.Who, uid, f.Instance) : "";
+    /// <summary>Returns the lineage for a new credential.</summary>
+    public static string OriginOf(AdminFacts f, uint uid) => Lineage.Derive(f.Who, uid, f.Instance);
 
     public static AdminVerdict RejectInAssumedRole(string credential) =>
         Refuse(

@@ -27,9 +27,7 @@ internal static class CredentialVerbs
         new("user", "credentials", AdminRight.Everybody, f =>
             ForUser(f, f.Word(0), (_, all) => Rows(all.Select(RecordOf)))
         ),
-        new("user", "revoke", AdminRight.Everybody, f =>
-            f.RequireAccounts() ?? ForUser(f, f.Word(0), (uid, all) => Revoke(f, uid, all))
-        ),
+        new("user", "revoke", AdminRight.Everybody, f => ForUser(f, f.Word(0), (uid, all) => Revoke(f, uid, all))),
         new("user", "logout", AdminRight.Everybody, LogOut),
     ];
 

@@ -54,8 +54,6 @@ internal sealed record FormerAccount(string Name, AccountBin Bin, string Directo
     {
         if (f.Has("to") && f.Has("archive"))
             return Refuse(Errno.Invalid, "--to and --archive are mutually exclusive");
-        if (f.Format < Levels.TakeoverFormat)
-            return Refuse(Errno.NotSupported, $"--{(f.Has("to") ? "to" : "archive")} needs 'eos upgrade finish' first");
         if (PeerIds.RejectFollowed(f.Instance, Name, Peer)?.Refusal is { } followed)
             return new No(followed);
         if (Directory.Length == 0)

@@ -76,8 +76,7 @@ internal sealed record IssuedToken(string Row, string Id, long Created, long Exp
             return false;
         var label = PlainText.OneLine($"{token.Permission} {string.Join(' ', token.Paths)}");
         label = string.Concat(label.EnumerateRunes().Take(MaxLabel));
-        var lineage = facts.Format >= Levels.TakeoverFormat ? $"{token.Lineage} {SignersOf(facts)[0]}" : token.Lineage;
-        var text = $"{now.Seconds}\n{token.Expires.Seconds}\n{lineage}\n{label}";
+        var text = $"{now.Seconds}\n{token.Expires.Seconds}\n{token.Lineage} {SignersOf(facts)[0]}\n{label}";
         var change = rows
             .Values.Select(Parse)
             .OrderByDescending(other => other.Expires)

@@ -55,7 +55,7 @@ internal static class UserVerbs
     public static AdminVerb ManagementVerb(string noun, string verb, Func<AdminFacts, AdminVerdict> decide) =>
         new(noun, verb, AdminRight.Administrator, f =>
             f.Who.IsSudoer && f.Who.IsLoggedIn
-                ? f.RequireAccounts() ?? decide(f)
+                ? decide(f)
                 : Refuse(Errno.NotPermitted, $"{noun} {verb}: this command requires a login as root or a sudoer")
         );
 
@@ -185,7 +185,7 @@ internal static class UserVerbs
         var user = new Account(name, uid, gid)
         {
             Home = home,
-            CountsBuckets = f.Format >= Levels.TakeoverFormat,
+            CountsBuckets = true,
             HasOwnGroup = !f.Users.IsSystemId(gid) && f.Users.Gid(name) is null && book.GroupName(gid) is null,
             Email = f.Option("email").ToLowerInvariant(),
         };

@@ -143,10 +143,6 @@ internal static class SpaceVerbs
             return Unknown(name);
         if (SpaceKeys.Check(key, value) is { } bad)
             return Refuse(bad.Why, bad.Text);
-        if (key == SpaceKeys.Lifecycle && f.Format < Levels.TakeoverFormat)
-            return Refuse(Errno.NotSupported, "space.lifecycle needs 'eos upgrade finish' first");
-        if (key == AutoGroups.Key && Levels.Require(Levels.AutoGroupsFormat, f.Format, $"space.{key}") is { } early)
-            return Refuse(early.Why, early.Text);
         if (key.StartsWith(ViewConfiguration.AttributePrefix, StringComparison.Ordinal))
         {
             (value, var wrong) = NormalizeAttribute(f, key[ViewConfiguration.AttributePrefix.Length..], value);

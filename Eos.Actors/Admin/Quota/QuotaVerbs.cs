@@ -53,8 +53,6 @@ internal static class QuotaVerbs
     {
         if (f.Word(0) is not ("on" or "off"))
             return Refuse(Errno.Invalid, $"quota buckets takes on or off, not '{PlainText.OneLine(f.Word(0))}'");
-        if (f.Format < Levels.TakeoverFormat)
-            return Refuse(Errno.NotSupported, "'quota buckets' needs 'eos upgrade finish' first");
 
         var names = f.Request.Arguments[1..];
         if (names.FirstOrDefault(name => f.Users.Accounts.User(name) is null) is { } unknown)
@@ -98,7 +96,6 @@ internal static class QuotaVerbs
             volume = (0, null);
             inodes = (0, null);
         }
-        var enforces = f.Has("enforce") && f.Format >= Levels.AccountsFormat;
         if (volume.Value is null && inodes.Value is null)
             return Refuse(Errno.Invalid, "specify a volume limit (-v), an inode limit (-i) or both");
         string[] args =
@@ -112,17 +109,14 @@ internal static class QuotaVerbs
             (d, call) =>
                 new QuotaProtocol.SetQuota(d, call, subject, volume.Value, inodes.Value, isRemoval)
                 {
-                    Enforces = enforces,
+                    Enforces = f.Has("enforce"),
                 },
             named =>
                 args.Select(w =>
-                        isRemoval
-                            ? $"success: removed {w} quota for {subject} from node {named}"
-                            : $"success: updated {w} quota for {subject} for node {named}"
-                    )
-                    .Concat(
-                        f.Has("enforce") && !enforces ? ["--enforce has no effect before 'eos upgrade finish'"] : []
-                    )
+                    isRemoval
+                        ? $"success: removed {w} quota for {subject} from node {named}"
+                        : $"success: updated {w} quota for {subject} for node {named}"
+                )
         );
     }
 

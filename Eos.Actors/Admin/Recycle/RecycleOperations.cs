@@ -47,13 +47,13 @@ internal abstract class RecycleBinsOperation(AdminFacts admin, RecycleSelection 
     private static bool IsSameAccount(AccountBin one, AccountBin other) =>
         one.Id == other.Id && one.IsOfTeam == other.IsOfTeam;
 
-    /// <summary>Checks whether a bin may store selected items. Format 5 uses only their owners' bins.</summary>
+    /// <summary>Checks whether a bin may store selected items.</summary>
     private bool MayStoreSelected(AccountBin bin)
     {
         if (bin == AccountBin.OfUser(Who.Uid))
             return true;
         if (selection.Account is { } wanted)
-            return IsSameAccount(bin, wanted) || (!bin.IsOfTeam && Facts.Format < Levels.TakeoverFormat);
+            return IsSameAccount(bin, wanted);
         return bin.IsOfTeam && RecycleAccess.IsMember(Caller, Accounts, bin.Id);
     }
 

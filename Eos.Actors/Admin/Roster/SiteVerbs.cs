@@ -15,9 +15,7 @@ internal static class SiteVerbs
     public static readonly AdminVerb[] All =
     [
         new("site", "ls", AdminRight.Administrator, f => new Consult(roster => List(roster, f.View))),
-        new("site", "home", AdminRight.Root, f =>
-            f.RequireAccounts() ?? new Consult(roster => SetHome(roster, f.Word(0)))
-        ),
+        new("site", "home", AdminRight.Root, f => new Consult(roster => SetHome(roster, f.Word(0)))),
     ];
 
     /// <summary>Returns the site summary for <c>eos health</c>, or no lines if there is only one site.</summary>

@@ -303,7 +303,7 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
     /// <summary>Keeps a new user from getting the uid of a salvaged file. Returns an error message, or null.</summary>
     private async Task<string?> ReserveAsync(uint uid)
     {
-        if (Facts.Format < Levels.TakeoverFormat || Reserve(Facts.Instance()).Values.IsEmpty)
+        if (Reserve(Facts.Instance()).Values.IsEmpty)
             return null;
         var reply = await Context.AskInstanceAsync(new InstanceProtocol.Change(Facts.NewOp(), Reserve));
         return reply is InstanceProtocol.Changed ? null : "the metadata store does not respond";

@@ -77,8 +77,6 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
     {
         if (Admin.Has("with"))
             return Refuse(Errno.Invalid, "--password and --upload are only for links");
-        if (Facts.Format < Levels.LinkOptionsFormat)
-            return Refuse(Errno.NotSupported, "a link with a password or for uploads needs 'eos upgrade finish' first");
         if (Admin.Has("password") && !LinkPassword.IsHash(Admin.Option("password")))
             return Refuse(Errno.Invalid, "the password of a link must be sent as a hash");
         return Admin.Has("upload") && UploadLimit == 0
@@ -149,9 +147,6 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
     /// <summary>Returns a file's share id. One that does not survive saves stays only while a share uses it.</summary>
     private async Task<ulong> ChooseIdAsync(FoundFile file)
     {
-        if (Facts.Format < Levels.SavesFormat)
-            return file.Record.ShareId ?? file.Record.Id.Value;
-
         var entry = EntryOf(file);
         if (entry is { Id: var id } && (id >= SaveRules.SurvivesSaves || CurrentShares.Any(one => one.Entry == entry)))
             return id;
@@ -170,10 +165,7 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
 
         // The directory itself stays private, so that no share above it opens it.
         var directory = ((FoundDirectory)found).Record;
-        var needsMark =
-            !directory.IsPosix()
-            && PrivateEntries.IsPrivate(directory.Mode, directory.Attributes)
-            && Facts.Format >= Levels.ShareTopFormat;
+        var needsMark = !directory.IsPosix() && PrivateEntries.IsPrivate(directory.Mode, directory.Attributes);
         if (needsMark && await SetAsync(found, directory.Id, "", AttributeKeys.ShareTop, "1") is { } failed)
             return failed;
         return

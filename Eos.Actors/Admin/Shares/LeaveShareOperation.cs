@@ -37,9 +37,6 @@ internal sealed class LeaveShareOperation(AdminFacts admin, OperationFacts facts
             );
 
         var withTeams = shares.FindAll(share => share.Kind == ShareKind.Team);
-        if (withTeams.Count > 0 && Facts.Format < Levels.LeftSharesFormat)
-            return Revision.Refuse(Errno.NotSupported, "leaving a team's share needs 'eos upgrade finish' first");
-
         var note = ShareLog.Describe("leave", shares, Who, Admin.Users);
         var revision = Revision.None with { Note = note };
         foreach (var id in withTeams.Select(share => share.Id))

@@ -23,9 +23,9 @@ internal static class ShareVerbs
 
     /// <summary>Defines a command that needs a full login, so that a leaked token or password cannot share.</summary>
     private static AdminVerb ChangeVerb(string verb, Func<AdminFacts, OperationFacts, Operation> create) =>
-        new("share", verb, AdminRight.Everybody, f => !f.Who.IsLoggedIn
+        new("share", verb, AdminRight.Everybody, f =>
+            !f.Who.IsLoggedIn
                 ? Refuse(Errno.NotPermitted, $"share {verb}: this command requires a login; run 'eos login'")
-            : f.Format < Levels.SharesFormat
-                ? Refuse(Errno.NotSupported, $"'share {verb}' needs 'eos upgrade finish' first")
-            : Run(facts => create(f, facts)));
+                : Run(facts => create(f, facts))
+        );
 }

@@ -62,12 +62,9 @@ internal static class MirrorVerbs
                     .And(MirrorSettings.TokenSection, top.Key, null)
         ),
         new("mirror", "check", AdminRight.Root, f =>
-            f.RequireAccounts()
-            ?? (
-                (ValidateOptions(f) ?? Validate(Parse(f, null), f.Option("token"))) is { } wrong
-                    ? new AdminVerdict.No(wrong)
-                    : AdminVerdict.Run(facts => new TreeOperation(f, CheckAsync, facts) { IgnoresDirectory = true })
-            )
+            (ValidateOptions(f) ?? Validate(Parse(f, null), f.Option("token"))) is { } wrong
+                ? new AdminVerdict.No(wrong)
+                : AdminVerdict.Run(facts => new TreeOperation(f, CheckAsync, facts) { IgnoresDirectory = true })
         ),
         TreeOperation.Verb("mirror", "promote", PromoteAsync),
         TreeOperation.Verb("mirror", "status", StatusAsync, AdminRight.Administrator),
@@ -147,10 +144,6 @@ internal static class MirrorVerbs
 
     private static Refusal? ValidateOptions(AdminFacts f)
     {
-        if (f.Format < Levels.TakeoverFormat && Array.Find(["accounts", "bwlimit", "max-replaced"], f.Has) is { } early)
-            return new(Errno.NotSupported, $"--{early} needs 'eos upgrade finish' first");
-        if (f.Format < Levels.TakeoverFormat && f.Has("force") && f.Request.Verb == "check")
-            return new(Errno.NotSupported, "--force needs 'eos upgrade finish' first");
         if (f.Has("accounts") && f.Has("no-accounts"))
             return new(Errno.Invalid, "specify either --accounts or --no-accounts");
         return

@@ -135,7 +135,7 @@ internal sealed record MirrorView(
             foreach (var warning in Details.Warnings())
                 yield return warning;
 
-        // Before format 6, the error of a mirror that is in sync stands for its details.
+        // A status that was stored before format 6 has its warning in the error, until the mirror's next round.
         if (Tree.State == TreeState.Following && Status is { IsInSync: true, Error.Length: > 0 })
             yield return ($"needs attention: {Status.Error}", "See 'eos mirror status'.");
         if (Status.Conflicts > 0)

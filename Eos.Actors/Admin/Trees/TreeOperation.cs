@@ -41,11 +41,7 @@ internal sealed class TreeOperation(AdminFacts admin, Func<TreeOperation, Task<I
         string verb,
         Func<TreeOperation, Task<IFinal>> run,
         AdminRight right = AdminRight.Root
-    ) =>
-        new(noun, verb, right, f =>
-            (right == AdminRight.Root ? f.RequireAccounts() : null)
-            ?? AdminVerdict.Run(facts => new TreeOperation(f, run, facts))
-        );
+    ) => new(noun, verb, right, f => AdminVerdict.Run(facts => new TreeOperation(f, run, facts)));
 
     public Task<T?> ReadAsync<T>(DirectoryId top, char kind)
         where T : class => TreeRows.ReadAsync<T>(Context, top, kind);
@@ -130,7 +126,7 @@ internal sealed class TreeOperation(AdminFacts admin, Func<TreeOperation, Task<I
                 $"{found.Path}",
                 directory.Tree,
                 (Identity.Scopes.IsWithin(proc, $"{found.Path}") || Identity.Scopes.IsWithin($"{found.Path}", proc))
-                    && !($"{found.Path}/proc" == proc && Facts.Format >= Levels.SnapshotsFormat)
+                    && $"{found.Path}/proc" != proc
             );
         else if (
             end is Refused { Why: Errno.NoEntry }

@@ -15,9 +15,7 @@ internal sealed class TreeSnapshotPurgeOperation(AdminFacts admin, OperationFact
     : Operation(admin.Request.Head, admin.Who, facts)
 {
     public static readonly AdminVerb Verb = new("snapshot", "purge", AdminRight.Root, f =>
-        f.Format < Levels.SnapshotPrivacyFormat
-            ? AdminVerdict.Refuse(Errno.NotSupported, "'snapshot purge' needs 'eos upgrade finish' first")
-            : AdminVerdict.Run(facts => new TreeSnapshotPurgeOperation(f, facts))
+        AdminVerdict.Run(facts => new TreeSnapshotPurgeOperation(f, facts))
     );
 
     /// <summary>The entries to purge, by directory id or inode.</summary>

@@ -20,7 +20,7 @@ internal static class TreeSnapshotRetention
             if (error is not null)
                 return Revision.Refuse(error.Why, error.Text);
 
-            var (changed, dropped) = TreeSnapshotChanges.Reschedule(tree, schedule, f.Now, f.Format);
+            var (changed, dropped) = TreeSnapshotChanges.Reschedule(tree, schedule, f.Now);
             notes = [.. DescribeChange(tree, schedule, dropped)];
             return SetIfFits(mark, changed, snapshot => !snapshot.IsScheduled);
         });

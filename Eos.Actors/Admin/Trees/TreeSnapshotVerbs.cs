@@ -33,11 +33,11 @@ internal static class TreeSnapshotVerbs
         Verb("schedule", TreeSnapshotRetention.ScheduleAsync),
         Verb("keep", TreeSnapshotRetention.KeepAsync),
         Verb("lock", TreeSnapshotRetention.LockAsync),
-        Format7Verb("pause", (f, facts) => new TreeOperation(f, TreeSnapshotRetention.PauseAsync, facts)),
-        Format7Verb("resume", (f, facts) => new TreeOperation(f, TreeSnapshotRetention.ResumeAsync, facts)),
-        Format7Verb("allowance", (f, facts) => new TreeOperation(f, SetAllowanceAsync, facts)),
-        Format7Verb("exclude", (f, facts) => new ExclusionOperation(f, excludes: true, facts)),
-        Format7Verb("include", (f, facts) => new ExclusionOperation(f, excludes: false, facts)),
+        RootVerb("pause", (f, facts) => new TreeOperation(f, TreeSnapshotRetention.PauseAsync, facts)),
+        RootVerb("resume", (f, facts) => new TreeOperation(f, TreeSnapshotRetention.ResumeAsync, facts)),
+        RootVerb("allowance", (f, facts) => new TreeOperation(f, SetAllowanceAsync, facts)),
+        RootVerb("exclude", (f, facts) => new ExclusionOperation(f, excludes: true, facts)),
+        RootVerb("include", (f, facts) => new ExclusionOperation(f, excludes: false, facts)),
         Verb("create", CreateAsync),
         Verb("rm", RemoveAsync),
         TreeOperation.Verb(Noun, "ls", TreeSnapshotListing.ListAsync, AdminRight.Administrator),
@@ -68,17 +68,11 @@ internal static class TreeSnapshotVerbs
             Validate(f) ?? AdminVerdict.Run(facts => new TreeOperation(f, run, facts))
         );
 
-    private static AdminVerb Format7Verb(string verb, Func<AdminFacts, OperationFacts, Operation> create) =>
-        new(Noun, verb, AdminRight.Root, f =>
-            f.Format < Levels.SnapshotSpaceFormat
-                ? AdminVerdict.Refuse(Errno.NotSupported, $"'snapshot {verb}' needs 'eos upgrade finish' first")
-                : AdminVerdict.Run(facts => create(f, facts))
-        );
+    private static AdminVerb RootVerb(string verb, Func<AdminFacts, OperationFacts, Operation> create) =>
+        new(Noun, verb, AdminRight.Root, f => AdminVerdict.Run(facts => create(f, facts)));
 
     private static AdminVerdict? Validate(AdminFacts f)
     {
-        if (f.Format < Levels.SnapshotsFormat)
-            return AdminVerdict.Refuse(Errno.NotSupported, "snapshots need 'eos upgrade finish' first");
         if (f.Has("limit") && ByteCount.Parse(f.Option("limit")) is null)
             return Invalid("limit", "a size such as 500G");
         if (f.Has("lock") && ParseLock(f.Option("lock")) is null)

@@ -22,7 +22,7 @@ internal static class TreeVerbs
         TreeOperation.Verb("tree", "rm", operation => operation.ChangeAsync(Remove)),
         TreeOperation.Verb("tree", "notify", NotifyAsync),
         TreeOperation.Verb("tree", "ls", ListAsync, AdminRight.Administrator),
-        new("webhook", "add", AdminRight.Root, f => f.RequireAccounts() ?? ValidateToken(f) ?? AddWebhook(f)),
+        new("webhook", "add", AdminRight.Root, f => ValidateToken(f) ?? AddWebhook(f)),
         new("webhook", "rm", AdminRight.Root, f =>
             AdminVerdict.Change(
                 now =>
@@ -163,8 +163,6 @@ internal static class TreeVerbs
     {
         if (!f.Has("token"))
             return null;
-        if (f.Format < Levels.TakeoverFormat)
-            return AdminVerdict.Refuse(Errno.NotSupported, "a webhook token needs 'eos upgrade finish' first");
         return f.Option("token") is { Length: > 0 and <= MaxToken } token && token.All(c => c is > ' ' and <= '~')
             ? null
             : AdminVerdict.Refuse(

@@ -29,9 +29,6 @@ internal enum UploadReason
     /// <summary>The data did not come with the request.</summary>
     Streamed,
 
-    /// <summary>The cheaper way needs <c>eos upgrade finish</c>.</summary>
-    Upgrade,
-
     /// <summary>A bandwidth limit or an I/O policy applies to the caller.</summary>
     Limit,
 
@@ -52,7 +49,7 @@ internal enum UploadReason
 }
 
 /// <summary>What a gateway knows about an upload. The flags are explained in <see cref="UploadReason"/>.</summary>
-internal sealed record UploadContext(OpenWrite Request, RequestOptions Options, LayoutId Layout, int Format)
+internal sealed record UploadContext(OpenWrite Request, RequestOptions Options, LayoutId Layout)
 {
     /// <summary>Whether a data server stores a draft, instead of a client's data.</summary>
     public bool IsDraft { get; init; }
@@ -83,12 +80,12 @@ internal readonly record struct UploadPlan(UploadWay Way, UploadReason Reason, b
             return new(UploadWay.Inline, reason, HasReceipt: false);
 
         var fitsReceipt = UnstoredOpens.FitsReceipt(request.OfNewKey);
-        if (IsSmall(request, upload.Options, upload.Format, upload.IsDraft))
+        if (IsSmall(request, upload.Options, upload.IsDraft))
             return new(UploadWay.Batch, reason, fitsReceipt);
         if (request is not { Sender: UploadSender.Publisher, Opening: Opening.Transfer })
             return new(UploadWay.Chain, reason, fitsReceipt && HasData(request) && request.Import is null);
 
-        return FindReasonForHead(upload, Levels.UploadPlanFormat) is { } needsHead
+        return FindReasonForHead(upload) is { } needsHead
             ? new(UploadWay.Chain, needsHead, HasReceipt: false)
             : new(UploadWay.Direct, reason, HasReceipt: false);
     }
@@ -101,10 +98,9 @@ internal readonly record struct UploadPlan(UploadWay Way, UploadReason Reason, b
     public static bool IsBulk(ReadOnlyMemory<byte> bytes) => bytes.Length > SmallBytes;
 
     /// <summary>Checks whether the client announced a small file whose data goes directly to its filesystems.</summary>
-    public static bool IsSmall(OpenWrite request, RequestOptions options, int format, bool isDraft) =>
+    public static bool IsSmall(OpenWrite request, RequestOptions options, bool isDraft) =>
         (request.Size ?? options.TargetSize ?? options.Booking) <= SmallBytes
         && (request.Opening == Opening.Transfer || isDraft)
-        && format >= Levels.PacksFormat
         && UnstoredOpens.FitsReceipt(request.Import?.Attributes ?? NoOptions);
 
     private static bool HasData(OpenWrite request) =>
@@ -117,8 +113,7 @@ internal readonly record struct UploadPlan(UploadWay Way, UploadReason Reason, b
         if (!HasData(upload.Request))
             return UploadReason.Streamed;
 
-        var format = IsBulk(upload.Request.Bytes) ? Levels.UploadPlanFormat : Levels.InlineFormat;
-        return FindReasonForHead(upload, format)
+        return FindReasonForHead(upload)
             ?? upload switch
             {
                 { HasFailedInline: true } => UploadReason.Failed,
@@ -131,10 +126,9 @@ internal readonly record struct UploadPlan(UploadWay Way, UploadReason Reason, b
     }
 
     /// <summary>Returns why only a head can commit the upload, or null if another process can.</summary>
-    private static UploadReason? FindReasonForHead(UploadContext upload, int neededFormat) =>
+    private static UploadReason? FindReasonForHead(UploadContext upload) =>
         upload switch
         {
-            _ when upload.Format < neededFormat => UploadReason.Upgrade,
             { IsLimited: true } => UploadReason.Limit,
             { HasEvents: true } => UploadReason.Events,
             _ => null,

@@ -57,9 +57,6 @@ public sealed class FolderDisk : IDisk
     internal FreeSpace FreeSpace { get; }
     internal ReplicaCensus Census { get; }
 
-    /// <summary>Whether updates use the journals of records. False while an older release might use the disk.</summary>
-    internal Func<bool> JournalsUpdates { get; set; } = () => false;
-
     /// <summary>Called with the id and path of each replica just before it is deleted.</summary>
     internal Action<FileId, string>? Deleting { get; set; }
 

@@ -30,7 +30,7 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
                 throw new InvalidOperationException(
                     $"cannot update file {next.File}: the replica has no block checksums"
                 );
-            var mayJournal = disk.JournalsUpdates() && (ulong)stored.Length == stored.Head.Size;
+            var mayJournal = (ulong)stored.Length == stored.Head.Size;
             if (mayJournal && disk.Journals.TryClaim(next.File, next.Open, basis) is { } claim)
                 return new JournaledUpdate(disk, stored, next, claim);
 

@@ -22,7 +22,7 @@ internal sealed class FolderDraftStore(IDisk disk) : IDraftStore
         }
     }
 
-    public DraftOffers? Offers => disk.Offers?.AreEnabled() == true ? disk.Offers : null;
+    public DraftOffers? Offers => disk.Offers;
 
     public string PathOf(string name) => Path.Combine(_folder, name);
 

@@ -31,7 +31,7 @@ internal sealed record PackFrame(FrameKind Kind, FileId File, byte[] Head, ReadO
 {
     public const int PrefixSize = 28;
 
-    /// <summary>The max data size of an item. Before <see cref="Levels.LargeItemsFormat"/> it is one block.</summary>
+    /// <summary>The max data size of an item.</summary>
     public const int MaxBytes = 1 << 20;
 
     public const int MaxLength = PrefixSize + ushort.MaxValue + MaxBytes;

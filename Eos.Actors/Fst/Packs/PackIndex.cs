@@ -7,8 +7,7 @@ namespace Eos.Fst;
 /// Tracks the location of each file's item and the live bytes of each pack on a disk. Not thread-safe.
 /// </summary>
 /// <remarks>The index file is current up to a position; later changes are only in memory and in the packs.</remarks>
-/// <param name="allowsChecksums">Returns whether the instance's format allows row checksums.</param>
-internal sealed class PackIndex(IVolume volume, string path, Func<bool> allowsChecksums) : IDisposable
+internal sealed class PackIndex(IVolume volume, string path) : IDisposable
 {
     private readonly PackIndexFile _file = new(volume, path);
     private readonly IndexDigest _digest = new();
@@ -185,16 +184,13 @@ internal sealed class PackIndex(IVolume volume, string path, Func<bool> allowsCh
     /// <summary>Writes all changes to the index file. All applied markers must already be in the packs.</summary>
     public void Store()
     {
-        var withChecksums = _file.HasChecksums || allowsChecksums();
-        if (!withChecksums)
-            _digest.Value = null;
-        else if (!_file.HasChecksums)
+        if (!_file.HasChecksums)
             _changedUses.UnionWith(_uses.Keys);
 
-        var packs = _changedUses.Select(pack => (-(long)pack, RowOf(pack, withChecksums)));
+        var packs = _changedUses.Select(pack => (-(long)pack, RowOf(pack)));
         var files = _changed.OrderBy(row => row.Key.Value).Select(row => ((long)row.Key.Value, row.Value?.ToBytes()));
         var summary = PackRows.Summary.Encode(new IndexSummary(Position, [.. Unsettled], _digest.Value));
-        _file.Write(summary, packs.Concat(files), withChecksums);
+        _file.Write(summary, packs.Concat(files));
         _changed.Clear();
         _changedUses.Clear();
         StoredPosition = Position;
@@ -212,11 +208,8 @@ internal sealed class PackIndex(IVolume volume, string path, Func<bool> allowsCh
             _ => throw IRowFile.Damage("a row of the pack index is corrupt"),
         };
 
-    /// <summary>Encodes a pack's row, or returns null if removed. Tag and frame count need format 5.</summary>
-    private byte[]? RowOf(uint pack, bool isFormat5) =>
-        _uses.TryGetValue(pack, out var use)
-            ? PackRows.Use.Encode(isFormat5 ? use : use with { Tag = 0, Frames = 0 })
-            : null;
+    /// <summary>Encodes a pack's row, or returns null if removed.</summary>
+    private byte[]? RowOf(uint pack) => _uses.TryGetValue(pack, out var use) ? PackRows.Use.Encode(use) : null;
 
     /// <summary>Removes an item from the unsettled items. Returns false if it was not among them.</summary>
     private bool Settle(FileId file, ItemPlace place)

@@ -64,17 +64,15 @@ internal sealed class PackIndexFile(IVolume volume, string path) : IDisposable
         );
 
     /// <summary>Writes the changes atomically. A null value removes its row.</summary>
-    /// <param name="withChecksums">When first true, the changes must include the rows of all packs.</param>
-    public void Write(byte[] summary, IEnumerable<(long Key, byte[]? Value)> changes, bool withChecksums)
+    /// <remarks>If the file has no checksums yet, the changes must include the rows of all packs.</remarks>
+    public void Write(byte[] summary, IEnumerable<(long Key, byte[]? Value)> changes)
     {
-        List<(long Key, byte[]? Value)> rows = withChecksums
-            ?
-            [
-                (PlainSummaryKey, null),
-                (CheckedSummaryKey, WithChecksum(CheckedSummaryKey, summary)),
-                .. changes.Select(row => (row.Key, WithChecksum(row.Key, row.Value))),
-            ]
-            : [(PlainSummaryKey, summary), .. changes];
+        List<(long Key, byte[]? Value)> rows =
+        [
+            (PlainSummaryKey, null),
+            (CheckedSummaryKey, WithChecksum(CheckedSummaryKey, summary)),
+            .. changes.Select(row => (row.Key, WithChecksum(row.Key, row.Value))),
+        ];
         _lastKey = null;
         _rows ??= volume.OpenRows(path, creates: !_exists);
         _exists = true;
@@ -83,7 +81,7 @@ internal sealed class PackIndexFile(IVolume volume, string path) : IDisposable
             file.Write(rows);
             return rows;
         });
-        HasChecksums = withChecksums;
+        HasChecksums = true;
     }
 
     /// <summary>Closes the file. The next use reopens it and reads from the disk.</summary>

@@ -32,13 +32,13 @@ internal sealed class PackLog
     private bool _isStopped;
     private ulong _keptWhenClosed;
 
-    public PackLog(FolderDisk disk, PackLimits limits, Func<bool> allowsChecksums)
+    public PackLog(FolderDisk disk, PackLimits limits)
     {
         _disk = disk;
         _limits = limits;
         Files = new PackFiles(disk);
         _ballast = new PackBallast(disk, Path.Combine(Files.Folder, "ballast"), limits.BatchBytes);
-        _recovery = new PackRecovery(disk, Files, allowsChecksums);
+        _recovery = new PackRecovery(disk, Files);
         _writer = new PackWriter(disk, Files, limits, () => Use(index => index.Position.Pack));
     }
 

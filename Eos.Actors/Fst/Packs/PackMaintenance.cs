@@ -1,7 +1,7 @@
 namespace Eos.Fst;
 
 /// <summary>Maintains a disk's packs: stores markers and the index, compacts, scrubs, and closes idle files.</summary>
-internal sealed class PackMaintenance(FolderDisk disk, PackLog log, PackLimits limits, Func<bool> allowsChecksums)
+internal sealed class PackMaintenance(FolderDisk disk, PackLog log, PackLimits limits)
 {
     /// <summary>The index is stored after this number of runs, or as soon as this number of rows has changed.</summary>
     private const int RunsPerIndexStore = 30,
@@ -39,7 +39,7 @@ internal sealed class PackMaintenance(FolderDisk disk, PackLog log, PackLimits l
             .Where(tried => _run - tried.Value > RunsBeforeRetry)
             .Select(tried => tried.Key)
             .ToList();
-        var isScrubDue = _run >= _nextScrub && log.Files.Last is not null && allowsChecksums();
+        var isScrubDue = _run >= _nextScrub && log.Files.Last is not null;
         var free = FindFreeIfShort();
         var hasFilledUp = free is not null && !_wasShortOfSpace;
         _wasShortOfSpace = free is not null;

@@ -7,7 +7,7 @@ namespace Eos.Fst;
 /// An intact item counts as deleted only if a marker drops it or an intact copy of it is committed. In any doubtful
 /// case it is unsettled: it stays readable, and the sweep queries its directory.
 /// </remarks>
-internal sealed class PackRecovery(FolderDisk disk, PackFiles files, Func<bool> allowsChecksums)
+internal sealed class PackRecovery(FolderDisk disk, PackFiles files)
 {
     /// <summary>The number of changes at which the index is stored, to bound the memory of a full replay.</summary>
     private const int MaxChanges = 100_000;
@@ -26,7 +26,7 @@ internal sealed class PackRecovery(FolderDisk disk, PackFiles files, Func<bool> 
             disk.Volume.RemoveRows(IndexPath);
             files.RenumberDuplicates();
         }
-        var index = new PackIndex(disk.Volume, IndexPath, allowsChecksums);
+        var index = new PackIndex(disk.Volume, IndexPath);
         try
         {
             index.Load();

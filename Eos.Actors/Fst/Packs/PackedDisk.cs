@@ -11,7 +11,7 @@ namespace Eos.Fst;
 internal sealed class PackedDisk : IDisk, IDisposable
 {
     private readonly FolderDisk _folder;
-    private readonly Func<int> _itemBytes;
+    private readonly int _itemBytes;
     private readonly PackLog _log;
     private readonly PackReader _items;
     private readonly PackMaintenance _maintenance;
@@ -25,14 +25,14 @@ internal sealed class PackedDisk : IDisk, IDisposable
     /// <summary>The replica count at a clean shutdown, or null if there was none.</summary>
     private ulong? _replicasAtStop;
 
-    /// <param name="itemBytes">Returns the current max size of a new item, in bytes. 0 disables packing.</param>
-    public PackedDisk(FolderDisk folder, Func<int> itemBytes, PackLimits limits)
+    /// <param name="itemBytes">The max size of a new item, in bytes. 0 disables packing.</param>
+    public PackedDisk(FolderDisk folder, int itemBytes, PackLimits limits)
     {
         _folder = folder;
         _itemBytes = itemBytes;
-        _log = new PackLog(folder, limits, () => ChecksumsIndex());
+        _log = new PackLog(folder, limits);
         _items = new PackReader(_log);
-        _maintenance = new PackMaintenance(folder, _log, limits, () => ChecksumsIndex());
+        _maintenance = new PackMaintenance(folder, _log, limits);
     }
 
     public FolderDisk Folder => _folder;
@@ -48,12 +48,6 @@ internal sealed class PackedDisk : IDisk, IDisposable
     IVolume IDisk.Volume => _folder.Volume;
 
     DraftOffers IDisk.Offers => _folder.Offers;
-
-    /// <summary>Whether to mark clean shutdowns. False while an older release might leave a stale marker.</summary>
-    public Func<bool> MarksCleanStop { get; init; } = () => true;
-
-    /// <summary>Whether index rows get checksums. False while an older release might use the disk.</summary>
-    public Func<bool> ChecksumsIndex { get; init; } = () => true;
 
     private bool HasUnsettledItems => _log.Use(index => index.HasUnsettled);
 
@@ -232,7 +226,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
         _replicasAtStop = null;
         try
         {
-            var isSettled = replicas is not null && MarksCleanStop() && !HasUnsettledItems;
+            var isSettled = replicas is not null && !HasUnsettledItems;
             _log.CloseIfIdle();
             if (isSettled && _log.IsIdle)
                 _folder.CleanStop.Shutdown(replicas!.Value);
@@ -273,13 +267,12 @@ internal sealed class PackedDisk : IDisk, IDisposable
                 throw new DiskFault(Errno.Busy, $"the upload of open {open} is already complete");
             if (_uploading.ContainsKey((file, open)))
                 throw AlreadyWritingError(open);
-            var max = _itemBytes();
-            if (max == 0 || reserve > (ulong)max || _folder.Writer.HasFilesOf(file, open))
+            if (_itemBytes == 0 || reserve > (ulong)_itemBytes || _folder.Writer.HasFilesOf(file, open))
                 return beginFile();
             if (_log.ReservedBytes <= (long)reserve)
                 _folder.FreeSpace.Reserve(() => reserve, () => { });
             return _uploading.TryAdd((file, open), true)
-                ? new PackedUpload(_log, max, (int)reserve, sum, beginFile, () =>
+                ? new PackedUpload(_log, _itemBytes, (int)reserve, sum, beginFile, () =>
                     _uploading.TryRemove((file, open), out _)
                 )
                 : throw AlreadyWritingError(open);

@@ -13,9 +13,6 @@ internal sealed class DraftOffers(FolderDisk disk)
 
     private readonly ConcurrentDictionary<OpenId, Offer> _offers = new();
 
-    /// <summary>Whether drafts store their data so that it can be offered.</summary>
-    public Func<bool> AreEnabled { get; set; } = () => false;
-
     /// <summary>The size up to which data is copied, because it is not worth a segment.</summary>
     public long CopiedBytes { get; set; } = DefaultCopiedBytes;
 

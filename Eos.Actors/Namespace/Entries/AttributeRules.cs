@@ -55,18 +55,12 @@ public static class AttributeRules
             (c, refusal) = DavRules.Resolve(s, file, c, facts);
         refusal ??= ValidateValues(c, attributes);
         refusal ??= ValidateSize(attributes, attributes.RemoveRange(c.Removed).SetItems(c.Set));
-        if (c.Set.Keys.FirstOrDefault(RequiresAccountsFormat) is { } recent)
-            refusal ??= Levels.RequireAccounts(facts.Format, recent);
         if (refusal is not null)
             return c.Refuse(refusal);
         return c.Set.ContainsKey(PosixAcl.AccessKey)
             ? PosixRules.SetAcl(s, c, file, facts)
             : Decision.Accept(new AttributesChanged(c.StampAt(facts), c.Name, c.Set, c.Removed), c.Done());
     }
-
-    /// <summary>Checks whether nodes of an older release would ignore this attribute.</summary>
-    private static bool RequiresAccountsFormat(string key) =>
-        PosixAcl.IsKey(key) || key is PosixRules.Key or EntryAcl.OwnerKey or QuotaRules.EnforceKey or BucketPolicy.Key;
 
     private static Refusal? ValidateKeys(DirectoryState s, SetAttributes c, FileRecord? file, bool isOfDav)
     {
@@ -99,8 +93,7 @@ public static class AttributeRules
         var (attributes, file, refusal) = Find(s, c);
         if (refusal is not null)
             return c.Refuse(refusal);
-        var shares =
-            c.MayShare && !attributes.ContainsKey(EntryAcl.EvaluateKey) && facts.Format >= Levels.AccountsFormat;
+        var shares = c.MayShare && !attributes.ContainsKey(EntryAcl.EvaluateKey);
         var key =
             shares ? EntryAcl.OwnerKey
             : c.OfUser ? EntryAcl.UserKey

@@ -32,10 +32,7 @@ public static class ChildRules
         if (c.Authorize(s, facts, EntryAction.CreateDirectory) is { } denied)
             return c.Refuse(denied);
 
-        var mode =
-            c.IsModeInherited && TeamDirectory.Is(parent) && facts.Format >= Levels.SharesFormat
-                ? null
-                : TeamDirectory.ModeOfNew(parent, c.Mode, facts);
+        var mode = c.IsModeInherited && TeamDirectory.Is(parent) ? null : TeamDirectory.ModeOfNew(parent, c.Mode);
         var seed = new DirectoryRecord(
             c.Child,
             parent.Id,
@@ -45,24 +42,17 @@ public static class ChildRules
             DavRules.InheritDeepLocks(AttributeRules.Inherited(parent, c.Name), parent, facts.Now)
         );
         seed = PosixCreation.Directory(parent, seed, mode);
-        seed = seed with { Attributes = RecipientEntries.Mark(seed.Attributes, c.Call.Caller, parent, facts) };
+        seed = seed with { Attributes = RecipientEntries.Mark(seed.Attributes, c.Call.Caller, parent) };
         if (
             (mode is null || c.IsModeInherited)
             && PrivateEntries.IsPrivate(seed.Mode)
-            && facts.Format >= Levels.SharesFormat
             && (parent.IsPosix() || PrivateEntries.MarksChildren(parent.Attributes))
             && EntryRoles.OfName(c.Name).IsListed()
         )
             seed = seed with { Attributes = seed.Attributes.SetItem(PrivateEntries.InheritedKey, "1") };
         if (c.IsPosix && !parent.IsPosix())
         {
-            if (
-                (
-                    Levels.RequireAccounts(facts.Format, PosixRules.Key)
-                    ?? OwnershipRules.MayChangeMode(c.Call.Caller, seed, null)
-                ) is
-                { } refusal
-            )
+            if (OwnershipRules.MayChangeMode(c.Call.Caller, seed, null) is { } refusal)
                 return c.Refuse(refusal);
             seed = seed with { Attributes = seed.Attributes.SetItem(PosixRules.Key, PosixRules.Posix) };
         }

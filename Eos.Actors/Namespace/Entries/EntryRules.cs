@@ -93,10 +93,7 @@ public static class EntryRules
                 : [];
         var decision = new Decision(published.Add(renamed), c.Done(), [.. effects]);
         decision = KeyHistory.Keep(s, c.To, decision, c.Displaces?.Bucket) with { Until = leaves?.Number };
-        return
-            source is FileEntry { File.IsLink: false }
-            && c.Displaces is { Versions: not null }
-            && facts.Format >= Levels.EntryRolesFormat
+        return source is FileEntry { File.IsLink: false } && c.Displaces is { Versions: not null }
             ? decision.And(FormerName.Record(renamed))
             : decision;
     }
@@ -242,7 +239,7 @@ public static class EntryRules
         file = PosixCreation.WithAcl(s.Self!, file);
         file = file with
         {
-            Attributes = RecipientEntries.Mark(file.Attributes.SetItems(c.Attributes), c.Call.Caller, s.Self!, facts),
+            Attributes = RecipientEntries.Mark(file.Attributes.SetItems(c.Attributes), c.Call.Caller, s.Self!),
             Special = c.Special,
             Opened = c.Delegates ? OpenStateRules.ForNewFile(c.Call.Op, facts.Now) : null,
             SetIds = OwnershipRules.AllowedSetIds(c.Call.Caller, file.Owner, c.SetIds),

@@ -31,8 +31,7 @@ internal static class ConcurrentUploads
     {
         var earlier = OpensOf(s, open.Name);
         if (
-            facts.Format < Levels.TakeoverFormat
-            || earlier.Length is 0 or >= MaxOpens
+            earlier.Length is 0 or >= MaxOpens
             || !earlier.Append(open).All(one => one.Plan is { Updates: null, Converts: null })
         )
             return open;

@@ -17,8 +17,6 @@ internal static class ImportRules
             return null;
 
         var (caller, directory) = (c.Call.Caller, s.Self!);
-        if (Levels.RequireAccounts(facts.Format, "an upload with properties") is { } early)
-            return early;
         if (import.MirrorKey.Length > 0)
             return !TreeRules.IsMirror(caller)
                     ? new Refusal(Errno.NotPermitted, "only a mirror can import files with mirror keys")

@@ -43,7 +43,7 @@ public static class OpenRules
             return wait;
 
         c = c with { Plan = SaveRules.PlanUpload(s, c, entry as FileEntry, facts) };
-        c = c with { Plan = RecipientEntries.PlanUpload(s.Self!, c, isNew: entry is null, facts) };
+        c = c with { Plan = RecipientEntries.PlanUpload(s.Self!, c, isNew: entry is null) };
         var open = new OpenRecord(
             new OpenId(c.Call.Op),
             c.Name,
@@ -104,30 +104,26 @@ public static class OpenRules
     /// <summary>Marks stalled uploads as idle, which frees their quota until they are renewed.</summary>
     internal static IEnumerable<IEvent> ReleaseIdle(DirectoryState s, Stamp stamp, Facts facts) =>
         from open in s.Opens.Values
-        where
-            facts.Format >= Levels.EntryRolesFormat && !open.IsIdle && open.Expires > facts.Now && !IsInUse(open, facts)
+        where !open.IsIdle && open.Expires > facts.Now && !IsInUse(open, facts)
         orderby open.Name
         select new OpenRenewed(stamp, open.Id, open.Expires) { IsIdle = true };
 
     /// <summary>Returns the time until the next open becomes idle, at most <paramref name="max"/>.</summary>
     internal static TimeSpan TimeToNextIdle(DirectoryState s, Facts facts, TimeSpan max) =>
-        facts.Format < Levels.EntryRolesFormat
-            ? max
-            : s
-                .Opens.Values.Where(open => !open.IsIdle && open.Expires > facts.Now)
-                .Select(open =>
-                    TimeSpan.FromSeconds(1 + Math.Max(0, (IdleTimeout - SinceStored(open, facts)).TotalSeconds))
-                )
-                .Append(HasBookingsBelow(s, facts) ? StoredRenewalInterval : max)
-                .Append(max)
-                .Min();
+        s
+            .Opens.Values.Where(open => !open.IsIdle && open.Expires > facts.Now)
+            .Select(open =>
+                TimeSpan.FromSeconds(1 + Math.Max(0, (IdleTimeout - SinceStored(open, facts)).TotalSeconds))
+            )
+            .Append(HasBookingsBelow(s) ? StoredRenewalInterval : max)
+            .Append(max)
+            .Min();
 
-    internal static bool HasBookingsBelow(DirectoryState s, Facts facts) =>
-        facts.Format >= Levels.EntryRolesFormat && HasBookings(s.Totals.Below);
+    internal static bool HasBookingsBelow(DirectoryState s) => HasBookings(s.Totals.Below);
 
     /// <summary>Activates sub-directories with quota bookings, whose opens would outlive a node failure.</summary>
-    internal static IEnumerable<Effect> ActivateChildrenWithBookings(DirectoryState s, Facts facts, OpId op) =>
-        HasBookingsBelow(s, facts)
+    internal static IEnumerable<Effect> ActivateChildrenWithBookings(DirectoryState s, OpId op) =>
+        HasBookingsBelow(s)
             ? from row in s.Totals.Rows
             where HasBookings(row.Value.Totals)
             orderby row.Key.Value
@@ -193,14 +189,7 @@ public static class OpenRules
 
         if (open.Plan.Versions is { } plan)
         {
-            var leaves = HandoverRules.ToVersions(
-                s,
-                RewriteRules.AsVersion(replaced, open, facts),
-                plan,
-                c.Op,
-                c.File,
-                facts
-            );
+            var leaves = HandoverRules.ToVersions(s, RewriteRules.AsVersion(replaced, open), plan, c.Op, c.File, facts);
             decision = Decision.Accept(committed with { Leaves = leaves }, answer, HandoverRules.Order(s, leaves)) with
             {
                 Until = leaves.Number,

@@ -109,9 +109,7 @@ internal static class OpenStateRules
         var after = mounts
             .Where(mount => before.Delegation?.Mount == mount || WriterOf(s, c.Name) == mount)
             .Aggregate(before, (state, mount) => Fence(state, mount, facts.Now));
-        return after == before || facts.Format < Levels.OpenStateFormat
-            ? []
-            : [EventFor(c.StampAt(facts), c.Name, file, after)];
+        return after == before ? [] : [EventFor(c.StampAt(facts), c.Name, file, after)];
     }
 
     /// <summary>Commits an upload or update. It ends the writer's delegation, and revokes an overdue one.</summary>
@@ -320,10 +318,8 @@ internal static class OpenStateRules
     private static OpenState Recall(OpenState state, ulong opener, Facts facts)
     {
         var now = facts.Now;
-        if (state.Delegation is not { } held || held.Mount == opener)
+        if (state.Delegation is not { } held || held.Mount == opener || state.IsRecalled)
             return state;
-        if (state.IsRecalled) // A gateway of an older release waits until the delegation has ended.
-            return state.IsOverdue(now) && facts.Format < Levels.SilentMountsFormat ? Revoke(state, now) : state;
 
         TimeSpan[] waits =
         [

@@ -64,13 +64,8 @@ internal static class RewriteRules
     /// <summary>
     /// Prepares a file to become a version. If the upload inherits its inode, the version gets the upload's unused one.
     /// </summary>
-    public static FileEntry AsVersion(FileEntry old, OpenRecord open, Facts facts) =>
-        open.Plan.Continues && facts.Format >= Levels.OpenStateFormat
-            ? old with
-            {
-                File = old.File with { Origin = open.File },
-            }
-            : old;
+    public static FileEntry AsVersion(FileEntry old, OpenRecord open) =>
+        open.Plan.Continues ? old with { File = old.File with { Origin = open.File } } : old;
 
     /// <summary>Checks whether the caller is filling their own empty file, which needs no update right.</summary>
     public static bool FillsOwnEmptyFile(DirectoryState s, OpenFile c, DirectoryEntry entry, Facts facts) =>

@@ -36,14 +36,10 @@ public static class IndexRules
     }
 
     /// <summary>Returns the index operations that turn the rows of one state into those of the next.</summary>
-    public static ImmutableArray<IndexOp> Changes(DirectoryState before, IEvent e, DirectoryState after) =>
-        Changes(before, e, after, Levels.Current.Formats.Highest);
-
-    /// <param name="format">Outbox files get rows only in newer formats; older releases never delete them.</param>
-    internal static ImmutableArray<IndexOp> Changes(DirectoryState before, IEvent e, DirectoryState after, int format)
+    public static ImmutableArray<IndexOp> Changes(DirectoryState before, IEvent e, DirectoryState after)
     {
         var touched = e.TouchedIn(before);
-        if (format >= Levels.VerifiedMetadata && !ReferenceEquals(before.Outbox, after.Outbox))
+        if (!ReferenceEquals(before.Outbox, after.Outbox))
             touched = touched with { Handovers = ChangedHandovers(before, after) };
         if (before.Outbox.IsEmpty != after.Outbox.IsEmpty)
             touched = touched with { IsSelf = true };
@@ -58,8 +54,7 @@ public static class IndexRules
                 files.Add(old.File.Id);
         }
         var all = touched with { Detached = files.ToImmutable() };
-        var changes = Difference(RowsOf(before, all), RowsOf(after, all));
-        return [.. changes.Where(row => format >= Levels.SilentMountsFormat || row.Index != Inodes), .. touched.Ghosts];
+        return [.. Difference(RowsOf(before, all), RowsOf(after, all)), .. touched.Ghosts];
     }
 
     private static ImmutableArray<ulong> ChangedHandovers(DirectoryState before, DirectoryState after) =>

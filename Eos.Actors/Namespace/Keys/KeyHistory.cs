@@ -7,7 +7,7 @@ namespace Eos.Namespace;
 
 /// <summary>
 /// Maintains S3 versions when a file protocol writes in a versioned bucket: the new file becomes a version, and the
-/// replaced one is kept. The bucket rules are null outside such a bucket and before format 5.
+/// replaced one is kept. The bucket rules are null outside such a bucket.
 /// </summary>
 internal static class KeyHistory
 {

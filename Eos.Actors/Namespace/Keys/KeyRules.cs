@@ -267,11 +267,8 @@ internal static class KeyRules
             return (steps, refusal);
 
         var (first, second) = key.NextVersions();
-        refusal ??=
-            c.Name.Contains(ObjectNames.RankSeparator)
-                ? new Refusal(Errno.Invalid, "a key that contains U+0001 cannot have versions")
-            : facts.Format < Levels.EntryRolesFormat && Encoding.UTF8.GetByteCount(first) > EosPath.MaxName
-                ? new Refusal(Errno.NameTooLong, $"'{c.Name}' is too long to have versions until `eos upgrade finish`")
+        refusal ??= c.Name.Contains(ObjectNames.RankSeparator)
+            ? new Refusal(Errno.Invalid, "a key that contains U+0001 cannot have versions")
             : ValidateName(s, first) ?? ValidateName(s, second);
         var goes = c.Change.Versioning == BucketVersioning.Suspended ? key.Find(ObjectAttributes.NullVersion) : null;
         if (goes is not null)

@@ -65,7 +65,7 @@ internal static class HardLinkRules
             return c.Refuse(Errno.Busy, $"the name '{c.To}' is taken");
 
         var stamp = c.StampAt(facts);
-        var (events, link) = CreateLink(source!, stamp, c.Numbers, c.Call.Caller, facts);
+        var (events, link) = CreateLink(source!, stamp, c.Numbers, c.Call.Caller);
         return new Decision(events.Add(new FileMade(stamp, c.To, link)), c.Done(), []);
     }
 
@@ -79,7 +79,7 @@ internal static class HardLinkRules
             return MoveRules.Abort(c, error, facts);
 
         var stamp = c.StampAt(facts);
-        var (events, link) = CreateLink(source!, stamp, c.Numbers, c.Call.Caller, facts);
+        var (events, link) = CreateLink(source!, stamp, c.Numbers, c.Call.Caller);
         return new Decision(
             events.Add(new LinkSent(stamp, c.Target, c.NewName, link)),
             new MoveCommitted(c.Directory, c.Call.Op, new FileEntry(c.NewName, link)),
@@ -139,14 +139,12 @@ internal static class HardLinkRules
         FileEntry source,
         Stamp stamp,
         NewLinks numbers,
-        Caller maker,
-        Facts facts
+        Caller maker
     )
     {
         var file = source.File;
         var hidden = HiddenOf(source);
         var none = ImmutableSortedDictionary<string, string>.Empty;
-        var hasAttributes = facts.Format >= Levels.EntryRolesFormat;
         var link = LinkOf(numbers.Link, new Owner(maker.Uid, maker.Gid));
         if (hidden == source.Name)
         {
@@ -158,13 +156,9 @@ internal static class HardLinkRules
         [
             new FileHidden(stamp, source.Name, LinkOf(numbers.First, file.Owner)),
             new NamesCounted(stamp, hidden, [source.Name], [numbers.Link]),
+            new AttributesChanged(stamp, hidden, none.Add(SharedNames.CountedKey, "1"), []),
         ];
-        return (
-            hasAttributes
-                ? events.Add(new AttributesChanged(stamp, hidden, none.Add(SharedNames.CountedKey, "1"), []))
-                : events,
-            link
-        );
+        return (events, link);
 
         FileRecord LinkOf(FileId id, Owner by) =>
             new(
@@ -174,7 +168,7 @@ internal static class HardLinkRules
                 file.Mode,
                 Times.At(stamp.At),
                 new Content(0, Checksum.None, default, []),
-                hasAttributes ? none.Add(CreatorKey, $"{by.Uid}:{by.Gid}") : none
+                none.Add(CreatorKey, $"{by.Uid}:{by.Gid}")
             )
             {
                 Link = hidden,

@@ -96,7 +96,6 @@ internal static class RangeLockRules
     /// </summary>
     private static bool MayDelegate(PosixProtocol.SetLocks c, FileRecord file, List<MountRangeLock> all, Facts facts) =>
         c.Claim is { Mount: var mount, Delegation: { IsEmpty: false } wanted }
-        && facts.Format >= Levels.LockDelegationsFormat
         && file.Opened?.IsShared(mount, facts.Now) != true
         && !IsDelegatedToOther(file, mount, facts.Now)
         && all.Count + wanted.Length <= MaxLocks

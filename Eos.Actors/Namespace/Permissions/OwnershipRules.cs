@@ -39,23 +39,17 @@ public static class OwnershipRules
         {
             SetIds = AllowedSetIds(c.Call.Caller, file?.Owner ?? s.Self!.Owner, c.SetIds) | kept,
         };
-        return AcceptMode(s, c, file, changed, facts);
+        return AcceptMode(s, c, file, changed);
     }
 
     /// <summary>Stores a new mode, and whether it makes the entry private on purpose.</summary>
-    private static Decision AcceptMode(
-        DirectoryState s,
-        ChangeMode c,
-        FileRecord? file,
-        ModeChanged changed,
-        Facts facts
-    )
+    private static Decision AcceptMode(DirectoryState s, ChangeMode c, FileRecord? file, ModeChanged changed)
     {
         var owner = file?.Owner ?? s.Self!.Owner;
         var attributes = file?.Attributes ?? s.Self!.Attributes;
         var closes =
             PrivateEntries.IsPrivate(changed.Mode) && !PrivateEntries.IsPrivate(file?.Mode ?? s.Self!.Mode, attributes);
-        var staysOpen = closes && (c.SetIds & SetIds.StaysOpen) != 0 && facts.Format >= Levels.SharesFormat;
+        var staysOpen = closes && (c.SetIds & SetIds.StaysOpen) != 0;
 
         var none = attributes.Clear();
         List<IEvent> events = [changed];

@@ -35,7 +35,7 @@ internal static class PosixCreation
         if (wanted is null && (directory.HoldsParts() || EntryRoles.OfName(name).IsUnfinished()))
             return PlaceholderMode;
         if (DefaultAclOf(directory) is { } acl)
-            return Masked(TeamDirectory.ModeOfNew(directory, wanted, facts) ?? ReadWriteForAll, acl);
+            return Masked(TeamDirectory.ModeOfNew(directory, wanted) ?? ReadWriteForAll, acl);
         return wanted
             ?? (standard | ((directory.Mode & Permission.Sticky) == 0 ? directory.Mode & GroupAndOthersWrite : 0));
     }

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Identity;
-using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
@@ -48,11 +47,9 @@ internal static class RecipientEntries
     public static ImmutableSortedDictionary<string, string> Mark(
         ImmutableSortedDictionary<string, string> attributes,
         Caller caller,
-        DirectoryRecord parent,
-        Facts facts
+        DirectoryRecord parent
     ) =>
         caller.ShareIn(parent.Id) is { } scope
-        && facts.Format >= Levels.SavesFormat
         && parent.Attributes.GetValueOrDefault(AttributeKeys.ShareOwner) is { } sharer
         && scope.Grants.Any(grant => grant is { IsForTree: true, IsWritable: true } && $"{grant.Owner.Uid}" == sharer)
         && !TeamDirectory.Is(parent)
@@ -60,13 +57,13 @@ internal static class RecipientEntries
             : attributes;
 
     /// <summary>Marks an upload that will be the caller's: a new file, an import or a private copy.</summary>
-    public static OpenPlan PlanUpload(DirectoryRecord parent, OpenFile c, bool isNew, Facts facts)
+    public static OpenPlan PlanUpload(DirectoryRecord parent, OpenFile c, bool isNew)
     {
         var headers = c.Plan.Headers ?? ImmutableSortedDictionary<string, string>.Empty;
         if (!isNew && c.Plan.Import is null && !headers.ContainsKey(PosixRules.Key))
             return c.Plan;
 
-        headers = Mark(headers, c.Call.Caller, parent, facts);
+        headers = Mark(headers, c.Call.Caller, parent);
         return headers.ContainsKey(Key) ? c.Plan with { Headers = headers } : c.Plan;
     }
 }

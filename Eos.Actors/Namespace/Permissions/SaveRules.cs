@@ -60,9 +60,7 @@ internal static class SaveRules
 
     /// <summary>Decides whether a file from another directory becomes private when it arrives.</summary>
     public static Displacement? PlanMove(DirectoryState s, PrepareMove c, Facts facts) =>
-        c.Call.Caller.HasNoModes
-        && facts.Format >= Levels.SavesFormat
-        && FindPrivate(s, c.Name, c.Call.Caller.Uid, facts) is not null
+        c.Call.Caller.HasNoModes && FindPrivate(s, c.Name, c.Call.Caller.Uid, facts) is not null
             ? (c.Displaces ?? new(null, null)) with
             {
                 KeepsPrivacy = true,

@@ -51,10 +51,6 @@ internal sealed record SaveSteps(ImmutableArray<NameVacated> Vacated, ImmutableA
     /// <summary>The same for privacy, which must outlast a failover.</summary>
     private static readonly TimeSpan PrivacyWindow = Outcomes.Keep;
 
-    /// <summary>Returns the state to store in a snapshot, which has no steps before format 7.</summary>
-    public static DirectoryState ForFormat(DirectoryState state, int format) =>
-        format >= Levels.SavesFormat ? state : state with { Saves = None };
-
     public NameVacated? Find(string name, uint uid, Instant now) =>
         Vacated.FirstOrDefault(one => one.Name == name && one.Uid == uid && !HasExpired(one, now));
 

@@ -24,11 +24,10 @@ internal static class TeamDirectory
     /// Returns the mode of a new entry. A mode that lets everybody read is that of a copy's source, and means no
     /// restriction for the team.
     /// </summary>
-    public static uint? ModeOfNew(DirectoryRecord directory, uint? wanted, Facts facts) =>
+    public static uint? ModeOfNew(DirectoryRecord directory, uint? wanted) =>
         wanted is { } mode
         && (mode | (mode >> SetIds.UmaskShift)) is var unmasked
         && (unmasked & OthersRead) != 0
-        && facts.Format >= Levels.SharesFormat
         && Is(directory)
             ? PrivateEntries.ForTeam(mode)
             : wanted;

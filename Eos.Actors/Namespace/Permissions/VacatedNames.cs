@@ -40,7 +40,7 @@ internal static class VacatedNames
         ulong successor = 0
     )
     {
-        if (old is null || facts.Format < Levels.SavesFormat || !EntryRoles.OfName(old.Name).IsListed())
+        if (old is null || !EntryRoles.OfName(old.Name).IsListed())
             return decision;
 
         var caller = c.Call.Caller;

@@ -44,13 +44,9 @@ internal static class TapeNotices
     public static bool IsNotice(Handover handover) => handover.To == default && !handover.File.IsHardLink;
 
     /// <summary>Adds tape notices to a decision. Only a removal waits for their delivery.</summary>
-    public static Decision Add(DirectoryState s, object message, Decision decision, Facts facts)
+    public static Decision Add(DirectoryState s, object message, Decision decision)
     {
-        if (
-            decision.Events.IsEmpty
-            || facts.Format < Levels.VerifiedMetadata
-            || message is RemoveFile { SkipsWorkflows: true }
-        )
+        if (decision.Events.IsEmpty || message is RemoveFile { SkipsWorkflows: true })
             return decision;
 
         var names = decision.Events.SelectMany(e => e.TouchedIn(s).Names).Distinct().ToList();

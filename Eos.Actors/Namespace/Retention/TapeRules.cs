@@ -168,7 +168,7 @@ internal static class TapeRules
     private static Decision Release(ChangeTape c, FileRecord file, Facts facts)
     {
         var counter = (TapeCopy.EvictCounterKey, FormatNumber(file.HolderCount() - 1));
-        if (!Guid.TryParseExact(c.Text, "D", out _) || facts.Format < Levels.VerifiedMetadata)
+        if (!Guid.TryParseExact(c.Text, "D", out _))
             return ChangeAttributes(c, facts, [counter]);
 
         var released = file.ReleasedRequests().Append(c.Text).TakeLast(MaxRequests);

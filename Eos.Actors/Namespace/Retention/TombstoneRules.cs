@@ -12,15 +12,14 @@ internal static class TombstoneRules
     /// <summary>The time from a directory's removal until it sends itself <see cref="Condense"/>.</summary>
     public static readonly TimeSpan Delay = Outcomes.Keep + TimeSpan.FromMinutes(1);
 
-    public static bool CanShrink(DirectoryState s, Facts facts) =>
-        s.Life == Life.Gone && facts.Format >= Levels.TombstoneFormat && TimesOfRecords(s).Any();
+    public static bool CanShrink(DirectoryState s) => s.Life == Life.Gone && TimesOfRecords(s).Any();
 
     /// <summary>Buries a removed directory a second time, once all its records for retries have expired.</summary>
     public static Decision Decide(DirectoryState s, Condense m, Facts facts)
     {
         var done = new Done(m.Directory, m.Op);
         var isDue =
-            CanShrink(s, facts)
+            CanShrink(s)
             && s is { Outbox.IsEmpty: true, Moves.IsEmpty: true, Unlinked.IsEmpty: true }
             && TimesOfRecords(s).All(at => at + Outcomes.Keep < facts.ExpiryTime);
         return isDue ? Decision.Accept(new Buried(new Stamp(m.Op, 0, facts.Now)), done) : Decision.Answer(done);

@@ -32,13 +32,7 @@ internal static class UndoRules
         EntryRoles.OfName(name) is var role && (role.HasKey() || role == EntryRole.HardLinkTarget);
 
     /// <summary>Returns the rows that are stored with the last event of a decision.</summary>
-    public static List<IndexOp> RowsFor(
-        DirectoryState before,
-        object message,
-        Decision decision,
-        DirectoryState after,
-        int format
-    )
+    public static List<IndexOp> RowsFor(DirectoryState before, object message, Decision decision, DirectoryState after)
     {
         if (message is TreeSnapshotProtocol.PurgeEntries purge && decision.Reply is DirectoryProtocol.Done)
             return [.. purge.Entries.Select(entry => PurgeRow(purge.Directory, entry))];
@@ -56,20 +50,19 @@ internal static class UndoRules
             var old = before.Entries.Find(name)
                 ?? (move is null ? null : before.Moves.GetValueOrDefault(move.Op)?.Entry);
             if (!LooksSame(old, after.Entries.Find(name)))
-                rows.Add(EntryRow(mark, new(self.Id, name), old, move?.Op, format, ExclusionOf(after, name, old)));
+                rows.Add(EntryRow(mark, new(self.Id, name), old, move?.Op, ExclusionOf(after, name, old)));
         }
 
         if (message is CommitMove { Incoming: { } incoming } exchange && decision.Reply is MoveCommitted)
-            rows.Add(EntryRow(mark, new(exchange.Target, exchange.NewName), incoming, null, format));
+            rows.Add(EntryRow(mark, new(exchange.Target, exchange.NewName), incoming, null));
 
         if (message is TreeSnapshotSpaceProtocol.SetExclusion change)
             rows.Add(UndoRows.RequireEpoch(mark, change.Epoch));
 
         var isRemoved = after.Life == Life.Gone && before.Life != Life.Gone;
-        var keepsQuota = format >= Levels.ExactRestoreFormat;
-        if (isRemoved || !HasSameSettings(self, after.Self!) || (keepsQuota && PastQuota.HasChanged(before, after)))
+        if (isRemoved || !HasSameSettings(self, after.Self!) || PastQuota.HasChanged(before, after))
         {
-            var record = keepsQuota ? PastQuota.AddTo(self, before.Quota) : self;
+            var record = PastQuota.AddTo(self, before.Quota);
             rows.Add(Row(UndoKeys.Record(mark, self.Id), new(RecordShapes.Directory.Encode(record))));
         }
         if (DirectorySummary.Of(before) is var summary && (isRemoved || summary != DirectorySummary.Of(after)))
@@ -100,12 +93,11 @@ internal static class UndoRules
         TreeName at,
         DirectoryEntry? old,
         OpId? move,
-        int format,
         TreeSnapshotExclusion exclusion = default
     ) =>
         Row(
             UndoKeys.Entry(mark, at.Directory, at.Name),
-            ValueOf(mark, at, old, format) with
+            ValueOf(mark, at, old) with
             {
                 Exclusion = exclusion,
                 Move = move is { } op ? UndoKeys.Move(mark, op) : [],
@@ -115,11 +107,11 @@ internal static class UndoRules
     private static IndexOp PurgeRow(DirectoryId mark, TreeSnapshotProtocol.PurgedEntry purged)
     {
         var (directory, entry, first, last) = purged;
-        var value = ValueOf(mark, new(directory, entry.Name), entry, Levels.SnapshotPrivacyFormat);
+        var value = ValueOf(mark, new(directory, entry.Name), entry);
         return Row(UndoKeys.Entry(mark, directory, entry.Name), value with { PurgedFrom = first, PurgedTo = last });
     }
 
-    private static UndoRow ValueOf(DirectoryId mark, TreeName at, DirectoryEntry? old, int format)
+    private static UndoRow ValueOf(DirectoryId mark, TreeName at, DirectoryEntry? old)
     {
         var references = new List<ReadOnlyMemory<byte>>();
         if (old is FileEntry { File: var file })
@@ -127,8 +119,7 @@ internal static class UndoRules
             old = new FileEntry(at.Name, file with { Content = file.Content with { Locations = [] }, Opened = null });
             if (file.Content.Size > 0)
                 references.Add(UndoKeys.Contents(mark, PreservedName.Of(file)));
-            if (format >= Levels.SnapshotPrivacyFormat)
-                references.Add(UndoKeys.InodeLocation(mark, file.Inode));
+            references.Add(UndoKeys.InodeLocation(mark, file.Inode));
             if (HiddenNames.IsShared(at.Name))
                 references.Add(UndoKeys.Location(mark, at.Name));
         }

@@ -66,7 +66,7 @@ internal static class TreeRules
                 Feeds.Index,
                 Feeds.Key(tree),
                 IndexChange.Set,
-                FeedRow.Codec.Encode(facts.Format >= Levels.TakeoverFormat ? row : row with { DerivedETag = "" }),
+                FeedRow.Codec.Encode(row),
                 author
             )),
             .. from row in changes

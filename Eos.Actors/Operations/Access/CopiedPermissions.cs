@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Identity;
-using Eos.Kernel;
 using Eos.Namespace;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -36,8 +35,7 @@ internal sealed class CopiedPermissions(Head head, VirtualIdentity who, Operatio
         if (found is not FoundFile { Above: { } above, Record: var source } || !PosixRules.IsPrivate(above, source))
             return plan;
 
-        var isInherited =
-            Facts.Format >= Levels.SharesFormat && !PrivateEntries.IsPrivate(source.Mode, source.Attributes);
+        var isInherited = !PrivateEntries.IsPrivate(source.Mode, source.Attributes);
         if (isInherited && TeamDirectory.Is(target))
             return plan;
 

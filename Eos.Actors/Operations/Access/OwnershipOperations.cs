@@ -83,11 +83,7 @@ public sealed class OwnershipOperation(IOwnershipRequest request, VirtualIdentit
     /// <summary>Runs here and not in the directory, because a mirror must copy whatever its source has.</summary>
     private Refusal? CheckPublicAccess(DirectoryRecord bucket) =>
         ((request as ChangeAttributes)?.Set ?? NoOptions)
-            .Select(one =>
-                one.Key == PublicAccess.Key
-                    ? Levels.Require(Levels.PublicAccessBlockFormat, Facts.Format, "a public access block")
-                    : Authorization.CheckPublicAccess(bucket, one.Key, one.Value)
-            )
+            .Select(one => Authorization.CheckPublicAccess(bucket, one.Key, one.Value))
             .FirstOrDefault(error => error is not null);
 
     private string? FindBucketSetting() =>

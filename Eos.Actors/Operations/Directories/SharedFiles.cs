@@ -31,11 +31,6 @@ internal sealed class SharedFiles(DirectorySession session)
     /// <summary>Returns an error if a file's hard links cannot be in different directories, otherwise null.</summary>
     public async Task<Refusal?> ValidateSpreadingAsync()
     {
-        if (session.Facts.Format < Levels.CrossDirectoryLinksFormat)
-            return new Refusal(
-                Errno.CrossDevice,
-                "hard links across directories are not supported until `eos upgrade finish`"
-            );
         await session.ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(DirectoryId.Root));
         return session.HasIndexes
             ? null

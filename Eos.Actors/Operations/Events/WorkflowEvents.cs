@@ -99,10 +99,7 @@ internal sealed class WorkflowEvents(Head head, WorkflowCaller caller, Operation
             Detail = detail,
         };
         var atOnce = what with { Name = WorkflowNames.Sync + name };
-        var hasNotice =
-            name == WorkflowNames.Delete
-            && record?.TapeVersion() is not null
-            && Facts.Format >= Levels.VerifiedMetadata;
+        var hasNotice = name == WorkflowNames.Delete && record?.TapeVersion() is not null;
         if (ActionOf(atOnce) is { } action && SwitchesOf(Facts).RunsActions)
         {
             var isLeftToNotice = hasNotice && WorkflowAction.IsTape(action);

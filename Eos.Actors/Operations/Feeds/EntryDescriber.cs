@@ -190,8 +190,7 @@ internal sealed class DescribeOperation(Describe request, Identity.VirtualIdenti
         if (request.Names.Length is 0 or > MaxNames)
             return Refuse(Errno.Invalid, $"a request must have 1 to {MaxNames} names");
         var wantsSite = request.KnownSite.Length > 0;
-        var hasHistory = wantsSite && Facts.Format >= Levels.TakeoverFormat;
-        var describer = new EntryDescriber(directory.Tree, Facts, Context) { HasHistory = hasHistory };
+        var describer = new EntryDescriber(directory.Tree, Facts, Context) { HasHistory = wantsSite };
         var described = await (
             request.IsListing ? describer.ListAsync(Op, request.Names[0]) : describer.DescribeAsync(Op, request.Names)
         );
@@ -199,7 +198,7 @@ internal sealed class DescribeOperation(Describe request, Identity.VirtualIdenti
             return described;
 
         // The accounts are read last, so that they include the owners of the entries.
-        var (site, digest) = PeerSite.Encode(Facts.Instance(), Store, Facts.Settings.Instance, hasHistory);
+        var (site, digest) = PeerSite.Encode(Facts.Instance(), Store, Facts.Settings.Instance);
         return described with
         {
             Site = digest == request.KnownSite ? "" : site,

@@ -50,14 +50,9 @@ internal sealed record PeerSite(
             .DistinctBy(group => group.Gid);
 
     /// <summary>Returns the JSON text that describes this site, and its digest.</summary>
-    public static (string Text, string Digest) Encode(
-        InstanceState state,
-        string store,
-        string instance,
-        bool hasHistory
-    )
+    public static (string Text, string Digest) Encode(InstanceState state, string store, string instance)
     {
-        if (Cache.TryGetValue(state, out var known) && (known.Store, known.HasHistory) == (store, hasHistory))
+        if (Cache.TryGetValue(state, out var known) && known.Store == store)
             return (known.Text, known.Digest);
 
         var accounts = AccountTable.Of(state);
@@ -70,9 +65,9 @@ internal sealed record PeerSite(
             HasOwnGroup = user.HasOwnGroup,
         });
         var text = JsonSerializer.Serialize(
-            new PeerSite(store, instance, [.. users], [.. accounts.TeamsWithRemoved]) { HasHistory = hasHistory }
+            new PeerSite(store, instance, [.. users], [.. accounts.TeamsWithRemoved]) { HasHistory = true }
         );
-        known = new(store, hasHistory, text, MirrorKeys.Digest(text));
+        known = new(store, text, MirrorKeys.Digest(text));
         Cache.AddOrUpdate(state, known);
         return (known.Text, known.Digest);
     }
@@ -83,7 +78,7 @@ internal sealed record PeerSite(
             Digest = MirrorKeys.Digest(text),
         };
 
-    private sealed record Encoded(string Store, bool HasHistory, string Text, string Digest);
+    private sealed record Encoded(string Store, string Text, string Digest);
 }
 
 /// <summary>The changes of its former source that a promoted mirror had applied.</summary>

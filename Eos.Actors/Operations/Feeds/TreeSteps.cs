@@ -46,8 +46,6 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
 
     public EntryDescriber Describer => DescriberOf(hasHistory: true);
 
-    public int Format => Facts.Format;
-
     public UserBook Users => Facts.Users();
 
     /// <summary>The total size of this site's filesystems, in bytes.</summary>

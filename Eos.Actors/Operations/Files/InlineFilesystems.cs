@@ -23,7 +23,7 @@ internal sealed class InlineFilesystems(IClock clock)
     /// </summary>
     public bool CanUse(ImmutableArray<FsId> filesystems, OperationFacts facts)
     {
-        if (facts.Format < Levels.InlineFormat || facts.ForwardedFrom is not null)
+        if (facts.ForwardedFrom is not null)
             return false;
 
         var hasSites = facts.Roster() is { } roster && Sites.Of(roster).Names.Length > 1;

@@ -23,7 +23,6 @@ internal sealed class LeaseOperation(Renew request, VirtualIdentity who, Operati
         // A listing does not show mapped and routed names.
         var binds =
             renewal.Binds
-            && Facts.Format >= Levels.OpenStateFormat
             && Facts.Instance().Section(PathMap.Section).IsEmpty
             && Facts.Instance().Section(Endpoint.Section).IsEmpty;
         var grant = new LeaseManagerProtocol.Grant(renewal with { Place = place, Binds = binds }, Who.Uid, Who.Host);
@@ -35,7 +34,7 @@ internal sealed class LeaseOperation(Renew request, VirtualIdentity who, Operati
         );
         return new Renewed(Op, replies is [LeaseManagerProtocol.Granted granted] ? granted.Terms : Terms.None)
         {
-            HasOpenState = Facts.Format >= Levels.OpenStateFormat,
+            HasOpenState = true,
         };
     }
 }

@@ -146,8 +146,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
                 : Refuse(Errno.InputOutput, $"{path}: the snapshot's data was not found");
 
         var file = shown with { Id = stored.Id, Open = stored.Open, Content = stored.Content, InSnapshot = null };
-        // A lineage proves format 7, even if this node has not seen the upgrade finish.
-        if (shown.Content.Size > 0 && (Facts.Format >= Levels.PrefixFormat || stored.Content.Lineage is not null))
+        if (shown.Content.Size > 0)
         {
             var isPrefix = stored.Content.Size > shown.Content.Size;
             _snapshot = new(item.Mark, PreservedName.Of(shown), isPrefix ? null : stored.Content.Generation);

@@ -191,8 +191,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
 
     /// <summary>Checks for an append, after which snapshots show a prefix of the file and need no copy.</summary>
     private bool KeepsSnapshotData(DirectoryRecord directory, FileRecord file) =>
-        Facts.Format >= Levels.PrefixFormat
-        && PreservationRules.MarkOf(directory, file) != default
+        PreservationRules.MarkOf(directory, file) != default
         && file.Content is { Layout.IsCoded: false, Size: > 0 }
         && (request.IsAppend || request.FirstOffset >= file.Content.Size);
 

@@ -46,7 +46,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         var (options, badOption) = RequestOptions.Parse(request.Options);
         if ((badOption ?? options.ValidateSize(request.Size)) is { } contradiction)
             return Refuse(contradiction, path);
-        if (!request.OfNewKey.IsEmpty && (Who.IsByGrant || Facts.Format < Levels.PacksFormat))
+        if (!request.OfNewKey.IsEmpty && Who.IsByGrant)
             return Refuse(Errno.NotSupported, $"{path}: this object must be stored first and published separately");
         if (request.IsTrial)
             return await new TrialWriteOperation(path, request, Who, Facts).RunAsync(Context);
@@ -55,8 +55,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         return await OpenAsync(path, options);
     }
 
-    private bool Overwrites =>
-        request.Overwrite || (!request.OfNewKey.IsEmpty && Facts.Format >= Levels.EntryRolesFormat);
+    private bool Overwrites => request.Overwrite || !request.OfNewKey.IsEmpty;
 
     /// <summary>Opens the path, following symbolic links and creating a missing target.</summary>
     /// <param name="links">The number of links already followed.</param>
@@ -166,7 +165,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         var record = directory.Record;
         var client = await ClientOfAsync(Who, options, real, record, writes: true);
         var events = real.Role.IsUnfinished() ? null : EventsOf(Who, options);
-        var context = new UploadContext(request, options, choice.Layout, Facts.Format)
+        var context = new UploadContext(request, options, choice.Layout)
         {
             IsDraft = Modified is not null,
             IsLimited =
@@ -310,8 +309,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             : default;
     }
 
-    private bool IsSmall(RequestOptions options) =>
-        UploadPlan.IsSmall(request, options, Facts.Format, isDraft: Modified is not null);
+    private bool IsSmall(RequestOptions options) => UploadPlan.IsSmall(request, options, isDraft: Modified is not null);
 
     /// <summary>Returns the handle options. An announced size or checksum makes the upload all-or-nothing.</summary>
     private async Task<HandleTerms> CreateHandleOptionsAsync(EosPath path, RequestOptions options)
@@ -355,8 +353,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             Unwritten = Holes.Accept(Held is null ? null : request.Head.Open),
             Settings = Held is null || Facts.IsAudited ? null : request.Head.Open?.Settings,
             OfNewKey = request.OfNewKey.IsEmpty ? null : request.OfNewKey,
-            Headers =
-                Facts.Format >= Levels.VerifiedMetadata ? ObjectAttributes.SharedHeadersIn(request.Options) : null,
+            Headers = ObjectAttributes.SharedHeadersIn(request.Options),
         };
 
     /// <summary>Returns the owner's remaining quota for a file another user continues, in physical bytes.</summary>

@@ -34,8 +34,6 @@ internal sealed class UploadLocations(
         };
         if (ChooseBeside(choice, wanted) is { IsEmpty: false } near)
             return (near, null);
-        if (request.Opening == Opening.Join && facts.Format < Levels.ServerCopiesFormat)
-            return ([], new(Errno.CrossDevice, "the file cannot be placed on the filesystems of its parts"));
         var (chosen, full) = facts.PlaceUpload(wanted, [.. request.Excluded, .. lost]);
         var bytesAreHere = isSmall || request.Supersedes.Length > 0 || request.Sender != UploadSender.Client;
         return (ViewRules.WithNearestFirst(facts.View(), chosen, geotag, prefersOwn: bytesAreHere), full);

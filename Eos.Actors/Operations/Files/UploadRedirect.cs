@@ -72,7 +72,7 @@ internal sealed class UploadRedirect(OpenWrite request, VirtualIdentity who, Ope
             Client = Client,
             Allowed = hasDraft ? plan.Limit : null,
             IsJoin = request.Opening == Opening.Join && isBeside,
-            LinksParts = request.Parts.Length > 0 && facts.Format >= Levels.SegmentsFormat,
+            LinksParts = request.Parts.Length > 0,
             IsPull = request.Opening == Opening.Join && !isBeside,
             Receipt = opened.Receipt,
             IsSmall = Way == UploadWay.Batch,

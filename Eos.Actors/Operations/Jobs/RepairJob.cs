@@ -159,7 +159,6 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
     /// <summary>Plans a rebuild on one node, unless that would lose holes or a small file's shared syncs.</summary>
     private List<(int Stripe, RepairStep.Copy Copy)> PlanRebuild(FoundFile found, FileHealth health) =>
         _hasRebuilt
-        || Facts.Format < Levels.ServerCopiesFormat
         || found.Record.Content.Size <= SmallBytes
         || _checkResults.Values.Any(verdict => verdict.Found.HoleBytes > 0)
             ? []

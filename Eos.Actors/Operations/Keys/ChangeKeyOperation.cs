@@ -170,8 +170,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         var (folder, end) = await GetEffectiveDirectoryAsync(Folder);
         if (end is not null)
             return end;
-        var fate = PlanRemoval(new Removal.ByUpload(folder.Record));
-        if (Facts.Format < Levels.ServerCopiesFormat || fate is EntryFate.Version)
+        if (PlanRemoval(new Removal.ByUpload(folder.Record)) is EntryFate.Version)
             return Refuse(Errno.NotSupported, $"copying '{Name}' onto itself requires a new file");
 
         var answer = await ApplyAsync();
@@ -185,8 +184,6 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
     /// <summary>Gives a version without a retention period the bucket's default, starting now.</summary>
     private async Task ApplyBucketRulesAsync()
     {
-        if (Facts.Format < Levels.EntryRolesFormat)
-            Change = Change with { Attributes = Change.Attributes.Remove(ObjectAttributes.Versioned) };
         if (Change.Attributes.ContainsKey(ObjectAttributes.Retention))
             return;
         if (await AskAsync(Lookup(request.At.BucketId, "")) is not DirectoryProtocol.Found bucket)

@@ -152,7 +152,7 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
             Learn(made.Directory, new ChildEntry(path.Name, made.Seed));
             await ChangeWithOwnIdAsync(call => new DirectoryProtocol.Begin(made.Seed.Id, call, made.Seed)
             {
-                MayDefer = Facts.Format >= Levels.DeferredEventsFormat,
+                MayDefer = true,
             });
             return true;
         }
@@ -215,7 +215,7 @@ internal sealed class FindKeyOperation(FindKey request, VirtualIdentity who, Ope
         {
             Bucket = bucket,
             Opened = opened as Redirect,
-            TakesVersionIds = Facts.Format >= Levels.EntryRolesFormat,
+            TakesVersionIds = true,
         };
     }
 

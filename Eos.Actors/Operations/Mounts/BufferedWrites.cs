@@ -26,7 +26,7 @@ internal sealed class BufferedWrites(OpId op, OperationFacts facts, IOperationCo
     /// <param name="file">The file's record; for a hard link, that of its target.</param>
     public bool Add(DirectoryId directory, string name, FileRecord file)
     {
-        if (file.Opened is not { Delegation: { } held } state || !CanRecall(state))
+        if (file.Opened is not { Delegation: { } held } state || !Blocks(state))
             return false;
 
         var listed = new ListedFile(directory, name, file.Open);
@@ -78,7 +78,7 @@ internal sealed class BufferedWrites(OpId op, OperationFacts facts, IOperationCo
             await LookUpAsync(listed.Directory, listed.Name)
                 is not { Entry: FileEntry { File.Opened: { Delegation.Mount: var mount } state } entry } found
             || entry.File.Open != listed.Contents
-            || !CanRecall(state)
+            || !Blocks(state)
         )
             return false;
 
@@ -91,8 +91,5 @@ internal sealed class BufferedWrites(OpId op, OperationFacts facts, IOperationCo
         return false;
     }
 
-    /// <summary>Before <see cref="Levels.SilentMountsFormat"/>, a recall would revoke an expired delegation.</summary>
-    private bool CanRecall(OpenState state) =>
-        state.Blocks(MountIds.Of(op), facts.Now)
-        && (state.Delegation?.Until > facts.Now || facts.Format >= Levels.SilentMountsFormat);
+    private bool Blocks(OpenState state) => state.Blocks(MountIds.Of(op), facts.Now);
 }

@@ -53,10 +53,7 @@ internal sealed class ExchangeOperation(Head head, Rename request, VirtualIdenti
         var (directory, gone) = missing is null ? await GetCachedDirectoryAsync(real.Parent) : new(missing);
         if (gone is not null)
             return new(gone);
-        return
-            Facts.Format < Levels.OpenStateFormat
-            || BucketRulesOf(directory) is not null
-            || !EntryRoles.OfName(real.Name).IsListed()
+        return BucketRulesOf(directory) is not null || !EntryRoles.OfName(real.Name).IsListed()
             ? Refuse(Errno.Invalid, $"{path}: hidden names and keys of a bucket with versions cannot be exchanged")
             : new Side(real, found);
     }

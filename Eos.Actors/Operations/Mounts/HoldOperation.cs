@@ -25,7 +25,7 @@ internal sealed class HoldOperation(HoldFile request, VirtualIdentity who, Opera
 
     protected override async Task<IFinal> RunAsync(FoundEntry found)
     {
-        if (Facts.Format < Levels.OpenStateFormat || !IsValid(request))
+        if (!IsValid(request))
             return Refuse(Errno.NotSupported, $"{found.Path}: this way of holding a file open is not supported");
         if (
             found is not FoundFile { Record.IsLink: false, Above: { } directory } file

@@ -27,8 +27,7 @@ internal sealed class BinLocator(OperationFacts facts, IOperationContext context
     public async Task<string> ChooseAsync(EosPath path, DirectoryRecord directory, Owner owner)
     {
         var name = RecycleBin.BinOf(directory, owner);
-        var isMovable = Facts.Format >= Levels.TakeoverFormat && AccountBin.Parse(name) is not null;
-        return isMovable && await FindBinAsync(path) is { } bin ? $"{bin}" : name;
+        return AccountBin.Parse(name) is not null && await FindBinAsync(path) is { } bin ? $"{bin}" : name;
     }
 
     /// <summary>Returns a recycled entry with the bin that it belongs to, which need not store it.</summary>

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using Eos.Api;
 using Eos.Identity;
-using Eos.Kernel;
 using Eos.Namespace;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -38,7 +37,7 @@ internal sealed class OpenParents(OperationFacts facts, IOperationContext contex
         ImmutableSortedDictionary<string, string> marks
     )
     {
-        if (Facts.Format < Levels.SavesFormat || AccountTable.Of(Facts.Instance()).Count == 0)
+        if (AccountTable.Of(Facts.Instance()).Count == 0)
             return marks;
 
         var count = 0;

@@ -90,7 +90,7 @@ internal class RecycleBinClient(OperationFacts facts, IOperationContext context)
         var name = RecycleNames.Entry(path, new RecycleKey(id.Value, IsTree: true));
         var attributes = removed
             .Attributes.SetItems(RecycleBin.AttributesForRecycledEntry(path, who, Facts.Now))
-            .SetItem(RecycleNames.EmptiedKey, Facts.Format >= Levels.SavesFormat ? $"{removed.Id.Value}" : "1");
+            .SetItem(RecycleNames.EmptiedKey, $"{removed.Id.Value}");
         attributes = await new OpenParents(Facts, Context).AddAsync(path, attributes);
         var reply = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.MakeChild(folder, call, name, id, null)
         {
@@ -98,10 +98,7 @@ internal class RecycleBinClient(OperationFacts facts, IOperationContext context)
         });
         if (reply is DirectoryProtocol.ChildMade made)
             Context.TellDirectory(
-                new DirectoryProtocol.Begin(id, new(Facts.NewOp(), 0, Caller), made.Seed)
-                {
-                    MayDefer = Facts.Format >= Levels.DeferredEventsFormat,
-                }
+                new DirectoryProtocol.Begin(id, new(Facts.NewOp(), 0, Caller), made.Seed) { MayDefer = true }
             );
     }
 

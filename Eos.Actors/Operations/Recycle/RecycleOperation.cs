@@ -83,7 +83,7 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
     /// </summary>
     private protected async Task<bool> IsLastNameInsideAsync(EosPath path, DirectoryRecord directory, FileEntry link)
     {
-        if (!link.File.IsHardLink || Facts.Format < Levels.TakeoverFormat)
+        if (!link.File.IsHardLink)
             return false;
         if (await Locator.FindBinAsync(path) is not { } bin)
             return false;
@@ -166,7 +166,7 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
         var command = new DirectoryProtocol.HandOverFile(parent.Directory, call, file.Name, file.File.Id, to, marks)
         {
             Unwritten = Unwritten,
-            MayDefer = IsOneOfSeries && Facts.Format >= Levels.DeferredEventsFormat,
+            MayDefer = IsOneOfSeries,
         };
         return OutcomeOf(await AskAsync(command), path);
     }

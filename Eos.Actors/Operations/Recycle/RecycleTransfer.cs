@@ -69,18 +69,14 @@ internal sealed class RecycleTransfer(
 
 /// <summary>
 /// Moves the entries that format 5 has put into their owners' bins to the bins of teams and homes. The response is a
-/// <see cref="Report"/> if all entries are in place, and <see cref="Done"/> while the instance has format 5.
+/// <see cref="Report"/> if all entries are in place.
 /// </summary>
 internal sealed class RecycleSortOperation(Head head, OperationFacts facts) : Operation(head, RecycleBin.Keeper, facts)
 {
-    protected override async Task<IFinal> RunAsync()
-    {
-        if (Facts.Format < Levels.TakeoverFormat)
-            return new Done(Op);
-        return await RecycleTransfer.SortAsync(_ => true, Facts, Context) is { } failure
+    protected override async Task<IFinal> RunAsync() =>
+        await RecycleTransfer.SortAsync(_ => true, Facts, Context) is { } failure
             ? Refuse(
                 failure is Refused refused ? refused.Refusal : new(Errno.TryAgain, "the recycle bin does not respond")
             )
             : new Report(Op, [], []);
-    }
 }

@@ -189,7 +189,7 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
         {
             Modified = file.Times.Modified,
             IsConversion = true,
-            IsSmall = content.Size <= Fst.Capability.SmallBytes && Facts.Format >= Levels.PacksFormat,
+            IsSmall = content.Size <= Fst.Capability.SmallBytes,
             Converts = file.Open,
             IoClass = IoClass,
             Generation = content.Generation,

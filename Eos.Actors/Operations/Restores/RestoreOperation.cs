@@ -42,8 +42,6 @@ internal abstract class RestoreOperation(Head head, VirtualIdentity who, Operati
 
     protected void RequireExactRestores()
     {
-        if (Facts.Format < Levels.ExactRestoreFormat)
-            throw new EosException(Errno.NotSupported, "--exact needs 'eos upgrade finish' first");
         if (Caller is not { Token: null, Grant: null, IsLent: false } || Who.Link is not null)
             throw new EosException(Errno.NotPermitted, "--exact needs a login; a token or link does not allow it");
     }

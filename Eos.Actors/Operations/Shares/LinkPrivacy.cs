@@ -10,7 +10,7 @@ internal sealed class LinkPrivacy(DirectorySession session)
     /// <summary>Precedes a request that takes a name away. Returns the error, if any.</summary>
     public async Task<IFinal?> AnnounceAsync(DirectoryId directory, EosPath path)
     {
-        if (!session.Caller.HasNoModes || session.Facts.Format < Levels.SavesFormat)
+        if (!session.Caller.HasNoModes)
             return null;
 
         var named = await session.AskAsync(session.Lookup(directory, path.Name));

@@ -36,8 +36,6 @@ internal static class ShareRemoval
         revision = shares.Aggregate(revision, (all, share) => all.And(ShareTable.Section, share.Id, null));
         foreach (var left in shares.Where(share => ShareTable.Of(instance).LeftBy.Contains(share.Id)))
             revision = revision.And(ShareTable.LeftSection, left.Id, null);
-        if (facts.Format < Levels.ExactRestoreFormat)
-            return revision;
 
         var snapshots = TreeSnapshotTable.Of(instance).Trees.Values.SelectMany(tree => tree.Snapshots);
         var times = snapshots.Select(snapshot => snapshot.CreatedAt).Distinct().ToList();

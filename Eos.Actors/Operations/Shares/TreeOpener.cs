@@ -51,8 +51,7 @@ internal sealed class TreeOpener(Head head, VirtualIdentity who, OperationFacts 
     public async Task<string?> AfterMoveAsync(EosPath path, DirectoryRecord from, DirectoryRecord to)
     {
         if (
-            Facts.Format < Levels.SharesFormat
-            || !TeamDirectory.Is(to)
+            !TeamDirectory.Is(to)
             || (TeamDirectory.Is(from) && from.Owner.Gid == to.Owner.Gid)
             || TreeRules.IsMirror(Caller)
         )

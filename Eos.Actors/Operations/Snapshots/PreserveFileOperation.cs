@@ -66,7 +66,7 @@ internal sealed class PreserveFileOperation(
         var plan = new DirectoryProtocol.OpenPlan(id, content.Layout, chosen, content.Size)
         {
             Booking = content.Size,
-            Lineage = Facts.Format >= Levels.PrefixFormat ? _name : null,
+            Lineage = _name,
         };
         var reply = await ChangeWithOwnIdAsync(call => new TreeSnapshotProtocol.OpenCopy(
             store,

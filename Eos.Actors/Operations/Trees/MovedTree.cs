@@ -44,7 +44,7 @@ internal sealed class MovedTree(OperationFacts facts, IOperationContext context)
         await DropLruRulesAsync(path, top, from, to);
         if (to.IsPosix() && !from.IsPosix())
             await MakePosixAsync(path, top);
-        if (Facts.Format < Levels.SharesFormat || RecycleBin.IsInside(path, RecycleBin.Root(Facts.Settings.Instance)))
+        if (RecycleBin.IsInside(path, RecycleBin.Root(Facts.Settings.Instance)))
             return;
 
         var (before, now) = (ShareOwnerOf(from), ShareOwnerOf(to));

@@ -13,7 +13,7 @@ namespace Eos.Services;
 /// <param name="interval">How often to check whether a purge is due.</param>
 internal sealed class RecycleService(TimeSpan interval, IClock clock) : IService
 {
-    /// <summary>How often to check whether the format allows entries to move to the bins of teams and homes.</summary>
+    /// <summary>The time until a move of entries to the bins of teams and homes is retried after a timeout.</summary>
     private static readonly TimeSpan SortInterval = TimeSpan.FromMinutes(1);
 
     private CleaningPlan _plan = CleaningPlan.Begin;

@@ -41,10 +41,7 @@ internal sealed class ScanActor : ReceiveActor, IWithTimers
         var gate = parts.Gate(filesystem);
         _scanner = new Scanner(gate, new Restorer(gate, _peers), parts.Names, parts.Clock, (file, fault) =>
             filesystem.Tell(new ScanFound(file, fault))
-        )
-        {
-            StoresProgress = () => parts.Format() >= Levels.ScanProgressFormat,
-        };
+        );
         var log = Context.GetLogger();
 
         Receive<InstanceProtocol.Published>(published => _instance = published.State);
@@ -161,6 +158,5 @@ internal sealed record ScanDependencies(
     IScanNames Names,
     IActorRef Instance,
     IClock Clock,
-    TimeSpan Tick,
-    Func<int> Format
+    TimeSpan Tick
 );

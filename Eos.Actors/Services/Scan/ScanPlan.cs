@@ -100,24 +100,20 @@ internal sealed record ScanPlan(ImmutableSortedDictionary<ScanKind, ScanPass> Pa
             .Where(kind => (now - Passes.GetValueOrDefault(kind).Begun).Duration() >= interval(kind))
             .Aggregate(this, (plan, kind) => plan.Begin(kind, now));
 
-    public string Write() =>
-        string.Concat(
-            Passes.Select(pass =>
-                FormattableString.Invariant(
-                    $"{pass.Key} {pass.Value.Begun.Nanoseconds} {(object?)pass.Value.After?.Value ?? "ended"}\n"
-                )
+    public string Write()
+    {
+        var positions = Passes.Select(pass =>
+            FormattableString.Invariant(
+                $"{pass.Key} {pass.Value.Begun.Nanoseconds} {(object?)pass.Value.After?.Value ?? "ended"}\n"
             )
         );
-
-    /// <summary>Returns the lines that format 7 adds after those of <see cref="Write"/>.</summary>
-    public string WriteProgress() =>
-        string.Concat(
-            Passes.Select(pass =>
-                FormattableString.Invariant(
-                    $"progress {pass.Key} {pass.Value.Files} {pass.Value.LastEnded?.Nanoseconds ?? 0}\n"
-                )
+        var progress = Passes.Select(pass =>
+            FormattableString.Invariant(
+                $"progress {pass.Key} {pass.Value.Files} {pass.Value.LastEnded?.Nanoseconds ?? 0}\n"
             )
         );
+        return string.Concat(positions.Concat(progress));
+    }
 
     private ScanPlan WithProgress(string line) =>
         line.Split(' ') is ["progress", var name, var count, var end]

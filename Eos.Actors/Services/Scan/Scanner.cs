@@ -50,9 +50,6 @@ internal sealed class Scanner(
 
     public FilesystemProtocol.ScanProgress Progress => new(_doubts, _plan?.IsRunning(ScanKind.Versions) == true);
 
-    /// <summary>Whether the instance's format allows storing the progress along with the position.</summary>
-    public Func<bool> StoresProgress { get; init; } = () => true;
-
     private string PositionFile => Path.Combine(gate.Disk.Root, ".eosscan");
 
     /// <summary>
@@ -121,8 +118,7 @@ internal sealed class Scanner(
         gate.Disk.CheckLabel();
         try
         {
-            var text = _plan!.Write() + (StoresProgress() ? _plan.WriteProgress() : "");
-            gate.Disk.Volume.WriteFile(PositionFile, Encoding.ASCII.GetBytes(text));
+            gate.Disk.Volume.WriteFile(PositionFile, Encoding.ASCII.GetBytes(_plan!.Write()));
             _stored = clock.Now;
         }
         catch (Exception failure) when (DiskFault.Covers(failure))

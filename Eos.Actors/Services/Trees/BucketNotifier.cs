@@ -1,7 +1,6 @@
 using System.Globalization;
 using Eos.Api;
 using Eos.Client;
-using Eos.Journal;
 using Eos.Kernel;
 using Eos.Operations;
 
@@ -99,10 +98,9 @@ internal sealed class BucketNotifier(TreeDependencies dependencies, DirectoryId 
     {
         var all = _senders.ToDictionary(one => one.Key, one => one.Value.Status);
         var failing = all.Values.Where(one => one.FailingSince > 0).MinBy(one => one.FailingSince);
-        var hasOwnCursors = all.Count > 1 && KvGroup.Get(dependencies.Node.System).Format() >= Levels.TakeoverFormat;
         return new(all.Values.Select(one => one.Cursor).MinBy(PositionOf) ?? _head!)
         {
-            Webhooks = hasOwnCursors ? all.ToDictionary(one => one.Key, one => one.Value.Cursor) : null,
+            Webhooks = all.Count > 1 ? all.ToDictionary(one => one.Key, one => one.Value.Cursor) : null,
             Error = failing?.Error ?? "",
             FailingSince = failing?.FailingSince ?? 0,
             LostAt = all.Values.Append(stored).Max(one => one.LostAt),

@@ -40,16 +40,10 @@ internal sealed class HistoryAccountant(TreeDependencies dependencies, Directory
     /// <summary>Removes the charges and the report of a tree whose snapshots are being disabled.</summary>
     public async Task ClearAsync(CancellationToken cancel)
     {
-        if (!await IsSupportedAsync(cancel))
-            return;
-
         var census = new HistoryCensus(allowance: null, charged: null, dependencies.Now);
         while (await RunStepAsync(census, cancel) is null) { }
         await dependencies.DeleteAllAsync(TreeRows.Index, ReportKey);
     }
-
-    private Task<bool> IsSupportedAsync(CancellationToken cancel) =>
-        dependencies.HasFormatAsync(Levels.SnapshotSpaceFormat, cancel);
 
     private Task<HistoryReport?> RunStepAsync(HistoryCensus census, CancellationToken cancel) =>
         dependencies.RunAsync(steps => census.StepAsync(steps.HistoryMeter(mark)), cancel);
@@ -58,7 +52,7 @@ internal sealed class HistoryAccountant(TreeDependencies dependencies, Directory
     {
         var now = dependencies.Now;
         var hasNewAllowance = _settings?.Allowance != tree.Allowance;
-        if ((_pacer.IsPaused(now) && !hasNewAllowance) || !await IsSupportedAsync(cancel))
+        if (_pacer.IsPaused(now) && !hasNewAllowance)
             return null;
 
         if (_settings != (tree.LastEpoch, tree.Removals, tree.Allowance))

@@ -44,9 +44,6 @@ internal sealed class Mirror(TreeDependencies dependencies, DirectoryId top, Tre
     public async Task<TimeSpan> RunRoundAsync(CancellationToken cancel)
     {
         _progress ??= await MirrorProgress.OpenAsync(dependencies, top, settings.Number);
-        Progress.HasDetails =
-            Progress.HasDetails
-            || await dependencies.RunAsync(steps => Task.FromResult(steps.Format), cancel) >= Levels.TakeoverFormat;
         try
         {
             await Kept.MeasureAsync(cancel);

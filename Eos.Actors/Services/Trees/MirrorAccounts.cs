@@ -67,7 +67,7 @@ internal sealed class MirrorAccounts(
         }
 
         var follows = isFollowing && settings.FollowsAccounts;
-        if (source.Site is { } site && progress.HasDetails)
+        if (source.Site is { } site)
             await StoreAsync(site, follows, cancel);
         else
             progress.ChangeDetails(details =>

@@ -26,9 +26,6 @@ internal sealed class MirrorProgress(TreeDependencies dependencies, DirectoryId 
 
     public MirrorDetails Details => Status.Details ?? new();
 
-    /// <summary>Whether the instance's format allows storing <see cref="Details"/>.</summary>
-    public bool HasDetails { get; set; }
-
     public List<TreeName> Failures => [.. _failures.Where(one => one.Value != Waits).Select(one => one.Key)];
 
     public ICollection<TreeName> Waiting => _waitingSince.Keys;
@@ -85,10 +82,9 @@ internal sealed class MirrorProgress(TreeDependencies dependencies, DirectoryId 
     public async Task SaveAsync(string? error = null)
     {
         var errors = _failures.Values.Where(text => text != Waits).ToList();
-        var warning = HasDetails ? null : Details.Warnings().Select(one => $"it {one.Text}").FirstOrDefault();
         ChangeDetails(details => details with { Waiting = (ulong)_waitingSince.Count });
-        Change(now => now with { Failed = (ulong)errors.Count, Error = error ?? errors.FirstOrDefault(warning ?? "") });
-        var status = HasDetails ? Status : Status with { Details = null };
+        Change(now => now with { Failed = (ulong)errors.Count, Error = error ?? errors.FirstOrDefault("") });
+        var status = Status;
         if (status == _stored)
             return;
         await dependencies.WriteAsync(TreeDependencies.Set(TreeRows.Key(top, TreeRows.Mirror), status));

@@ -71,9 +71,6 @@ internal sealed class TreeDependencies(ServiceParts node, KvClient store, ulong 
         };
     }
 
-    public Task<bool> HasFormatAsync(int format, CancellationToken cancel) =>
-        RunAsync(steps => Task.FromResult(steps.Format >= format), cancel);
-
     /// <summary>Changes a tree's settings, unless the tree was replaced. A null result removes them.</summary>
     public Task ChangeAsync(
         DirectoryId top,

@@ -140,10 +140,7 @@ internal sealed class TreeSnapshotWorker(TreeDependencies dependencies, Director
             : await dependencies.ReadAsync<MirrorStatus>(TreeRows.Key(new(tree.Top), TreeRows.Mirror));
         if (Create(dependencies.Instance).Refusal is null)
             await dependencies.ChangeInstanceAsync(Create, cancel);
-        else if (
-            Skip(dependencies.Instance) != Revision.None
-            && await dependencies.HasFormatAsync(Levels.SnapshotSpaceFormat, cancel)
-        )
+        else if (Skip(dependencies.Instance) != Revision.None)
             await dependencies.ChangeInstanceAsync(Skip, cancel);
 
         Revision Skip(InstanceState now) => TreeSnapshotChanges.SkipIfFull(now, mark, time, held);

@@ -33,7 +33,6 @@ public sealed class MemberChangeTests : IAsyncLifetime
         var rows = new GroupRows(_store[0].Client);
         _members = new GroupMembers(rows, _store[0].System.ActorOf(Props.Create(() => new Leader(this))), 3, Roster);
         _requests = new RejoinRequests(rows);
-        await SetFormatAsync(Levels.MemberPlansFormat);
     }
 
     public async Task DisposeAsync() => await _store.DisposeAsync();
@@ -114,26 +113,6 @@ public sealed class MemberChangeTests : IAsyncLifetime
         await SettleAsync();
         Assert.Equal(3, _group.Voters.Count);
     }
-
-    [Fact]
-    public async Task Swaps_and_rejoins_store_no_plans_before_the_upgrade_is_finished()
-    {
-        await SetFormatAsync(Levels.MemberPlansFormat - 1);
-        _group = _group with { Observers = [new("a:4"), new("b:1")] };
-        await _members.NominateAsync("b:1");
-        await InterruptAsync((Change.Promote, IsApplied: false));
-        Assert.Equal("b:1", Assert.Single(await _members.ReadCandidatesAsync()).Key);
-
-        await SettleAsync();
-        Assert.Equal("a:2", Assert.Single(await _members.ReadCandidatesAsync()).Key);
-
-        await _requests.AskAsync(new("a:4"));
-        await InterruptAsync((Change.Remove, IsApplied: false));
-        Assert.Equal("asked", Assert.Single(await _requests.ReadAsync()).Row);
-    }
-
-    private Task SetFormatAsync(int format) =>
-        new GroupRows(_store[0].Client).SetAsync(Eos.Kv.SystemConfiguration.FormatKey, $"{format}");
 
     private static IEnumerable<(Change, bool)> Interruptions(params Change[] changes) =>
         changes.SelectMany(change => new[] { (change, false), (change, true) });

@@ -64,14 +64,13 @@ public sealed class RaftJournalTests
     }
 
     [Theory]
-    [InlineData(6)]
+    [InlineData(0)]
     [InlineData(7)]
     public async Task An_empty_journal_of_a_shard_is_claimed_only_by_its_first_write(int formatOfStore)
     {
         await using var nodes = await KvNodes.Start(members: 1, hocon: LongSession);
         var group = nodes[0].Group;
         group.FenceBy(_ => "shard-1");
-        group.Format = () => Levels.DeferredEventsFormat;
         var format = ImmutableSortedDictionary<string, string?>.Empty.Add(
             SystemConfiguration.FormatKey,
             $"{formatOfStore}"

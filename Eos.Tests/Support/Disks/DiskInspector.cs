@@ -1,3 +1,5 @@
+using Akka.Actor;
+using Akka.Configuration;
 using Eos.Fst;
 using Eos.Kernel;
 
@@ -13,12 +15,23 @@ internal static class DiskInspector
     public static PackedDisk Of(string root, IVolume? volume = null) =>
         new(
             new FolderDisk(root) { Volume = new Unindexed(volume ?? LocalVolume.Instance) },
-            () => 0,
+            itemBytes: 0,
             PackLimits.Default
         );
 
-    /// <summary>Makes the node store small files as ordinary files, which tests can access directly.</summary>
-    public static EosHandles WithoutPacks(this EosHandles node) => node with { Format = () => Levels.PacksFormat - 1 };
+    /// <summary>Starts a filesystem that stores small files as ordinary files, which tests can access.</summary>
+    public static EosFilesystem StartWithoutPacks(
+        ActorSystem system,
+        EosHandles handles,
+        FstProtocol.FsIdentity identity,
+        FstProtocol.ConfigStatus status,
+        IDisk disk
+    )
+    {
+        var config = ConfigurationFactory.ParseString("eos.fst.pack-up-to = 0").WithFallback(system.Settings.Config);
+        var settings = FilesystemSettings.From(new Eos.Kernel.Settings(config, "eos.fst"));
+        return FilesystemStart.Run(system, handles, identity, status, disk, settings, clock: null);
+    }
 
     /// <summary>Returns the unverified bytes of a committed replica or stripe, or null if there is none.</summary>
     public static byte[]? BytesOf(string root, FileId file) => BytesOf(Of(root), file);

@@ -17,8 +17,6 @@ internal sealed class PackBench : IDisposable
 
     public IVolume Volume { get; set; } = new Unsynced();
 
-    public bool ChecksumsIndex { get; set; } = true;
-
     public IDisk Disk => _disk!;
 
     public string Folder => _folder.Of(PackFiles.FolderName);
@@ -40,14 +38,32 @@ internal sealed class PackBench : IDisposable
     public void Attach()
     {
         Stop();
-        _disk = new PackedDisk(new FolderDisk(_folder.Path) { Volume = Volume }, () => ItemBytes, Limits)
-        {
-            ChecksumsIndex = () => ChecksumsIndex,
-        };
+        _disk = new PackedDisk(new FolderDisk(_folder.Path) { Volume = Volume }, ItemBytes, Limits);
         Disk.Attach(new FsId(1), "uuid", labelled: false);
     }
 
     public void Stop() => _disk?.Dispose();
+
+    /// <summary>Rewrites the index of the stopped disk in format 4, which has no checksums, digest or tags.</summary>
+    public void RemoveIndexChecksums()
+    {
+        List<(long Key, byte[]? Value)> rows;
+        using (var file = new PackIndexFile(LocalVolume.Instance, Index))
+        {
+            var summary = PackRows.Summary.Decode(file.Open()!) with { Digest = null };
+            rows = [(long.MinValue, null), (0, PackRows.Summary.Encode(summary))];
+            for (var after = long.MinValue; file.Read(after, long.MaxValue) is [.., var last] page; after = last.Key)
+                rows.AddRange(
+                    page.Where(row => row.Key != 0)
+                        .Select(row => (row.Key, row.Key > 0 ? row.Value : WithoutTag(row.Value)))
+                );
+        }
+        using var index = SqliteRowFile.Open(Index, creates: false);
+        index.Write(rows);
+
+        static byte[]? WithoutTag(byte[] use) =>
+            PackRows.Use.Encode(PackRows.Use.Decode(use) with { Tag = 0, Frames = 0 });
+    }
 
     /// <summary>Stores a new file, or replaces a file's contents as a conversion does.</summary>
     public void Store(int size, FileId? replaced = null)

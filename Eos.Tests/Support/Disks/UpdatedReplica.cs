@@ -54,7 +54,7 @@ internal sealed class UpdatedReplica
         if (cutsPower)
             Device.CutPower();
         Volume = new SimVolume(Device, () => Volume!.IsDead = true);
-        Disk = new FolderDisk(SimDisk.Root) { Volume = Volume, JournalsUpdates = () => true };
+        Disk = new FolderDisk(SimDisk.Root) { Volume = Volume };
     }
 
     /// <summary>Stores the committed version again, as a repair from another replica does.</summary>

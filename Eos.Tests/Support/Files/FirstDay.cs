@@ -70,11 +70,10 @@ internal static class FirstDay
         var user = new QuotaSubject(QuotaKind.User, User);
         eos.Tell(new QuotaProtocol.SetQuota(home, call, user, 1ul << 36, null, false) { Enforces = true });
 
-        // The simulated filesystems delete the replicas, and the format is the current one.
+        // The simulated filesystems delete the replicas.
         var deleting = eos.Deleting;
         var snapshots = new SnapshotsInMemory(eos, Tree);
         eos.Deleting = deleting;
-        eos.Format = Kernel.Levels.Current.Formats.Highest;
         snapshots.Enable().Create("first");
         eos.ClearPathCache();
         return snapshots;

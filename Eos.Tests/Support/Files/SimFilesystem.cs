@@ -38,14 +38,9 @@ internal sealed class SimFilesystem : IFilesystemGate
         _incarnation = (ulong)world.Eos.Now.Nanoseconds;
         _state = FilesystemState.Empty with { Memory = node.Memory };
         _lane = new SimLane(world.Loop);
-        Disk = new PackedDisk(
-            new FolderDisk(SimDisk.Root) { Volume = volume, JournalsUpdates = () => true },
-            () => world.ItemBytes,
-            SmallPacks
-        );
+        Disk = new PackedDisk(new FolderDisk(SimDisk.Root) { Volume = volume }, world.ItemBytes, SmallPacks);
         _restorer = new SimRestorer(world, this);
-        Disk.Offers!.AreEnabled = () => true;
-        Disk.Offers.CopiedBytes = SimInode.PageSize;
+        Disk.Offers!.CopiedBytes = SimInode.PageSize;
     }
 
     public FsId Id => _node.Id;

@@ -35,8 +35,6 @@ public sealed class DirectoryModel
     public DirectoryState State => _directory.State;
     public List<IEvent> Journal => _directory.Journal;
 
-    public int Format { get; set; } = Levels.Current.Formats.Highest;
-
     /// <summary>The directory's index rows.</summary>
     public IndexInMemory Rows { get; } = new();
 
@@ -65,7 +63,7 @@ public sealed class DirectoryModel
 
     public Call Call(Caller? caller = null) => new(new OpId(Client, ++_number), 0, caller ?? Caller.Root);
 
-    public Decision Tell(object message) => _directory.Tell(message, new Facts(Now, Settings) { Format = Format });
+    public Decision Tell(object message) => _directory.Tell(message, new Facts(Now, Settings));
 
     /// <inheritdoc cref="DirectoryInMemory.Damage"/>
     public void Damage(Func<DirectoryState, DirectoryState> damage) => _directory.Damage(damage);

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Identity;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Operations;
 using static Eos.Gateway.GatewayProtocol;
@@ -92,8 +93,19 @@ internal sealed class LabInMemory
     }
 
     /// <summary>Removes a file or tree, and returns its restore key.</summary>
-    public string Remove(uint uid, string path) =>
-        Assert.IsType<TreeDone>(Eos.Do(head => new RemoveTree(head, path), uid)).RestoreKey;
+    /// <param name="toOwnersBin">True to store the entry as format 5 did, whose bins ignored teams and homes.</param>
+    public string Remove(uint uid, string path, bool toOwnersBin = false)
+    {
+        var state = Eos.Instance.State;
+        if (toOwnersBin)
+            Eos.SeenInstance = state with
+            {
+                Sections = state.Sections.RemoveRange(state.Sections.Keys.Where(InstanceState.IsAccountSection)),
+            };
+        var answer = Eos.Do(head => new RemoveTree(head, path), uid);
+        Eos.SeenInstance = null;
+        return Assert.IsType<TreeDone>(answer).RestoreKey;
+    }
 
     public bool Reads(uint uid, string path) => Eos.Do(head => new OpenRead(head, path), uid) is not Refused;
 

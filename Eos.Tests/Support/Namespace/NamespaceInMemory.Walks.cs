@@ -45,8 +45,11 @@ public sealed partial class NamespaceInMemory
 
     internal Eos.Instance.DeletionGate DeletionGate { get; } = new();
 
-    /// <summary>The storage format, or null for an instance without a roster.</summary>
-    public int? Format { get; set; }
+    /// <summary>False for an embedded instance.</summary>
+    public bool HasRoster { get; set; }
+
+    /// <summary>A configuration that operations see instead of the stored one, or null.</summary>
+    public Eos.Instance.InstanceState? SeenInstance { get; set; }
 
     internal Eos.Traffic.TrafficMeter? Traffic { get; set; }
 
@@ -56,12 +59,12 @@ public sealed partial class NamespaceInMemory
             SigningKeys = () => new CapabilityKeys(Key, null),
             OwnIds = _ownIds,
             IsLearning = IsLearning,
-            Instance = () => Instance.State,
+            Instance = () => SeenInstance ?? Instance.State,
             Users = () => Users.With(AccountTable.Of(Instance.State)),
             Locations = _locations,
             Deletion = DeletionGate,
             Traffic = Traffic,
-            Roster = () => Format is { } format ? new(0, [], []) { Format = format } : null,
+            Roster = () => HasRoster ? new(0, [], []) { Format = Levels.Current.Formats.Highest } : null,
         };
 
     /// <summary>Overrides the gateway's default settings with the given HOCON.</summary>

@@ -203,7 +203,6 @@ public sealed partial class NamespaceInMemory : IClock
         var facts = new Facts(Now, DirectoryModel.Settings)
         {
             DeletionPause = DeletionGate.PauseAt(Now),
-            Format = Format ?? Levels.Current.Formats.Highest,
             Uptime = Uptime,
         };
         var decision = Activate(id).Tell(message, facts);

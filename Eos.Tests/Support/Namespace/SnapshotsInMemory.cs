@@ -22,7 +22,7 @@ internal sealed class SnapshotsInMemory
     public SnapshotsInMemory(NamespaceInMemory eos, string top)
     {
         (Eos, _top) = (eos, top);
-        eos.Format = Levels.Current.Formats.Highest;
+        eos.HasRoster = true;
         Top = new(Assert.IsType<Status>(eos.Do(head => new Stat(head, top))).Entry.Id);
         eos.Deleting = _drops.Add;
         eos.BeforeMessage = message =>

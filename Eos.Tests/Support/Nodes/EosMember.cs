@@ -55,9 +55,9 @@ public sealed class EosMember : IAsyncDisposable
             group,
             "here"
         );
-        filesystem = EosNode.StartFilesystem(
+        filesystem = DiskInspector.StartWithoutPacks(
             system,
-            eos.WithoutPacks(),
+            eos,
             identity,
             FstProtocol.ConfigStatus.ReadWrite,
             new FolderDisk(member._mount)

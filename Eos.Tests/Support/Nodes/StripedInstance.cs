@@ -148,7 +148,7 @@ public sealed class StripedInstance : IAsyncDisposable
             "here"
         );
         var status = FstProtocol.ConfigStatus.ReadWrite;
-        filesystem = EosNode.StartFilesystem(_cluster[0], eos.WithoutPacks(), identity, status, new FolderDisk(mount));
+        filesystem = DiskInspector.StartWithoutPacks(_cluster[0], eos, identity, status, new FolderDisk(mount));
         _actors[id] = filesystem.Actor;
     }
 

@@ -205,7 +205,7 @@ public class ServiceInstance : IAsyncLifetime
 
     internal int NodeOf(FsId fs) => _filesystems[fs].Node;
 
-    /// <param name="hasPacks">False to store small files individually, as older versions do.</param>
+    /// <param name="hasPacks">False to store small files individually.</param>
     internal async Task<FsId> AddFilesystemAsync(string space, int group, int node, string geotag, bool hasPacks)
     {
         while (_servers.Count <= node)
@@ -245,13 +245,11 @@ public class ServiceInstance : IAsyncLifetime
             $"{space}.{group}",
             geotag
         );
-        var filesystem = EosNode.StartFilesystem(
-            System,
-            hasPacks ? _eos : _eos.WithoutPacks(),
-            identity,
-            FstProtocol.ConfigStatus.ReadWrite,
-            new FolderDisk(mount) { Volume = volume }
-        );
+        var status = FstProtocol.ConfigStatus.ReadWrite;
+        var disk = new FolderDisk(mount) { Volume = volume };
+        var filesystem = hasPacks
+            ? EosNode.StartFilesystem(System, _eos, identity, status, disk)
+            : DiskInspector.StartWithoutPacks(System, _eos, identity, status, disk);
         _filesystems[id] = (filesystem, node, volume);
         return id;
     }

@@ -129,15 +129,13 @@ public sealed class AccountRemovalTests
     }
 
     [Theory]
-    [InlineData("--to=ann", 6, Errno.Invalid)]
-    [InlineData("--to=lab", 6, Errno.Invalid)]
-    [InlineData("--to=bob --archive", 6, Errno.Invalid)]
-    [InlineData("--to=cem", 6, Errno.Exists)]
-    [InlineData("--to=bob", 5, Errno.NotSupported)]
-    public void A_refused_handover_keeps_the_user(string options, int format, Errno expected)
+    [InlineData("--to=ann", Errno.Invalid)]
+    [InlineData("--to=lab", Errno.Invalid)]
+    [InlineData("--to=bob --archive", Errno.Invalid)]
+    [InlineData("--to=cem", Errno.Exists)]
+    public void A_refused_handover_keeps_the_user(string options, Errno expected)
     {
         _lab.Mkdir(Cem, $"{Homes}/cem/from-ann");
-        Memory.Format = format;
 
         Assert.Equal(expected, _lab.Fails(Root, $"user rm ann {options}"));
 

@@ -17,17 +17,16 @@ public sealed class TeamBinTests
     private NamespaceInMemory Memory => _lab.Eos;
 
     [Theory]
-    [InlineData(5)]
-    [InlineData(6)]
-    public void A_former_member_cannot_list_restore_or_purge_her_folder(int format)
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_former_member_cannot_list_restore_or_purge_her_folder(bool isOld)
     {
-        Memory.Format = format;
         _lab.Mkdir(Ann, $"{Lab}/d");
         _lab.Put(Bob, $"{Lab}/d/work");
         _lab.Run(Root, "team leave lab ann");
-        var key = _lab.Remove(Bob, $"{Lab}/d");
+        var key = _lab.Remove(Bob, $"{Lab}/d", isOld);
 
-        Assert.Equal([format == 5 ? $"uid:{Ann}" : $"gid:{Gid}"], Memory.Ls(Bin));
+        Assert.Equal([isOld ? $"uid:{Ann}" : $"gid:{Gid}"], Memory.Ls(Bin));
         Assert.Empty(_lab.Listed(Ann));
         Assert.Equal(Errno.NotPermitted, _lab.Fails(Ann, "recycle ls --team=lab"));
         Assert.Equal(Errno.NotPermitted, _lab.Fails(Ann, $"recycle restore {key}"));
@@ -198,17 +197,16 @@ public sealed class TeamBinTests
     }
 
     [Theory]
-    [InlineData(5)]
-    [InlineData(6)]
-    public void The_owner_of_a_home_and_the_deleter_restore_what_a_guest_deleted(int format)
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_owner_of_a_home_and_the_deleter_restore_what_a_guest_deleted(bool isOld)
     {
-        Memory.Format = format;
         Memory.Must(h => new EditAcl(h, Home, $"u:{Bob}=rwx", false, null));
         _lab.Put(Bob, $"{Home}/f");
         _lab.Put(Ann, $"{Home}/g");
         _lab.Put(Ann, $"{Home}/h");
-        var (his, hers) = (_lab.Remove(Bob, $"{Home}/f"), _lab.Remove(Bob, $"{Home}/g"));
-        var unrelated = _lab.Remove(Ann, $"{Home}/h");
+        var (his, hers) = (_lab.Remove(Bob, $"{Home}/f", isOld), _lab.Remove(Bob, $"{Home}/g", isOld));
+        var unrelated = _lab.Remove(Ann, $"{Home}/h", isOld);
         _lab.Run(Bob, "recycle purge");
 
         Assert.Equal([$"{Home}/f", $"{Home}/g"], _lab.Listed(Bob, "--home=ann"));
@@ -222,17 +220,14 @@ public sealed class TeamBinTests
     [Fact]
     public void Old_entries_move_to_the_bin_of_the_team_after_the_upgrade_and_expire_on_time()
     {
-        Memory.Format = 5;
         _lab.Mkdir(Ann, $"{Lab}/closed", "700");
         foreach (var path in new[] { $"{Lab}/f", $"{Lab}/closed/f", $"{Home}/f" })
         {
             _lab.Put(Ann, path);
-            _lab.Remove(Ann, path);
+            _lab.Remove(Ann, path, toOwnersBin: true);
         }
-        Assert.IsType<Done>(_lab.Sort());
         Assert.Equal([$"uid:{Ann}"], Memory.Ls(Bin));
 
-        Memory.Format = 6;
         Memory.Now += TimeSpan.FromDays(179);
         Assert.IsType<Report>(_lab.Sort());
         _lab.Run(Root, "recycle clean");
@@ -245,21 +240,19 @@ public sealed class TeamBinTests
     }
 
     [Theory]
-    [InlineData(5, "")]
-    [InlineData(6, "")]
-    [InlineData(6, " --gid=70003 --directory=/eos/dev/teams/other")]
-    public void A_new_team_with_an_old_name_or_gid_has_no_access_to_the_old_bin(int format, string options)
+    [InlineData(true, "")]
+    [InlineData(false, "")]
+    [InlineData(false, " --gid=70003 --directory=/eos/dev/teams/other")]
+    public void A_new_team_with_an_old_name_or_gid_has_no_access_to_the_old_bin(bool isOld, string options)
     {
-        Memory.Format = format;
         _lab.Put(Ann, $"{Lab}/f");
-        var key = _lab.Remove(Ann, $"{Lab}/f");
+        var key = _lab.Remove(Ann, $"{Lab}/f", isOld);
         _lab.Run(Root, "team rm lab");
         Assert.Empty(_lab.Listed(Ann));
         Memory.Must(h => new Rename(h, Lab, "/eos/dev/old", false));
         Memory.Now += TimeSpan.FromSeconds(5);
 
         _lab.Run(Root, $"team add lab cem --reuse-name{options}");
-        Memory.Format = 6;
         _lab.Sort();
 
         Assert.Empty(_lab.Listed(Cem));
@@ -290,7 +283,7 @@ public sealed class TeamBinTests
         Seeds.ForAll(10, random =>
         {
             var lab = new LabInMemory();
-            lab.Eos.Format = 5;
+            var isOld = true;
             HashSet<uint> members = [Ann, Bob];
             var deleted = new SortedDictionary<string, string>(StringComparer.Ordinal);
             for (var step = 0; step < 40; step++)
@@ -301,7 +294,7 @@ public sealed class TeamBinTests
                 {
                     case < 3 when members.Contains(user):
                         lab.Put(user, path, random.Next(2) == 0 ? "600" : null);
-                        deleted[path] = lab.Remove(members.ElementAt(random.Next(members.Count)), path);
+                        deleted[path] = lab.Remove(members.ElementAt(random.Next(members.Count)), path, isOld);
                         break;
                     case 3:
                         lab.Run(Root, $"team {(members.Contains(user) ? "leave" : "join")} lab {user}");
@@ -317,7 +310,7 @@ public sealed class TeamBinTests
                             deleted.Remove(restored);
                         break;
                     case 6 when step > 15:
-                        lab.Eos.Format = 6;
+                        isOld = false;
                         lab.Sort();
                         break;
                 }

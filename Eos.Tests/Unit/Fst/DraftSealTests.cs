@@ -15,7 +15,6 @@ public sealed class DraftSealTests
     public void Sealing_leaves_space_for_the_commit(int free, bool isSealed)
     {
         var replica = new UpdatedReplica(1, 1);
-        replica.Disk.Offers.AreEnabled = () => true;
         var store = new FolderDraftStore(replica.Disk) { IsAttached = true };
         using var draft = Draft.Create(store, "draft", "capability", default, Instant.Epoch);
         draft.Write(new byte[Half], Half, Instant.Epoch);

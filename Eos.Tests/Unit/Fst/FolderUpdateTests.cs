@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Fst;
 
-/// <summary>Tests in-place replica updates, with a byte array as the reference model.</summary>
+/// <summary>Tests replica updates that use part files, with a byte array as the reference model.</summary>
 public sealed class FolderUpdateTests : IDisposable
 {
     private const int Block = BlockTable.UsualBlockSize;
@@ -31,7 +31,7 @@ public sealed class FolderUpdateTests : IDisposable
         {
             var updated = _bytes;
             var record = Next(type);
-            using (var update = _disk.BeginUpdate(record, OpenOf(_generation - 1)))
+            using (var update = Begin(record, OpenOf(_generation - 1)))
             {
                 for (var change = 0; change < 4; change++)
                     updated = Change(update, updated, random);
@@ -79,7 +79,7 @@ public sealed class FolderUpdateTests : IDisposable
     public void An_abandoned_update_leaves_the_file_unchanged()
     {
         Upload(Bytes(new Random(2), 1000), ChecksumType.Adler32);
-        using (var update = _disk.BeginUpdate(Next(ChecksumType.Adler32), OpenOf(0)))
+        using (var update = Begin(Next(ChecksumType.Adler32), OpenOf(0)))
             update.Write("xxx"u8, 10);
         Assert.Equal(2, _folder.Files().Length);
         Assert.Equal(_bytes, Stored(0));
@@ -97,7 +97,7 @@ public sealed class FolderUpdateTests : IDisposable
     {
         Upload(Bytes(new Random(5), 2 * Block), ChecksumType.Adler32);
         var record = Next(ChecksumType.Adler32);
-        using var update = _disk.BeginUpdate(record, OpenOf(0));
+        using var update = Begin(record, OpenOf(0));
         _disk.Headroom = ulong.MaxValue;
         Assert.Equal(Errno.NoSpace, Assert.Throws<DiskFault>(() => update.Write("x"u8, Block + 5)).Why);
 
@@ -111,7 +111,7 @@ public sealed class FolderUpdateTests : IDisposable
     public void Space_for_merging_is_reserved_only_for_blocks_that_the_replica_does_not_store_yet()
     {
         Upload(Bytes(new Random(6), 2 * Block), ChecksumType.Adler32);
-        using var update = _disk.BeginUpdate(Next(ChecksumType.Adler32), OpenOf(0));
+        using var update = Begin(Next(ChecksumType.Adler32), OpenOf(0));
         update.Write("x"u8, 5);
         Assert.DoesNotContain(".room", _folder.Files().Select(Path.GetExtension));
 
@@ -159,7 +159,7 @@ public sealed class FolderUpdateTests : IDisposable
         Checksum Commit(Action<IUpdate> change)
         {
             var record = Next(type);
-            using var update = _disk.BeginUpdate(record, OpenOf(_generation - 1));
+            using var update = Begin(record, OpenOf(_generation - 1));
             change(update);
             update.Complete(record with { Size = (ulong)update.Length, Checksum = update.Sum() });
             _disk.Keep(File, record.Open);
@@ -175,7 +175,7 @@ public sealed class FolderUpdateTests : IDisposable
         Upload([], type);
         Update(update => update.SetLength(4 * Block));
         _disk.Keep(File, OpenOf(1));
-        using var update = _disk.BeginUpdate(Next(type), OpenOf(1));
+        using var update = Begin(Next(type), OpenOf(1));
 
         Assert.Equal(Errno.FileTooLarge, Assert.Throws<DiskFault>(() => update.SetLength(limit + Block)).Why);
         Assert.Equal(Errno.FileTooLarge, Assert.Throws<DiskFault>(() => update.Write("x"u8, 1L << 40)).Why);
@@ -231,17 +231,26 @@ public sealed class FolderUpdateTests : IDisposable
         }
         _disk.Keep(File, record.Open);
         _generation = 1;
-        using var update = _disk.BeginUpdate(RecordOf(1, ChecksumType.Crc32), OpenOf(0));
+        using var update = Begin(RecordOf(1, ChecksumType.Crc32), OpenOf(0));
         update.Write(new byte[4096], 20 * Block);
         Assert.Equal([(20L * Block, Block)], update.Changes);
         var part = new FileInfo(Directory.GetFiles(_folder.Path, "*.part", SearchOption.AllDirectories).Single());
         Assert.InRange(part.Length, 1, 21 * Block);
     }
 
+    /// <summary>Begins an update while another one has the record's journal.</summary>
+    private IUpdate Begin(ReplicaRecord next, OpenId basis)
+    {
+        var other = _disk.Journals.TryClaim(File, OpenOf(1000), basis)!;
+        var update = _disk.BeginUpdate(next, basis);
+        _disk.Journals.Release(File, other, isComplete: false);
+        return update;
+    }
+
     private byte[] Update(Action<IUpdate> change)
     {
         var record = Next(ChecksumType.Adler32);
-        using var update = _disk.BeginUpdate(record, OpenOf(_generation - 1));
+        using var update = Begin(record, OpenOf(_generation - 1));
         change(update);
         var bytes = ReadAll(update.Length, update.Read);
         update.Complete(record with { Size = (ulong)update.Length, Checksum = update.Sum() });

@@ -211,17 +211,6 @@ public sealed class JournaledUpdateTests
         Assert.InRange(_replica.RecordFile.Space, 0, 16 << 10);
     }
 
-    [Fact]
-    public void Before_the_format_allows_journals_an_update_leaves_a_record_that_older_releases_read()
-    {
-        _replica.Disk.JournalsUpdates = () => false;
-
-        _replica.Update(Write(Size, 100));
-
-        var stored = ReplicaRecordWire.Read(_replica.Volume.ReadFile(_replica.Disk.Paths.RecordPath(Id))!);
-        Assert.Equal(_replica.Committed.Open, stored?.Open);
-    }
-
     private static FileChange RandomChange(Random random, int length)
     {
         var at = random.Next(4) switch

@@ -50,7 +50,7 @@ public sealed class LeftoverCopyTests : IDisposable
 
     private PackedDisk Start()
     {
-        var disk = new PackedDisk(new FolderDisk(_folder.Path), () => 64 << 10, PackLimits.Default);
+        var disk = new PackedDisk(new FolderDisk(_folder.Path), 64 << 10, PackLimits.Default);
         disk.Attach(new FsId(1), "uuid", labelled: false);
         return disk;
     }

@@ -62,15 +62,12 @@ public sealed class PackIndexDamageTests : IDisposable
     }
 
     [Fact]
-    public void An_index_keeps_its_format_until_the_upgrade_finishes_and_then_gets_checksums_in_place()
+    public void An_index_of_format_4_gets_checksums_in_place()
     {
-        _bench.ChecksumsIndex = false;
         Fill(1200);
+        _bench.RemoveIndexChecksums();
         Assert.Equal([ItemPlace.Bytes], RowLengths());
         _bench.Start();
-        _bench.Tend(10);
-
-        _bench.ChecksumsIndex = true;
         Assert.Equal(0, _bench.Tend(1));
         _bench.Delete([new FileId(5), new FileId(1100)]);
         _bench.Store(10);
@@ -88,10 +85,9 @@ public sealed class PackIndexDamageTests : IDisposable
     [Fact]
     public void A_row_that_was_damaged_before_the_upgrade_gets_no_checksum()
     {
-        _bench.ChecksumsIndex = false;
         Fill(20);
+        _bench.RemoveIndexChecksums();
         Run("UPDATE rows SET value = (SELECT value FROM rows WHERE key = 8) WHERE key = 7");
-        _bench.ChecksumsIndex = true;
         _bench.Attach();
 
         Assert.Equal(1, _bench.Tend(3));

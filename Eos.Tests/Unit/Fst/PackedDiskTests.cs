@@ -326,7 +326,7 @@ public sealed class PackedDiskTests : IDisposable
     {
         var disk = new PackedDisk(
             new FolderDisk(_folder.Path) { Volume = volume ?? LocalVolume.Instance },
-            () => 64 << 10,
+            64 << 10,
             limits
         );
         disk.Attach(new FsId(1), "uuid", labelled: false);

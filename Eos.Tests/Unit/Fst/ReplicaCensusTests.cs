@@ -102,7 +102,7 @@ public sealed class ReplicaCensusTests : IDisposable
 
     private PackedDisk Start()
     {
-        var disk = new PackedDisk(new FolderDisk(_folder.Path), () => ItemBytes, PackLimits.Default);
+        var disk = new PackedDisk(new FolderDisk(_folder.Path), ItemBytes, PackLimits.Default);
         disk.Attach(new FsId(1), "uuid", labelled: false);
         return disk;
     }

@@ -34,7 +34,7 @@ public sealed class ScannerTests : IScanNames, IDisposable
     public ScannerTests()
     {
         var folder = new FolderDisk(_folder.Path) { Volume = _volume };
-        _disk = new PackedDisk(folder, () => Capability.SmallBytes, new PackLimits(1 << 20));
+        _disk = new PackedDisk(folder, Capability.SmallBytes, new PackLimits(1 << 20));
         _disk.Attach(Fs, "uuid", labelled: false);
     }
 

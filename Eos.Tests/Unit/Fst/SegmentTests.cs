@@ -156,7 +156,7 @@ public sealed class SegmentTests : IDisposable
     public void Removed_segments_are_freed_although_the_packs_have_no_space()
     {
         var folder = new FolderDisk(_folder.Path) { Volume = new NoBallast() };
-        using var packed = new PackedDisk(folder, () => Block, new PackLimits(1 << 20));
+        using var packed = new PackedDisk(folder, Block, new PackLimits(1 << 20));
         packed.Attach(new(1), "uuid", labelled: false);
         using var upload = packed.Begin(Whole, Open, 1, ChecksumType.Adler32);
         upload.Write([1], 0);

@@ -143,19 +143,6 @@ public sealed class RosterVerbsTests
     public void Key_rotation_is_not_supported_in_an_instance_without_a_roster() =>
         Assert.Equal(Errno.NotSupported, _eos.Refusal(head => new Administer(head, "key", "rotate", [], NoOptions)));
 
-    [Fact]
-    public void The_lifecycle_switch_is_rejected_until_the_upgrade_is_finished()
-    {
-        var request = new Administer(_eos.Head(), "space", "config", ["default", "space.lifecycle=on"], NoOptions);
-        var root = VirtualIdentity.Nobody("localhost", "") with { Caller = Caller.Root };
-        var facts = new AdminFacts(request, root, _eos.Instance.State, _eos.View, _eos.Now, _eos.Settings);
-
-        var early = AdminTable.Decide(facts with { Format = Levels.TakeoverFormat - 1 });
-
-        Assert.Contains("needs 'eos upgrade finish' first", Assert.IsType<AdminVerdict.No>(early).Why.Text);
-        Assert.IsNotType<AdminVerdict.No>(AdminTable.Decide(facts));
-    }
-
     private static NodeInfo Info(int n, Levels? levels = null) =>
         new(new($"h{n}:2552", n), $"node{n}", "1", levels ?? Earlier)
         {

@@ -106,18 +106,6 @@ public sealed class BufferedWritesTests
     }
 
     [Fact]
-    public void An_expired_delegation_is_not_recalled_before_the_upgrade_has_finished()
-    {
-        Delegate("f");
-        Instance.Now += TimeSpan.FromHours(1);
-        var facts = Instance.Facts with { Roster = () => new(0, [], []) { Format = Levels.OpenStateFormat } };
-        var stat = new StatOperation(new Stat(Instance.Head(), $"{D}/f"), RecycleBin.Keeper, facts);
-
-        Assert.IsType<Status>(Instance.Do(stat.RunAsync));
-        Assert.False(IsRecalled("f"));
-    }
-
-    [Fact]
     public void The_listings_of_mounts_and_of_the_lifecycle_service_recall_nothing()
     {
         Delegate("f");

@@ -108,10 +108,8 @@ public sealed class LockDelegationTests
         Assert.False(TryDelegate(A, Low));
     }
 
-    [Theory]
-    [InlineData(6, @"^a:w:0:9:\d+$")]
-    [InlineData(7, @"^a:w:0:9223372036854775807:\d+:d$")]
-    public void Delegations_are_stored_from_format_7_on(int format, string stored)
+    [Fact]
+    public void A_delegation_is_stored_in_place_of_the_locks_that_it_covers()
     {
         var directory = Assert.IsType<DirectoryInformation>(_eos.Do(h => new Inform(h, D))).Directory.Id;
         var claim = new LockClaim(A, [Low], false) { Delegation = [Whole(Low)] };
@@ -122,11 +120,14 @@ public sealed class LockDelegationTests
             new(_inode),
             claim
         );
-        var context = new Facts(_eos.Now, DirectoryModel.Settings) { Format = format };
+        var context = new Facts(_eos.Now, DirectoryModel.Settings);
 
         var decision = RangeLockRules.Set(_eos.State(directory), command, context, (_, _) => []);
 
-        Assert.Matches(stored, Assert.IsType<PosixProtocol.LocksSet>(Assert.Single(decision.Events)).Locks);
+        Assert.Matches(
+            @"^a:w:0:9223372036854775807:\d+:d$",
+            Assert.IsType<PosixProtocol.LocksSet>(Assert.Single(decision.Events)).Locks
+        );
     }
 
     [Theory]

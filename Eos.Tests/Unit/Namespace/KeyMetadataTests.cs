@@ -1,7 +1,5 @@
 using Eos.Api;
 using Eos.Kernel;
-using Eos.Namespace;
-using Eos.Operations;
 using Eos.Tests.Support;
 using static Eos.Api.KeyProtocol;
 using static Eos.Gateway.GatewayProtocol;
@@ -50,22 +48,6 @@ public sealed class KeyMetadataTests
         Eos.Must(h => new ChangeAttributes(h, B, NoOptions.Add("sys.versioning", "2"), "", false));
         Eos.ClearPathCache();
         Assert.Equal(Errno.NotSupported, ErrorOf("f"));
-    }
-
-    [Fact]
-    public void Replacing_metadata_and_joining_files_are_rejected_under_the_previous_format()
-    {
-        _bucket.Put("f");
-        var (root, facts) = (RecycleBin.Keeper, Eos.Facts with { Roster = () => new(0, [], []) { Format = 4 } });
-        var change = new ChangeKeyOperation(new ChangeKey(Eos.Head(), _bucket.At("f"), Replace), root, facts);
-        var join = new OpenWrite(Eos.Head(), $"{B}/copy", 1 << 20, true, null) { Opening = Opening.Join };
-        Eos.BeforeMessage = message => Assert.IsNotType<KeyCommands.AlterKey>(message);
-
-        Assert.Equal(Errno.NotSupported, Assert.IsType<Refused>(Eos.Do(change.RunAsync)).Why);
-        Assert.Equal(
-            Errno.CrossDevice,
-            Assert.IsType<Refused>(Eos.Do(new OpenWriteOperation(join, root, facts).RunAsync)).Why
-        );
     }
 
     private Errno ErrorOf(string key, uint uid = BucketInMemory.Owner) =>

@@ -50,10 +50,6 @@ public sealed class TombstoneTests
     public void A_live_directory_is_not_buried() =>
         Assert.Empty(EventsOf(Removed with { Life = Life.Live }, FactsAfter(TombstoneRules.Delay)));
 
-    [Fact]
-    public void Nothing_is_stored_before_the_upgrade_is_finished() =>
-        Assert.Empty(EventsOf(Removed, FactsAfter(TombstoneRules.Delay) with { Format = Levels.TombstoneFormat - 1 }));
-
     private static Facts FactsAfter(TimeSpan time) => new(Instant.Epoch + time, DirectoryModel.Settings);
 
     private static ImmutableArray<IEvent> EventsOf(DirectoryState state, Facts facts) =>

@@ -1,7 +1,5 @@
-using Eos.Admin;
 using Eos.Api;
 using Eos.Fst;
-using Eos.Identity;
 using Eos.Kernel;
 using Eos.Tests.Support;
 using static Eos.Gateway.GatewayProtocol;
@@ -57,17 +55,6 @@ public sealed class AutoGroupTests
         Run(TurnOn);
         Run(command);
         Assert.Equal(group, Register(node, "new"));
-    }
-
-    [Fact]
-    public void The_switch_is_rejected_until_the_upgrade_is_finished()
-    {
-        var root = VirtualIdentity.Nobody("localhost", "") with { Caller = Caller.Root };
-        var facts = new AdminFacts(Parse(TurnOn), root, _eos.Instance.State, _eos.View, _eos.Now, _eos.Settings);
-
-        var early = AdminTable.Decide(facts with { Format = Levels.AutoGroupsFormat - 1 });
-
-        Assert.Contains("needs 'eos upgrade finish' first", Assert.IsType<AdminVerdict.No>(early).Why.Text);
     }
 
     [Theory]

@@ -64,9 +64,6 @@ public sealed class RecipientTests
         const string file = $"{Homes}/cem/f";
         _lab.Put(Cem, file);
         _lab.Run(Cem, $"share add {file} --with=lab");
-        Memory.Format = Levels.SharesFormat;
-        Assert.Equal(Errno.NotSupported, _lab.Fails(Bob, $"share leave {file}"));
-        Memory.Format = Levels.LeftSharesFormat;
 
         _lab.Run(Bob, $"share leave {file}");
 

@@ -18,7 +18,7 @@ public sealed class RestoredPrivacyTests
     public RestoredPrivacyTests()
     {
         _tree = new SnapshotsInMemory(Eos, "/eos/dev").Enable();
-        Eos.Format = null;
+        Eos.HasRoster = false;
         _lab.Mkdir(Ann, Top);
         _lab.Mkdir(Ann, Sub);
         _lab.Put(Ann, Doc);

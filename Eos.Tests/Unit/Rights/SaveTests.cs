@@ -1,5 +1,6 @@
 using Eos.Api;
 using Eos.Fst;
+using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Tests.Support;
@@ -102,9 +103,14 @@ public sealed class SaveTests
     [InlineData(true)]
     public void A_share_from_before_the_upgrade_survives_only_if_it_is_made_again(bool isRemoved)
     {
-        Eos.Format = Levels.SharesFormat;
-        _lab.Run(Ann, $"share add {Doc} --with=cem");
-        Eos.Format = null;
+        // Format 6 used the file's own id as its share id.
+        var id = Assert.IsType<FileInformation>(Eos.Do(h => new Inform(h, Doc))).File.Id.Value;
+        var call = new DirectoryProtocol.Call(Eos.Head().Op, 0, Caller.Root);
+        var attributes = NoOptions.Add(AttributeKeys.ShareId, $"{id}");
+        Eos.Tell(new DirectoryProtocol.SetAttributes(TopId, call, "doc", attributes, [], OnlyNew: true));
+        var share = new Share("old", Ann, new(IsFile: true, id), ShareKind.User, Cem, IsWritable: false, Expires: 0);
+        Eos.Instance.Set(ShareTable.Section, share.Id, share.Write());
+        Assert.True(_lab.Reads(Cem, Doc));
         if (isRemoved)
             _lab.Run(Ann, $"share rm {Doc}");
         _lab.Run(Ann, $"share add {Doc} --with={(isRemoved ? "cem" : "bob")}");
@@ -213,14 +219,12 @@ public sealed class SaveTests
         Assert.Equal(isShared, _lab.Reads(Cem, Doc));
     }
 
-    [Theory]
-    [InlineData(6, 0)]
-    [InlineData(7, 1)]
-    public void A_snapshot_lists_the_files_that_were_moved_in_only_from_format_7(int format, int arrivals)
+    [Fact]
+    public void A_directory_lists_the_files_that_were_moved_in()
     {
         Play(Ann, "put sub/new; mv sub/new new");
 
-        Assert.Equal(arrivals, SaveSteps.ForFormat(Eos.State(TopId), format).Saves.Arrivals.Length);
+        Assert.Single(Eos.State(TopId).Saves.Arrivals);
     }
 
     private void Repeat(int times, string steps)

@@ -199,12 +199,8 @@ public sealed class ShareLinkTests
     }
 
     [Fact]
-    public void Until_the_upgrade_is_finished_only_plain_links_are_stored()
+    public void A_plain_link_is_stored_without_the_fields_of_its_options()
     {
-        Eos.Format = Levels.LinkOptionsFormat - 1;
-
-        Assert.Equal(Errno.NotSupported, _lab.Fails(Ann, $"share add {Top} --upload=1M"));
-        Assert.Equal(Errno.NotSupported, _lab.Fails(Ann, $"share add {Top} --password={Hash}"));
         var code = Add($"{Top} --link");
 
         Assert.Equal(code, Resolve(code)["token"]);

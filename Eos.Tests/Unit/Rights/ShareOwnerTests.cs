@@ -63,12 +63,13 @@ public sealed class ShareOwnerTests
     [Fact]
     public void The_owner_can_only_delete_the_private_entries_that_a_recipient_made_before_the_upgrade()
     {
-        Eos.Format = Levels.SharesFormat;
         _lab.Mkdir(Cem, $"{Top}/closed", "700");
         _lab.Put(Cem, $"{Top}/closed/f");
         _lab.Put(Cem, $"{Top}/own", "600");
 
-        Eos.Format = null;
+        foreach (var name in new[] { "closed/f", "closed", "own" })
+            Eos.Must(h => new ChangeAttributes(h, $"{Top}/{name}", NoOptions, RecipientEntries.Key, false));
+        Eos.ClearPathCache();
         _lab.Put(Cem, $"{Top}/own");
 
         Assert.All([$"{Top}/closed/f", $"{Top}/own"], path =>

@@ -172,25 +172,6 @@ public sealed class TeamDirectoryTests
         Assert.Equal(Errno.AccessDenied, Eos.Refusal(h => new List(h, "/eos/dev/copy", "", true), Bob));
     }
 
-    [Fact]
-    public void No_mark_is_stored_before_format_6()
-    {
-        var home = Assert.IsType<DirectoryInformation>(Eos.Do(h => new Inform(h, $"{Homes}/ann"))).Directory.Id;
-        var make = new DirectoryProtocol.MakeChild(home, new(Eos.Head().Op, 0, new(Ann, Ann)), "new", new(999), null);
-
-        Assert.Equal(
-            [false, true],
-            new[] { 5, 6 }.Select(format =>
-                (
-                    (DirectoryProtocol.ChildMade)
-                        ChildRules
-                            .MakeChild(Eos.State(home), make, new(Eos.Now, DirectoryModel.Settings) { Format = format })
-                            .Reply!
-                ).Seed.Attributes.ContainsKey(PrivateEntries.InheritedKey)
-            )
-        );
-    }
-
     private Done Move(string from, string to) => Eos.Must(h => new Rename(h, from, to, false), Ann);
 
     private bool Uses(uint uid, string path) =>

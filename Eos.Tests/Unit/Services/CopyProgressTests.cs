@@ -36,7 +36,7 @@ public sealed class CopyProgressTests
         Assert.Equal(new ScanProgress(0, null), plan.ProgressOf(_ => true));
 
         plan = plan.End(ScanKind.Replicas, At(9)).Begin(ScanKind.Replicas, At(20)).Count(ScanKind.Replicas, 7);
-        plan = ScanPlan.Parse(plan.Write() + plan.WriteProgress());
+        plan = ScanPlan.Parse(plan.Write());
 
         Assert.Equal(new ScanProgress(7, At(5)), plan.ProgressOf(_ => true));
         Assert.Equal(new ScanProgress(7, At(9)), plan.ProgressOf(kind => kind == ScanKind.Replicas));
@@ -53,7 +53,7 @@ public sealed class CopyProgressTests
             plan = plan.IsRunning(kind)
                 ? plan.End(kind, At(step))
                 : plan.Begin(kind, At(step)).Count(kind, random.Next());
-            var text = plan.Write() + plan.WriteProgress();
+            var text = plan.Write();
 
             Assert.Equal(plan.Passes, ScanPlan.Parse(text).Passes);
             Assert.Empty(ScanPlan.Parse(text[..random.Next(text.Length)]).Passes.Keys.Except(plan.Passes.Keys));

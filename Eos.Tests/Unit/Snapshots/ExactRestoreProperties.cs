@@ -61,7 +61,7 @@ public class ExactRestoreProperties
     {
         (_random, _lab, _size) = (new(seed), new(), 0);
         _tree = new SnapshotsInMemory(Eos, "/eos/dev").Enable();
-        Eos.Format = null;
+        Eos.HasRoster = false;
         _restore = new(_tree);
         _lab.Mkdir(Bob, $"{Other}/a");
         _lab.Put(Bob, $"{Other}/b");

@@ -21,7 +21,6 @@ public class GrowingFileTests
     {
         _eos.Must(head => new MakeDirectory(head, $"{Top}/d", true, null));
         _tree = new SnapshotsInMemory(_eos, Top).Enable();
-        _eos.Format = Levels.PrefixFormat;
         Put(Log, "a");
     }
 
@@ -59,16 +58,6 @@ public class GrowingFileTests
 
         Assert.True(Write(opened, 1, "b"));
         Assert.Equal(("a", "ab", 0), (Read($"{Top}/.snap/s/d/log"), Read(Log), _copies));
-    }
-
-    [Fact]
-    public void Before_format_7_an_append_copies_the_file()
-    {
-        _eos.Format = Levels.SnapshotsFormat;
-        _tree.Create("s");
-
-        Assert.Null(SignedCapability.Peek(Open(Log, 1).Capability)!.Lineage);
-        Assert.Equal(1, _copies);
     }
 
     [Fact]

@@ -104,14 +104,21 @@ public class LastPermissionsTests
     }
 
     [Fact]
-    public void Format_6_stores_no_departure_but_the_mode_of_a_preserved_file_counts()
+    public void Without_departures_as_in_format_6_the_mode_of_a_preserved_file_counts()
     {
-        Eos.Format = Levels.SnapshotsFormat;
         Run(Ann, "chmod d/f 600; rm d/f");
+        foreach (var key in Departures())
+            Eos.Rows.Apply(default, [new(UndoRows.Index, key, SystemProtocol.IndexChange.Delete, default, 0)]);
 
+        Assert.Empty(Departures());
         Assert.Equal([Root, Ann], ReadersOf("d/f"));
-        var rows = Eos.Rows.Scan(UndoRows.Index, UndoKeys.Rows(_tree.Mark), default, 100).Rows;
-        Assert.DoesNotContain(rows.Skip(1), row => UndoKeys.IsDeparture(row.Key.Span));
+
+        IEnumerable<ReadOnlyMemory<byte>> Departures() =>
+            Eos
+                .Rows.Scan(UndoRows.Index, UndoKeys.Rows(_tree.Mark), default, 100)
+                .Rows.Skip(1)
+                .Select(row => row.Key)
+                .Where(key => UndoKeys.IsDeparture(key.Span));
     }
 
     private static string PathOf(string name) => name[0] == '~' ? $"{Homes}/{name[1..]}" : $"{Open}/{name}";

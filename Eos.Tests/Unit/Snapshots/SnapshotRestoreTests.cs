@@ -16,7 +16,7 @@ public class SnapshotRestoreTests
     public SnapshotRestoreTests()
     {
         _tree = new SnapshotsInMemory(Eos, "/eos/dev").Enable();
-        Eos.Format = null;
+        Eos.HasRoster = false;
     }
 
     private NamespaceInMemory Eos => _lab.Eos;
@@ -325,14 +325,6 @@ public class SnapshotRestoreTests
 
         var output = await Restore.ExactAsync(Root, Home, isDryRun: true);
         Assert.Equal((150, 150), (PathsOf("create", output).Length, PathsOf("remove", output).Length));
-    }
-
-    [Fact]
-    public async Task An_exact_restore_waits_for_the_end_of_an_upgrade()
-    {
-        Snapshot();
-        Eos.Format = Levels.SnapshotsFormat;
-        Has("eos upgrade finish", await Restore.ExactAsync(Root, Home));
     }
 
     [Theory]

@@ -159,14 +159,12 @@ public class TreeSnapshotPurgeTests
     }
 
     [Theory]
-    [InlineData("/eos/dev/t/missing", 0, 7, Errno.NoEntry)]
-    [InlineData("/eos/dev/t --yes", 0, 7, Errno.Invalid)]
-    [InlineData("/eos/dev/t/.snap/a/d --yes", 0, 7, Errno.Invalid)]
-    [InlineData("/eos/dev/t/d --yes", 1000, 7, Errno.NotPermitted)]
-    [InlineData("/eos/dev/t/d --yes", 0, 6, Errno.NotSupported)]
-    public void An_invalid_purge_changes_nothing(string arguments, uint uid, int format, Errno expected)
+    [InlineData("/eos/dev/t/missing", 0, Errno.NoEntry)]
+    [InlineData("/eos/dev/t --yes", 0, Errno.Invalid)]
+    [InlineData("/eos/dev/t/.snap/a/d --yes", 0, Errno.Invalid)]
+    [InlineData("/eos/dev/t/d --yes", 1000, Errno.NotPermitted)]
+    public void An_invalid_purge_changes_nothing(string arguments, uint uid, Errno expected)
     {
-        _eos.Format = format;
         Assert.Equal(expected, Assert.IsType<Refused>(_tree.Try($"purge {arguments}", uid)).Why);
         Assert.Equal(10ul, _tree.Read($"{Snap}/a/d/e/f"));
     }

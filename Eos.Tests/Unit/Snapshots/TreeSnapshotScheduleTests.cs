@@ -142,15 +142,10 @@ public class TreeSnapshotScheduleTests
     }
 
     [Theory]
-    [InlineData(6, "hourly=2 daily=9")]
-    [InlineData(7, "hourly=2 daily=9")]
-    [InlineData(7, "off")]
-    public void A_changed_schedule_names_the_snapshots_that_it_drops_and_keeps_them_for_a_day(
-        int format,
-        string between
-    )
+    [InlineData("hourly=2 daily=9")]
+    [InlineData("off")]
+    public void A_changed_schedule_names_the_snapshots_that_it_drops_and_keeps_them_for_a_day(string between)
     {
-        _eos.Format = format;
         Schedule("hourly=2 daily=9");
         Run(halfHours: 32);
         var daily = Names.Take(2).ToList();
@@ -158,7 +153,7 @@ public class TreeSnapshotScheduleTests
 
         var lines = _tree.Must($"schedule {Top} hourly=2").Lines;
         Assert.All(daily, name => Assert.Contains($"  {name} after 2027-02-02T03:30:00Z", lines));
-        Assert.Equal(format == 7, _tree.Settings.Serialize().Contains("KeptUntil"));
+        Assert.Contains("KeptUntil", _tree.Settings.Serialize());
         Run(halfHours: 49);
         Assert.Equal(daily, Names.Take(2));
         Run(halfHours: 1);
@@ -195,7 +190,7 @@ public class TreeSnapshotScheduleTests
     }
 
     [Fact]
-    public void Invalid_and_premature_commands_change_nothing()
+    public void Invalid_commands_change_nothing()
     {
         Schedule("hourly=255");
         Run(halfHours: 1);
@@ -216,9 +211,6 @@ public class TreeSnapshotScheduleTests
         Assert.All(invalid, command => Assert.Equal(Errno.Invalid, ErrorOf(command)));
         Assert.Equal(Errno.NoEntry, ErrorOf($"keep {Top} missing"));
 
-        _eos.Format = 6;
-        foreach (var verb in (string[])["pause", "allowance", "exclude"])
-            Assert.Equal(Errno.NotSupported, ErrorOf($"{verb} {Top}"));
         Assert.Same(before, _eos.Instance.State);
     }
 

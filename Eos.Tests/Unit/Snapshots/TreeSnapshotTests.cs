@@ -313,12 +313,8 @@ public class TreeSnapshotTests
     }
 
     [Fact]
-    public void Snapshots_need_format_6_and_root()
-    {
+    public void Snapshots_need_root() =>
         Assert.Equal(Errno.NotPermitted, ErrorOf(_tree.Try($"create {Top} x", uid: 1000)));
-        _eos.Format = 5;
-        Assert.Equal(Errno.NotSupported, ErrorOf(_tree.Try($"create {Top} x")));
-    }
 
     [Fact]
     public void The_limit_stops_new_snapshots_and_removes_none()

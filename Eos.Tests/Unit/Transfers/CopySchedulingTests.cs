@@ -67,7 +67,7 @@ public sealed class CopySchedulingTests
     {
         const int Files = 2 * FolderListing.RecordsPerStep;
         using var folder = new TemporaryFolder();
-        using var disk = new PackedDisk(new FolderDisk(folder.Path), () => packUpTo, new PackLimits(1 << 20));
+        using var disk = new PackedDisk(new FolderDisk(folder.Path), packUpTo, new PackLimits(1 << 20));
         disk.Attach(new FsId(1), "uuid", labelled: false);
         for (var file = 1ul; file <= Files; file++)
         {

@@ -16,9 +16,7 @@ public sealed class UploadPlanTests
     [InlineData(1 << 20, "Server", "data", "Inline None")]
     [InlineData(1 << 21, "Server", "data", "Chain Streamed")]
     [InlineData(1 << 21, "Publisher", "", "Direct Streamed")]
-    [InlineData(65_536, "Server", "data upgrade", "Inline None")]
-    [InlineData(65_537, "Server", "data upgrade", "Chain Upgrade receipt")]
-    [InlineData(1 << 21, "Publisher", "upgrade", "Chain Upgrade")]
+    [InlineData(65_537, "Server", "data limit", "Chain Limit receipt")]
     [InlineData(1 << 21, "Publisher", "limit", "Chain Limit")]
     [InlineData(1 << 21, "Publisher", "events", "Chain Events")]
     [InlineData(65_537, "Publisher", "data distant", "Direct Filesystem")]
@@ -32,9 +30,8 @@ public sealed class UploadPlanTests
             Bytes = new byte[Has("data") ? size : 0],
         };
         var (options, _) = RequestOptions.Parse(NoOptions);
-        var format = Has("upgrade") ? Levels.InlineFormat : Levels.UploadPlanFormat;
         var plan = UploadPlan.For(
-            new(request, options, new LayoutId(0x00100112), format)
+            new(request, options, new LayoutId(0x00100112))
             {
                 IsLimited = Has("limit"),
                 HasEvents = Has("events"),

@@ -32,7 +32,7 @@ internal sealed class ExclusionBorder(DirectoryEntry entry, OperationFacts facts
     {
         // A directory from the recycle bin may have an exclusion that is no longer listed.
         var mayCross = _listed.Count > 0 || source.Snapshots == default;
-        if (!mayCross || facts.Snapshots.Trees.IsEmpty || facts.Format < Levels.SnapshotSpaceFormat)
+        if (!mayCross || facts.Snapshots.Trees.IsEmpty)
             return null;
         if (source.Id == to.Directory || (entry is FileEntry file && !file.File.IsOffline()))
             return null;

@@ -25,9 +25,6 @@ internal sealed class BucketCache(S3Dependencies dependencies)
 
     private readonly ConcurrentDictionary<string, Bucket> _cache = new();
 
-    /// <summary>The last known format, which tells where all gateways verify a <see cref="CachedBucket"/>.</summary>
-    private volatile uint _format;
-
     /// <summary>Checks whether a cached bucket's settings and owner are unchanged.</summary>
     public static bool IsCurrent(Bucket guess, DirectoryRecord? now) =>
         now?.Owner == guess.Owner && now.Attributes.SequenceEqual(guess.Record.Attributes);
@@ -61,10 +58,9 @@ internal sealed class BucketCache(S3Dependencies dependencies)
         && _cache.GetValueOrDefault(request.Bucket) is { } bucket
         && S3Routes.SubresourceOf(request) switch
         {
-            "" when request.Method == "PUT" => _format >= Levels.InlineFormat && IsPlainUpload(request, bucket),
+            "" when request.Method == "PUT" => IsPlainUpload(request, bucket),
             "" => request.Method is "GET" or "HEAD",
-            "uploads" when request.Method == "POST" => _format >= Levels.UploadPlanFormat
-                && IsPlainUpload(request, bucket),
+            "uploads" when request.Method == "POST" => IsPlainUpload(request, bucket),
             "uploadId" => request.Method is "PUT" or "POST" && request.Header("x-amz-copy-source") is null,
             _ => false,
         }
@@ -74,8 +70,6 @@ internal sealed class BucketCache(S3Dependencies dependencies)
     /// <inheritdoc cref="Bucket.FindAsync"/>
     public async Task<Bucket?> FindAsync(string name, CancellationToken cancel)
     {
-        if (_format < Levels.UploadPlanFormat)
-            _format = (await dependencies.RootClient.VersionAsync(cancel)).Format;
         var bucket = await Bucket.FindAsync(dependencies, name, cancel);
         if (bucket is not { IsLink: false }) // The owner of a link affects access, and a key lookup does not return it.
         {

@@ -186,7 +186,7 @@ internal static class BucketSettings
     /// <summary>Validates lifecycle rules, and rejects them if no service would apply them.</summary>
     private static async Task<string> LifecycleAsync(S3Call call, XElement body)
     {
-        await TransitionSize.AddAsync(call, body);
+        TransitionSize.Add(call, body);
         foreach (var rule in body.Elements("Rule").Where(rule => rule.Element("ID") is null))
             rule.AddFirst(new XElement("ID", Guid.NewGuid().ToString("n")));
         var text = TextOf(body);

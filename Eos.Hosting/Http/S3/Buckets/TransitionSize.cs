@@ -16,17 +16,13 @@ internal static class TransitionSize
         ByClass = "varies_by_storage_class";
 
     /// <summary>Adds the request's value to the configuration that will be stored, and to the response.</summary>
-    public static async Task AddAsync(S3Call call, XElement lifecycle)
+    public static void Add(S3Call call, XElement lifecycle)
     {
         var wanted = call.Request.Header(Header) ?? Default;
         if (wanted is not (Default or ByClass))
             throw S3Error.Argument($"{Header} must be {Default} or {ByClass}");
         if (wanted != Default)
-        {
-            var version = await call.Dependencies.RootClient.VersionAsync(call.Cancel);
-            if (version.Format >= Levels.PublicAccessBlockFormat)
-                lifecycle.Add(new XElement(Element, wanted));
-        }
+            lifecycle.Add(new XElement(Element, wanted));
 
         SetHeader(call, lifecycle);
     }

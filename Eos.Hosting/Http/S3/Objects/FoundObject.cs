@@ -7,9 +7,6 @@ namespace Eos.Host.Http;
 /// <summary>An object version, with the client through which the caller may access it.</summary>
 internal sealed record FoundObject(EosClient Client, string Path, FileRecord File) : FileSnapshot(Client, Path, File)
 {
-    /// <inheritdoc cref="KeyProtocol.KeyFound.TakesVersionIds"/>
-    public bool TakesVersionIds { get; private init; }
-
     /// <param name="opens">Whether to also open the file because its contents will be sent.</param>
     public static Task<FoundObject> FindAsync(S3Call call, S3Right right, bool opens = false) =>
         FindAsync(call, call.Bucket, call.Request.Key, call.Request.Version, right, opens);
@@ -40,7 +37,6 @@ internal sealed record FoundObject(EosClient Client, string Path, FileRecord Fil
             return new(call.ClientFor(bucket, grant with { Version = file.VersionId() }), found.Path, file)
             {
                 Opened = found.Opened,
-                TakesVersionIds = found.TakesVersionIds,
             };
         var (status, code) = version.Length > 0 ? (405, "MethodNotAllowed") : (404, "NoSuchKey");
         throw new S3Error(status, code, "the key was deleted")

@@ -49,8 +49,7 @@ internal static class ObjectWrites
             && request.Header("x-amz-storage-class") is null
         )
             throw S3Error.Request("copying an object onto itself requires replacing its metadata");
-        target = source.TakesVersionIds ? target.WithVersionId($"{Guid.NewGuid()}") : target;
-        target = target with { CopyOf = source.Path };
+        target = target.WithVersionId($"{Guid.NewGuid()}") with { CopyOf = source.Path };
         var attributes = ObjectHeaders.Read(call, request.Headers, source.File);
         var known = ObjectHeaders.ChecksumOf(source.File);
         var asked = request.Header("x-amz-checksum-algorithm");
@@ -152,9 +151,6 @@ internal static class ObjectWrites
     )
     {
         var upload = target.Upload;
-        if (!source.TakesVersionIds) // A gateway of the previous release does not support the action.
-            return null;
-
         upload.Condition?.Invoke(source.File);
         var change = new KeyChange(KeyAction.ReplaceMetadata, upload.Versioning)
         {

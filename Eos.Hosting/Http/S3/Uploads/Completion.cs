@@ -89,7 +89,7 @@ internal static class Completion
                     new((ulong)bytes.Length) { Parts = upload.Folder }
                 );
 
-            target = upload.TakesVersionIds ? target.WithVersionId(upload.At.Upload) : target;
+            target = target.WithVersionId(upload.At.Upload);
             return await S3Xml.KeepAliveAsync(
                 call,
                 target.StoreAsync(new(), async (path, options) =>

@@ -22,9 +22,6 @@ internal sealed record OpenUpload(EosClient Client, KeyAddress At, string Folder
 
     private const string KeyAttribute = PlannedPrefix + "key";
 
-    /// <inheritdoc cref="KeyProtocol.KeyFound.TakesVersionIds"/>
-    public bool TakesVersionIds { get; private init; }
-
     /// <summary>The attributes that the completed object will have.</summary>
     public ImmutableSortedDictionary<string, string> Attributes =>
         NoOptions.AddRange(
@@ -62,9 +59,6 @@ internal sealed record OpenUpload(EosClient Client, KeyAddress At, string Folder
         );
         return found.File?.Attributes.GetValueOrDefault(KeyAttribute) == call.Request.Key
             ? new(client, at, found.Path[..found.Path.LastIndexOf('/')], found.File!)
-            {
-                TakesVersionIds = found.TakesVersionIds,
-            }
             : null;
     }
 
