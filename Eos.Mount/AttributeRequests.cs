@@ -9,8 +9,8 @@ namespace Eos.Mount;
 internal sealed class AttributeRequests(MountContext mount, OpenFiles files)
 {
     /// <summary>The mode bit for attribute inheritance, and the <c>chmod</c> bit that turns it off.</summary>
-    private const uint Inherits = 0x400,
-        NoInheritance = 0x800;
+    private const uint Inherits = Modes.SetGroupId,
+        NoInheritance = Modes.SetUserId;
 
     private const ulong BlockSize = 4096;
 
@@ -105,7 +105,7 @@ internal sealed class AttributeRequests(MountContext mount, OpenFiles files)
         var needs = (Rights)request.U32();
         if (!node.IsRemoved)
             await CheckAccessAsync(node, request.Caller, needs);
-        if (needs.HasFlag(Rights.Enter) && !node.IsDirectory && (node.Stored.Attributes.Mode & 0x49) == 0)
+        if (needs.HasFlag(Rights.Enter) && !node.IsDirectory && (node.Stored.Attributes.Mode & Modes.AllExecute) == 0)
             throw new EosException(Errno.AccessDenied, "the file is not executable");
     }
 
@@ -232,7 +232,10 @@ internal sealed class AttributeRequests(MountContext mount, OpenFiles files)
             return wanted;
         var mayDefer = file.Hold.DefersSettings == client && changes.Writer == client;
         var stored = file.Node.Stored.Attributes.Mode;
-        var mode = mayDefer && wanted.Mode is { } bits and <= 0x1ff && (bits & stored) == stored ? wanted.Mode : null;
+        var mode =
+            mayDefer && wanted.Mode is { } bits and <= Modes.Permissions && (bits & stored) == stored
+                ? wanted.Mode
+                : null;
         var accessed = mayDefer && wanted.Accessed > Instant.Epoch ? wanted.Accessed : null;
         changes.Defer(earlier =>
             new(wanted.Mode is null ? earlier.Mode : mode, wanted.Accessed is null ? earlier.Accessed : accessed)

@@ -133,7 +133,7 @@ internal sealed class ExtendedRequests(MountContext mount)
     private async Task<string> PathToChangeAsync(FuseRequest request, string key)
     {
         var node = mount.Nodes[request.Node];
-        if (!IsStored(key) || Node.TypeOf(node.Stored) == Node.LinkType)
+        if (!IsStored(key) || Node.TypeOf(node.Stored) == Modes.LinkType)
             throw new EosException(Errno.NotSupported, $"attribute '{key}' is not supported on this file");
         return await mount.Walker.ConfirmIfByNameAsync(node, request)
             ? Address.Of(node).Path
@@ -155,7 +155,7 @@ internal sealed class ExtendedRequests(MountContext mount)
     private async Task<IReadOnlyDictionary<string, string>> ReadAsync(FuseRequest request)
     {
         var node = mount.Nodes[request.Node];
-        if (node.IsRemoved || Node.TypeOf(node.Stored) == Node.LinkType)
+        if (node.IsRemoved || Node.TypeOf(node.Stored) == Modes.LinkType)
             return node.Unnamed?.Attributes ?? [];
 
         var client = request.Caller;

@@ -54,7 +54,8 @@ internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequ
     {
         var mode = request.U32();
         var device = request.U32();
-        var special = (mode & Node.TypeBits) == Node.FileType ? default : new SpecialFile(mode & Node.TypeBits, device);
+        var special =
+            (mode & Modes.TypeBits) == Modes.FileType ? default : new SpecialFile(mode & Modes.TypeBits, device);
         var umask = request.U32();
         return MakeAsync(request, request.Skip(4).ReadName(), (head, path) =>
             NewFile(head, path, mode, umask) with
@@ -134,7 +135,7 @@ internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequ
         var node = made?.Node ?? await GetNodeAsync(request, name);
         try
         {
-            if (Node.TypeOf(node.Stored) != Node.FileType)
+            if (Node.TypeOf(node.Stored) != Modes.FileType)
                 throw NodeTable.StaleError();
             var attributes =
                 flags.HasFlag(OpenFlags.Truncate) && !isNew ? node.Attributes with { Size = 0 } : node.Attributes;
@@ -329,7 +330,7 @@ internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequ
             async () =>
             {
                 var node = await GetNodeAsync(request, name);
-                if (Node.TypeOf(node.Stored) != Node.FileType || !mount.Leases.HasOpenState)
+                if (Node.TypeOf(node.Stored) != Modes.FileType || !mount.Leases.HasOpenState)
                     return node;
                 try
                 {

@@ -45,5 +45,5 @@ internal sealed record FileImport(
 
     /// <summary>Checks whether a directory's permissions would expose the file more than its own do.</summary>
     public static bool NeedsOwnMode(uint mode, IReadOnlyDictionary<string, string> attributes) =>
-        (mode & (uint)UnixFileMode.OtherRead) == 0 || attributes.ContainsKey(PosixAcl.AccessKey);
+        (mode & Modes.OthersRead) == 0 || attributes.ContainsKey(PosixAcl.AccessKey);
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Eos.Kernel;
 
 namespace Eos.Api;
 
@@ -16,9 +17,7 @@ internal static class PrivateEntries
         "private entries stay closed to the team; their owner opens them with 'eos share open --all PATH'";
 
     private const uint Read = 4,
-        ReadAndWrite = 6,
-        GroupAndOthers = 0x3f, // 0077
-        OwnerReadsAndEnters = 0x140; // 0500
+        ReadAndWrite = 6;
 
     /// <summary>Checks whether others cannot read, and the group has less access than the owner.</summary>
     public static bool IsPrivate(uint mode)
@@ -38,7 +37,8 @@ internal static class PrivateEntries
     /// Returns the mode that a mount shows for an inherited one: 755 for 700, and 644 for 600. Programs copy the mode
     /// that they see, and a copy with 700 would be private.
     /// </summary>
-    public static uint Shown(uint mode) => mode | (mode & OwnerReadsAndEnters) >> 3 | (mode & OwnerReadsAndEnters) >> 6;
+    public static uint Shown(uint mode) =>
+        mode | (mode & Modes.OwnerReadExecute) >> 3 | (mode & Modes.OwnerReadExecute) >> 6;
 
     /// <summary>
     /// Returns the mode to store for a mount's <c>chmod</c> that changes only the owner's bits of the
@@ -46,11 +46,11 @@ internal static class PrivateEntries
     /// </summary>
     public static uint? FromShown(uint wanted, uint stored)
     {
-        var kept = (wanted & ~GroupAndOthers) | (stored & GroupAndOthers);
-        var isForOwner = ((wanted ^ Shown(stored)) & GroupAndOthers) == 0 || wanted == Shown(kept);
+        var kept = (wanted & ~Modes.GroupAndOthers) | (stored & Modes.GroupAndOthers);
+        var isForOwner = ((wanted ^ Shown(stored)) & Modes.GroupAndOthers) == 0 || wanted == Shown(kept);
         return isForOwner && IsPrivate(kept) && !IsPrivate(wanted) ? kept : null;
     }
 
     /// <summary>Returns the mode in which the group has the owner's permissions.</summary>
-    public static uint ForTeam(uint mode) => mode | ((mode >> 3) & 0x38);
+    public static uint ForTeam(uint mode) => mode | ((mode >> 3) & Modes.GroupBits);
 }

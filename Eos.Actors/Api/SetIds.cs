@@ -1,3 +1,5 @@
+using Eos.Kernel;
+
 namespace Eos.Api;
 
 /// <summary>
@@ -6,8 +8,8 @@ namespace Eos.Api;
 /// </summary>
 internal static class SetIds
 {
-    public const uint User = 0x800,
-        Group = 0x400,
+    public const uint User = Modes.SetUserId,
+        Group = Modes.SetGroupId,
         Both = User | Group;
 
     /// <summary>A <c>chmod</c> flag to set exactly these bits. Without it, a directory keeps set-group-ID.</summary>

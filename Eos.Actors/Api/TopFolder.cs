@@ -22,7 +22,7 @@ internal sealed class TopFolder(IReadOnlyList<TopFolderItem> items)
         Teams = "/teams",
         Shared = "/shared";
 
-    private const uint ReadOnlyMode = 0x16d; // 0555
+    private static readonly uint ReadOnlyMode = Modes.Parse("555");
 
     /// <summary>Parses the response to <c>share top</c>.</summary>
     public static TopFolder Of(Report report) =>

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Eos.Api;
+using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
@@ -8,9 +9,7 @@ namespace Eos.Client;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class DirectoryCopies
 {
-    private const uint OthersList = 0x5,
-        GroupBits = 0x38,
-        OwnerBits = 0x1c0;
+    private const uint OthersList = Modes.OthersRead | Modes.OthersExecute;
 
     /// <summary>Checks whether the mode denies listing a directory to users outside its owner and group.</summary>
     /// <param name="mode">The permission bits.</param>
@@ -45,17 +44,19 @@ public static class DirectoryCopies
     {
         await client
             .AskAsync<Done>(
-                head => new MakeDirectory(head, target, Parents: false, IsPrivate(mode) ? OwnerBits : null)
+                head => new MakeDirectory(head, target, Parents: false, IsPrivate(mode) ? Modes.OwnerBits : null)
                 {
                     IsModeInherited = isModeInherited || !PrivateEntries.IsPrivate(mode),
                 },
                 cancel
             )
             .ConfigureAwait(false);
-        if (!IsPrivate(mode) || (mode & GroupBits) == 0 || gid is null)
+        if (!IsPrivate(mode) || (mode & Modes.GroupBits) == 0 || gid is null)
             return;
         var made = (await client.StatAsync(target, cancel).ConfigureAwait(false)).Attributes;
         if (made.Owner.Gid == gid)
-            await client.ChangeModeAsync(target, OwnerBits | (mode & GroupBits), cancel).ConfigureAwait(false);
+            await client
+                .ChangeModeAsync(target, Modes.OwnerBits | (mode & Modes.GroupBits), cancel)
+                .ConfigureAwait(false);
     }
 }

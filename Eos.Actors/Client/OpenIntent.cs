@@ -1,3 +1,5 @@
+using Eos.Kernel;
+
 namespace Eos.Client;
 
 /// <summary>Specifies whether opening a file creates, updates or replaces it.</summary>
@@ -31,5 +33,5 @@ public sealed class OpenIntent
 
     /// <summary>Returns a copy of this intent that gives a new file the specified permission bits.</summary>
     public OpenIntent WithMode(uint mode) =>
-        new(IsWhole, Overwrites) { MakesParents = MakesParents, Mode = mode & 0x1ff };
+        new(IsWhole, Overwrites) { MakesParents = MakesParents, Mode = mode & Modes.Permissions };
 }

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Eos.Kernel;
 
 namespace Eos.Identity;
 
@@ -18,10 +19,10 @@ public enum Need
 public static class Permission
 {
     /// <summary>The sticky bit: only the file's or the directory's owner may remove or rename an entry.</summary>
-    public const uint Sticky = 0x200;
+    public const uint Sticky = Modes.Sticky;
 
     /// <summary>The bit that makes subdirectories inherit mode and attributes. EOS sets it by default.</summary>
-    public const uint Inherit = 0x400;
+    public const uint Inherit = Modes.SetGroupId;
 
     /// <summary>Returns the permissions that the mode bits grant to a caller.</summary>
     public static Need FindNeeds(uint mode, uint ownerUid, uint ownerGid, Caller caller) =>

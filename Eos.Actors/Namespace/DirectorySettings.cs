@@ -30,7 +30,7 @@ public sealed record DirectorySettings
             TimeSpan.FromMinutes(5)
         );
         TickInterval = SettingRange.Check("eos.namespace.tick-interval", tickInterval, TimeSpan.FromMilliseconds(100));
-        FileMode = SettingRange.Check("eos.namespace.file-mode", fileMode, 0, 0xfff, format: mode =>
+        FileMode = SettingRange.Check("eos.namespace.file-mode", fileMode, 0, (int)Modes.AllButType, format: mode =>
             Convert.ToString(mode, 8)
         );
         OrdersPerTick = SettingRange.Check("eos.namespace.orders-per-tick", ordersPerTick, 1);

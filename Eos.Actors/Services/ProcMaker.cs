@@ -20,9 +20,9 @@ public sealed class ProcMaker : ReceiveActor, IWithTimers
 {
     public const string Name = "proc-maker";
 
-    private const uint PublicMode = 0x1ed,
-        OwnerOnlyMode = 0x1c0,
-        GroupWritableMode = 0x1f8;
+    private static readonly uint PublicMode = Modes.Parse("755"),
+        OwnerOnlyMode = Modes.Parse("700"),
+        GroupWritableMode = Modes.Parse("770");
 
     private readonly OpSource _ops = OpSource.Fresh();
     private readonly Func<bool> _mayAct;

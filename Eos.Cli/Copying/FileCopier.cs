@@ -29,7 +29,6 @@ internal sealed record CopyResult(long Size, Checksum Checksum);
 internal sealed partial class FileCopier(EosClient client, Terminal terminal, FileCopyOptions rules)
 {
     private const int BufferSize = 1 << 20;
-    private const uint GroupAndOthers = 0x3f;
 
     private int _temporaryFileCount;
 
@@ -224,7 +223,7 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Fi
                 )
             )
             {
-                if ((copy.Mode & GroupAndOthers) == 0 && !OperatingSystem.IsWindows())
+                if ((copy.Mode & Modes.GroupAndOthers) == 0 && !OperatingSystem.IsWindows())
                     File.SetUnixFileMode(target.SafeFileHandle, UnixFileMode.UserRead | UnixFileMode.UserWrite);
                 copied =
                     parts == 1

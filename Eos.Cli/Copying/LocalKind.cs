@@ -37,7 +37,7 @@ internal static partial class LocalKinds
             return Directory.Exists(path) ? LocalKind.Directory : LocalKind.File;
         Span<byte> result = stackalloc byte[StatxSize];
         if (statx(AtFdCwd, path, 0, StatxType, ref MemoryMarshal.GetReference(result)) == 0)
-            return (LocalKind)(MemoryMarshal.Read<ushort>(result[ModeOffset..]) >> 12);
+            return (LocalKind)(MemoryMarshal.Read<ushort>(result[ModeOffset..]) >> Modes.TypeShift);
         var why = (Errno)Marshal.GetLastPInvokeError();
         throw new EosException(why, $"{path}: {why.Text()}");
     }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Render;
@@ -16,7 +17,7 @@ internal static class DirectoryInfoText
             $"  Directory: '{info.Path}'  Treesize: {info.Tree.Bytes}  Treecontainers: {info.Tree.Directories}  "
                 + $"Treefiles: {info.Tree.Files}"
         );
-        Line($"  Container: {info.Directories}  Files: {info.Files}  Flags: {FileFields.Octal(directory.Mode)}");
+        Line($"  Container: {info.Directories}  Files: {info.Files}  Flags: {Modes.Format(directory.Mode)}");
         Line($"Modify: {FileFields.Date(directory.Times.Modified, zone)} Timestamp: {directory.Times.Modified}");
         Line($"Change: {FileFields.Date(directory.Times.Changed, zone)} Timestamp: {directory.Times.Changed}");
         Line($"Sync  : {FileFields.Date(info.Tree.Modified, zone)} Timestamp: {info.Tree.Modified}");
@@ -46,7 +47,7 @@ internal static class DirectoryInfoText
             .Add("btime", directory.Times.Born.ToString())
             .Add("stime", info.Tree.Modified.ToString())
             .Add("clock", FileFields.Clock(directory.Times.Changed))
-            .Add("mode", FileFields.Octal(directory.Mode))
+            .Add("mode", Modes.Format(directory.Mode))
             .Add("uid", directory.Owner.Uid)
             .Add("gid", directory.Owner.Gid)
             .Add("fxid", directory.Id.Value.ToString("x8", CultureInfo.InvariantCulture))

@@ -83,12 +83,12 @@ internal static class EntryText
             _ => '-',
         };
         for (var i = 0; i < 9; i++)
-            text[i + 1] = (mode & (0x100u >> i)) != 0 ? "rwx"[i % 3] : '-';
-        if ((mode & 0x800) != 0)
+            text[i + 1] = (mode & (Modes.OwnerRead >> i)) != 0 ? "rwx"[i % 3] : '-';
+        if ((mode & Modes.SetUserId) != 0)
             text[3] = text[3] == 'x' ? 's' : 'S';
-        if ((mode & 0x400) != 0)
+        if ((mode & Modes.SetGroupId) != 0)
             text[6] = text[6] == 'x' ? 's' : 'S';
-        var sticky = (mode & 0x200) != 0;
+        var sticky = (mode & Modes.Sticky) != 0;
         if (sticky)
             text[9] = attributes.Extended ? 'T' : 't';
         else if (attributes.Extended)
@@ -144,7 +144,7 @@ internal static class EntryText
             EntryKind.Directory => "4",
             EntryKind.Link => "12",
             _ => "10",
-        } + Convert.ToString((int)(mode & 0xfff), 8).PadLeft(4, '0');
+        } + Modes.Format(mode);
 
     private static string Number(ulong value) => value.ToString(CultureInfo.InvariantCulture);
 }

@@ -29,9 +29,6 @@ internal static class FileFields
             ? ["xstype: " + f.File.Content.Checksum.Type.Name(), "xs:     " + f.File.Content.Checksum.Hex]
             : [];
 
-    /// <summary>Formats the permission bits as four octal digits.</summary>
-    public static string Octal(uint mode) => Convert.ToString((int)(mode & 0xfff), 8).PadLeft(4, '0');
-
     /// <summary>Formats a time in the given zone, as in <c>Sat Nov 21 04:40:30 2026</c>.</summary>
     public static string Date(Instant time, TimeZoneInfo zone)
     {

@@ -37,7 +37,7 @@ internal static class FileInfoText
         var text = new StringBuilder();
         void Line(string line) => text.Append(line).Append('\n');
         Line(
-            $"  File: '{info.Path}'  Flags: {FileFields.Octal(file.Mode)}  Clock: "
+            $"  File: '{info.Path}'  Flags: {Modes.Format(file.Mode)}  Clock: "
                 + $"{FileFields.Clock(file.Times.Changed):x}"
         );
         Line($"  Size: {content.Size}");
@@ -90,7 +90,7 @@ internal static class FileInfoText
             .Add("btime", file.Times.Born.ToString())
             .Add("atime", file.Accessed.ToString())
             .Add("clock", FileFields.Clock(file.Times.Changed))
-            .Add("mode", FileFields.Octal(file.Mode))
+            .Add("mode", Modes.Format(file.Mode))
             .Add("uid", file.Owner.Uid)
             .Add("gid", file.Owner.Gid)
             .Add("fxid", file.Id.ToString())

@@ -23,10 +23,8 @@ internal sealed class BucketDirectory(
     SyncEntry self
 ) : ISyncDirectory
 {
-    private const uint OwnerOnly = 0x1c0,
-        Readers = 0x24,
-        ObjectMode = 0x1a4,
-        ExecuteBits = 0x49;
+    private static readonly uint OwnerOnly = Modes.Parse("700"),
+        ObjectMode = Modes.Parse("644");
 
     public Owner? Creator => tree.Creator;
 
@@ -91,7 +89,7 @@ internal sealed class BucketDirectory(
         if (existing is not { Kind: LocalKind.File, HasPosixRules: true } || !IsPrivate(existing) || !IsPrivate(wanted))
             wanted = wanted with
             {
-                Mode = ObjectMode | (wanted.Mode & ExecuteBits),
+                Mode = ObjectMode | (wanted.Mode & Modes.AllExecute),
                 Attributes = wanted.Attributes.Remove(PosixAcl.AccessKey),
             };
         return folder.Adapt(wanted with { HardLinkId = null }, existing);
@@ -107,7 +105,8 @@ internal sealed class BucketDirectory(
             ? null
             : $"the bucket {bucketPath} belongs to another user";
 
-        static bool IsShared(SyncEntry directory) => directory.HasOtherReaders || (directory.Mode & Readers) != 0;
+        static bool IsShared(SyncEntry directory) =>
+            directory.HasOtherReaders || (directory.Mode & Modes.GroupAndOthersRead) != 0;
     }
 
     public async Task WriteAsync(SyncEntry file, Stream bytes, CancellationToken cancel)

@@ -98,7 +98,10 @@ internal sealed class UnverifiedException(string path) : EosException(Errno.TryA
 internal sealed record DefaultEntryFactory(Api.Owner Owner, bool ArePublic)
 {
     public SyncEntry Directory(string name) =>
-        new(name, LocalKind.Directory, 0, default, ArePublic ? 0x1edu : 0x1c0, Owner) { HasDefaultOwnership = true };
+        new(name, LocalKind.Directory, 0, default, ArePublic ? Modes.Parse("755") : Modes.Parse("700"), Owner)
+        {
+            HasDefaultOwnership = true,
+        };
 
     public SyncEntry File(string name, long size, DateTimeOffset modified) =>
         new(
@@ -106,7 +109,7 @@ internal sealed record DefaultEntryFactory(Api.Owner Owner, bool ArePublic)
             LocalKind.File,
             (ulong)size,
             new Instant((modified - DateTimeOffset.UnixEpoch).Ticks * 100),
-            ArePublic ? 0x1a4u : 0x180,
+            ArePublic ? Modes.Parse("644") : Modes.Parse("600"),
             Owner
         )
         {

@@ -10,9 +10,6 @@ namespace Eos.Cli.Sync;
 /// <param name="self">The directory's own entry, or null for the parent of the synced tree.</param>
 internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = null) : ISyncDirectory
 {
-    private const uint ModeMask = 0x3ff,
-        Readers = 0x24;
-
     private readonly EosClient _client = tree.Client;
 
     public Owner? Creator => tree.Creator;
@@ -96,16 +93,19 @@ internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = 
     /// <summary>Checks whether this directory's ACL or mode would admit readers that the entry excludes.</summary>
     public string? FindWidening(SyncEntry entry)
     {
-        var isOpenFile = entry.Kind == LocalKind.File && (entry.Mode & SyncAccess.GroupAndOthers) != 0;
+        var isOpenFile = entry.Kind == LocalKind.File && (entry.Mode & Modes.GroupAndOthers) != 0;
         if (self is null || entry.HasDefaultOwnership || !(isOpenFile || entry.IsDirectory))
             return null;
         if (
             self.HasOtherReaders
-            && ((entry.Mode & Readers) != Readers || entry.Attributes.ContainsKey(PosixAcl.AccessKey))
+            && (
+                (entry.Mode & Modes.GroupAndOthersRead) != Modes.GroupAndOthersRead
+                || entry.Attributes.ContainsKey(PosixAcl.AccessKey)
+            )
         )
             return $"the ACL of {path} would let other users read it";
         var ignoresMode = isOpenFile && !self.HasPosixRules && !FileImport.NeedsOwnMode(entry.Mode, entry.Attributes);
-        return ignoresMode && (self.Mode & Readers & ~entry.Mode) != 0
+        return ignoresMode && (self.Mode & Modes.GroupAndOthersRead & ~entry.Mode) != 0
             ? $"the mode of {path} would let other users read it"
             : null;
     }
@@ -200,10 +200,13 @@ internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = 
             await _client.SetAttributesAsync(at, changed, cancel: cancel);
         if (
             wanted.Kind != LocalKind.Link
-            && (wanted.Mode != existing.Mode || (wanted.Owner != existing.Owner && wanted.Mode > ModeMask))
+            && (
+                wanted.Mode != existing.Mode
+                || (wanted.Owner != existing.Owner && wanted.Mode > Modes.PermissionsAndSticky)
+            )
         )
             await _client.AskAsync<Done>(
-                head => new ChangeMode(head, at, wanted.Mode & ModeMask)
+                head => new ChangeMode(head, at, wanted.Mode & Modes.PermissionsAndSticky)
                 {
                     SetIds = (wanted.Mode & SetIds.Both) | SetIds.Exact,
                 },
@@ -285,7 +288,7 @@ internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = 
         {
             EntryKind.Directory => LocalKind.Directory,
             EntryKind.Link => LocalKind.Link,
-            _ => entry.Special.Type == 0 ? LocalKind.File : (LocalKind)(entry.Special.Type >> 12),
+            _ => entry.Special.Type == 0 ? LocalKind.File : (LocalKind)(entry.Special.Type >> Modes.TypeShift),
         };
         var (mode, owner, times, isExtended) = entry.Attributes;
         var described = new SyncEntry(
@@ -293,7 +296,7 @@ internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = 
             kind,
             kind == LocalKind.File ? entry.Size : 0,
             times.Modified,
-            (mode & ModeMask) | entry.SetIds,
+            (mode & Modes.PermissionsAndSticky) | entry.SetIds,
             owner
         )
         {
@@ -345,12 +348,15 @@ internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = 
     {
         if (rules.DenyRead)
             return "its ACL has deny rules that a copy would lose";
-        if (rules.BucketDeniesRead && (entry.Mode & SyncAccess.GroupAndOthers) != 0)
+        if (rules.BucketDeniesRead && (entry.Mode & Modes.GroupAndOthers) != 0)
             return "its bucket policy has deny rules that a copy would lose";
 
         // Any user who can enter a local directory can read its files as their modes allow.
         var entering = (self?.Mode ?? 0) << 2;
-        return !isPosix && entry.Kind == LocalKind.File && (entry.Mode & entering & ~self?.Mode & Readers) > 0
+        return
+            !isPosix
+            && entry.Kind == LocalKind.File
+            && (entry.Mode & entering & ~self?.Mode & Modes.GroupAndOthersRead) > 0
             ? "its mode allows readers that its directory excludes"
             : null;
     }

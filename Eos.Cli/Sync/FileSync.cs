@@ -116,7 +116,7 @@ internal sealed class FileSync(SyncOptions options, SyncReport report)
 
         bool CanOverwrite(SyncEntry file) =>
             file.HardLinkId is null
-            && (target.Creator is null || !file.HasPosixRules || (file.Mode & (uint)UnixFileMode.UserWrite) != 0);
+            && (target.Creator is null || !file.HasPosixRules || (file.Mode & Modes.OwnerWrite) != 0);
 
         Task WriteAsync(string name) =>
             ReadAsync(

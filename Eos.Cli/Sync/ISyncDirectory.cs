@@ -1,4 +1,5 @@
 using Eos.Api;
+using Eos.Kernel;
 
 namespace Eos.Cli.Sync;
 
@@ -66,7 +67,7 @@ internal interface ISyncDirectory : ISyncSource
     /// <summary>Gives the owner full access to a subdirectory, so that a non-root user can change it.</summary>
     Task UnlockAsync(SyncEntry directory, CancellationToken cancel) =>
         Creator?.Uid == directory.Owner.Uid
-        && directory.WithMode(directory.Mode | 0x1c0) is var open
+        && directory.WithMode(directory.Mode | Modes.OwnerBits) is var open
         && open.Mode != directory.Mode
             ? SetAsync(open, directory, cancel)
             : Task.CompletedTask;

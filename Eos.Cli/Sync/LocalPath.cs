@@ -72,13 +72,13 @@ internal readonly partial struct LocalPath(byte[] bytes, string text)
 
         Check(result);
         var (links, mode, inode, size) = (U32(16), BitConverter.ToUInt16(status, 28), U64(32), U64(40));
-        var (kind, major, minor) = ((LocalKind)(mode >> 12), U32(128), U32(132));
+        var (kind, major, minor) = ((LocalKind)(mode >> Modes.TypeShift), U32(128), U32(132));
         return new SyncEntry(
             name,
             kind,
             kind == LocalKind.File ? size : 0,
             TimeAt(112),
-            mode & SyncEntry.Permissions,
+            mode & Modes.AllButType,
             new(U32(20), U32(24))
         )
         {
@@ -174,7 +174,7 @@ internal readonly partial struct LocalPath(byte[] bytes, string text)
     private static byte[] Terminated(string name) => [.. NameBytes.ToBytes(name), 0];
 
     private SafeFileHandle Open(int flags) =>
-        new(Check(open(bytes, flags | NoFollow | CloseOnExec, 0x180)), ownsHandle: true);
+        new(Check(open(bytes, flags | NoFollow | CloseOnExec, Modes.OwnerReadWrite)), ownsHandle: true);
 
     private int Check(nint result) =>
         result >= 0

@@ -1,19 +1,14 @@
 using Eos.Api;
+using Eos.Kernel;
 
 namespace Eos.Cli.Sync;
 
 /// <summary>Compares the access that modes and POSIX ACLs give, without knowing who is in which group.</summary>
 internal static class SyncAccess
 {
-    public const uint GroupAndOthers = 0x3f;
-
     /// <summary>The permissions, as in one digit of a mode.</summary>
     public const uint ReadAndEnter = 5,
         All = 7;
-
-    private const uint Sticky = 0x200,
-        OwnerBits = 0x1c0,
-        GroupAndOthersWrite = 0x12;
 
     private static readonly (char Tag, uint Id) Others = ('o', 0);
 
@@ -45,16 +40,19 @@ internal static class SyncAccess
     {
         if (setsOwner || IsPublicPlaceholder(existing))
             existing = existing with { Owner = wanted.Owner };
-        var allowsRemovals = (existing.Mode & ~wanted.Mode & Sticky) != 0 && (wanted.Mode & GroupAndOthersWrite) != 0;
+        var allowsRemovals =
+            (existing.Mode & ~wanted.Mode & Modes.Sticky) != 0 && (wanted.Mode & Modes.GroupAndOthersWrite) != 0;
         if (IsWithin(wanted, existing, All) && !allowsRemovals)
             return wanted;
 
         var attributes = wanted
             .Attributes.Remove(PosixAcl.AccessKey)
             .AddRange(existing.Attributes.Where(one => one.Key == PosixAcl.AccessKey));
-        var mode = (existing.Mode & ~OwnerBits & (wanted.Mode | ~GroupAndOthers)) | (wanted.Mode & OwnerBits);
+        var mode =
+            (existing.Mode & ~Modes.OwnerBits & (wanted.Mode | ~Modes.GroupAndOthers))
+            | (wanted.Mode & Modes.OwnerBits);
         var narrowed = (wanted with { Owner = existing.Owner, Attributes = attributes }).WithMode(mode);
-        return IsWithin(narrowed, wanted, ReadAndEnter) ? narrowed : narrowed.WithMode(mode & ~GroupAndOthers);
+        return IsWithin(narrowed, wanted, ReadAndEnter) ? narrowed : narrowed.WithMode(mode & ~Modes.GroupAndOthers);
     }
 
     /// <summary>

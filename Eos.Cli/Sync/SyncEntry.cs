@@ -9,13 +9,11 @@ namespace Eos.Cli.Sync;
 /// <param name="Mode">The permission bits, including the sticky and set-ID bits.</param>
 internal sealed record SyncEntry(string Name, LocalKind Kind, ulong Size, Instant Modified, uint Mode, Owner Owner)
 {
-    public const uint Permissions = 0xfff;
-
     /// <summary>
-    /// The mode of a new directory until its contents are complete: 0700, with the sticky bit to tell it from a
+    /// The mode of a new directory until its contents are complete. The sticky bit tells it from a
     /// directory that a user has made private.
     /// </summary>
-    public const uint UnfinishedMode = 0x3c0;
+    public static readonly uint UnfinishedMode = Modes.Parse("1700");
 
     /// <summary>The name under which Eos stores an S3 key that is not usable as a file name; otherwise null.</summary>
     public string? StoredName { get; init; }
@@ -75,7 +73,7 @@ internal sealed record SyncEntry(string Name, LocalKind Kind, ulong Size, Instan
 
     /// <summary>Whether this is a copy of a team's directory that lost its group, and so became owner-only.</summary>
     public bool IsClosedTeamCopy =>
-        (Mode & (SetIds.Group | SyncAccess.GroupAndOthers)) == 0
+        (Mode & (SetIds.Group | Modes.GroupAndOthers)) == 0
         && Attributes.GetValueOrDefault(PosixAcl.DefaultKey) == PosixAcl.OfTeam;
 
     public bool MayBeDirectory => Kind is LocalKind.Directory or LocalKind.Unknown;
@@ -87,7 +85,7 @@ internal sealed record SyncEntry(string Name, LocalKind Kind, ulong Size, Instan
 
     /// <summary>Returns the object that represents this directory in a bucket while it is empty.</summary>
     public SyncEntry ToFolderMarker() =>
-        new("", LocalKind.File, 0, Modified, Mode & 0x1b6, Owner)
+        new("", LocalKind.File, 0, Modified, Mode & (Modes.AllRead | Modes.AllWrite), Owner)
         {
             HasDefaultOwnership = true,
             IsEmptyDirectory = true,

@@ -17,7 +17,7 @@ internal sealed record SyncPair(
     string Name
 )
 {
-    private const uint PublicBits = 0x2d; // 0055
+    private const uint PublicBits = Modes.GroupAndOthersRead | Modes.GroupExecute | Modes.OthersExecute;
 
     /// <summary>The path below the top of the tree, with a leading slash. Empty for the top itself.</summary>
     public string Relative { get; init; } = "";
@@ -156,7 +156,7 @@ internal sealed record SyncPair(
     /// </summary>
     public async Task SetAsync(SyncEntry wanted, SyncEntry current, CancellationToken cancel)
     {
-        var narrowed = current.WithMode(current.Mode & (wanted.Mode | ~SyncAccess.GroupAndOthers));
+        var narrowed = current.WithMode(current.Mode & (wanted.Mode | ~Modes.GroupAndOthers));
         if (
             current.Kind != LocalKind.Link
             && narrowed.Mode != current.Mode

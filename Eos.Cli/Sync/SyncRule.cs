@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Eos.Api;
 using Eos.Cli.Copying;
+using Eos.Kernel;
 
 namespace Eos.Cli.Sync;
 
@@ -17,9 +18,6 @@ internal enum SyncAction
 /// <summary>Decides which action makes a target entry match its source.</summary>
 internal static class SyncRule
 {
-    private const uint GroupBits = 0x38,
-        OtherBits = 0x7;
-
     /// <param name="hasSameBytes">Whether the contents are equal, or null to compare by size and mtime.</param>
     public static SyncAction Compare(SyncEntry wanted, SyncEntry? existing, bool? hasSameBytes = null)
     {
@@ -72,14 +70,14 @@ internal static class SyncRule
     /// <param name="parent">The entry's directory in the source, or null for the top of the tree.</param>
     public static SyncEntry BackToTeam(SyncEntry entry, SyncEntry? parent, SyncEntry? existing, uint team) =>
         (entry.IsDirectory ? entry : parent) is { IsClosedTeamCopy: true }
-        && (entry.Mode & SyncAccess.GroupAndOthers) == 0
+        && (entry.Mode & Modes.GroupAndOthers) == 0
         && existing is not null
         && (existing.Kind, existing.Owner.Gid) == (entry.Kind, team)
         && !existing.Attributes.ContainsKey(PosixAcl.AccessKey)
         && !entry.Attributes.ContainsKey(PosixAcl.AccessKey)
             ? entry with
             {
-                Mode = entry.Mode | (existing.Mode & (GroupBits | SetIds.Group)),
+                Mode = entry.Mode | (existing.Mode & (Modes.GroupBits | SetIds.Group)),
                 Owner = new(entry.Owner.Uid, team),
             }
             : entry;
@@ -92,7 +90,7 @@ internal static class SyncRule
         if (owner.Uid != entry.Owner.Uid)
             mode &= ~SetIds.User;
         if (owner.Gid != entry.Owner.Gid)
-            mode &= ~(SetIds.Group | (widens ? 0 : GroupBits & ~((mode & OtherBits) << 3)));
+            mode &= ~(SetIds.Group | (widens ? 0 : Modes.GroupBits & ~((mode & Modes.OthersBits) << 3)));
         return entry.WithMode(mode) with { Owner = owner };
     }
 }

@@ -9,8 +9,6 @@ namespace Eos.Cli.Sync;
 /// </summary>
 internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposable
 {
-    private const uint OwnerReads = 0x140;
-
     private readonly SyncJobs _jobs = new(options.Jobs);
     private readonly FileSync _files = new(options, report);
     private readonly Removals _removals = new(options, report);
@@ -173,7 +171,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
         var unlock = new Lazy<Task>(() =>
             options.IsDryRun ? Task.CompletedTask : pair.Target!.UnlockAsync(current!, cancel)
         );
-        if ((current?.Mode & OwnerReads) != OwnerReads)
+        if ((current?.Mode & Modes.OwnerReadExecute) != Modes.OwnerReadExecute)
             await unlock.Value;
         var existing = pair.Existing is null ? [] : await target!.ListAsync(cancel);
         var pairs = pair.PairEntries(source, entries, target, existing, unlock).Where(isChosen);

@@ -54,7 +54,7 @@ internal sealed unsafe partial class XRootDLibrary
         )
             Check(stat(path, into));
         return (
-            (LocalKind)(BitConverter.ToUInt16(status, modeAt) >> 12) == LocalKind.Directory,
+            (LocalKind)(BitConverter.ToUInt16(status, modeAt) >> Modes.TypeShift) == LocalKind.Directory,
             BitConverter.ToInt64(status, sizeAt),
             DateTimeOffset.FromUnixTimeSeconds(BitConverter.ToInt64(status, modifiedAt)),
             BitConverter.ToUInt64(status, idAt)

@@ -13,7 +13,7 @@ namespace Eos.Host.Local;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SocketDoor : IAsyncDisposable
 {
-    private const UnixFileMode ReadWriteForAll = (UnixFileMode)0x1b6; // 0666
+    private static readonly UnixFileMode ReadWriteForAll = (UnixFileMode)Modes.Parse("666");
 
     private readonly Socket _listener;
     private readonly ActorSystem _system;

@@ -109,7 +109,7 @@ internal sealed class Changes(ulong node, MountContext mount, Spool spool, EosCl
     public FuseAttributes ApplyTo(FuseAttributes stored) =>
         stored with
         {
-            Mode = (Settings?.Mode | (stored.Mode & Node.TypeBits)) ?? stored.Mode & ~SetIds.Both,
+            Mode = (Settings?.Mode | (stored.Mode & Modes.TypeBits)) ?? stored.Mode & ~SetIds.Both,
             Accessed = Settings?.Accessed ?? stored.Accessed,
             Size = (ulong)ResultingLength(stored.Size),
             Holes =

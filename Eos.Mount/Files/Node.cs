@@ -16,13 +16,8 @@ internal sealed record UnnamedFile(uint Mode, uint Umask)
 /// <param name="id">The id by which the kernel refers to it, which is normally <see cref="InodeOf"/>.</param>
 internal sealed class Node(ulong id, Entry stored)
 {
-    public const uint TypeBits = 0xf000,
-        DirectoryType = 0x4000,
-        FileType = 0x8000,
-        LinkType = 0xa000;
-
     /// <summary>The exposed mode bits. The attribute inheritance bit would be mistaken for set-group-ID.</summary>
-    public const uint PermissionBits = 0x3ff;
+    public const uint PermissionBits = Modes.PermissionsAndSticky;
 
     /// <summary>The first id for unnamed files, far above any id that the server assigns.</summary>
     public const ulong FirstUnnamedId = 1ul << 62;
@@ -173,9 +168,15 @@ internal sealed class Node(ulong id, Entry stored)
     public static uint TypeOf(Entry entry) =>
         entry.Kind switch
         {
-            EntryKind.Directory => DirectoryType,
-            EntryKind.Link => LinkType,
-            _ => entry.Special.Type is 0x1000 or 0x2000 or 0x6000 or 0xc000 ? entry.Special.Type : FileType,
+            EntryKind.Directory => Modes.DirectoryType,
+            EntryKind.Link => Modes.LinkType,
+            _ => entry.Special.Type
+                is Modes.PipeType
+                    or Modes.CharacterDeviceType
+                    or Modes.BlockDeviceType
+                    or Modes.SocketType
+                ? entry.Special.Type
+                : Modes.FileType,
         };
 
     /// <summary>Checks whether two entries are certain to have the same content.</summary>

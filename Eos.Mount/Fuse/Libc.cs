@@ -83,13 +83,13 @@ internal static unsafe partial class Libc
 
     /// <summary>Creates a file that only the current user can open.</summary>
     public static SafeFileHandle CreatePrivate(string path) =>
-        Open(path, CreateExclusiveReadWrite | OpenCloseOnExec, 0x180) is >= 0 and var file
+        Open(path, CreateExclusiveReadWrite | OpenCloseOnExec, Modes.OwnerReadWrite) is >= 0 and var file
             ? new SafeFileHandle(file, ownsHandle: true)
             : throw new IOException(Marshal.GetLastPInvokeErrorMessage(), Marshal.GetLastPInvokeError());
 
     /// <summary>Creates a private file with <c>O_TMPFILE</c>. Returns null on failure.</summary>
     public static SafeFileHandle? TryCreateUnnamed(string folder) =>
-        Open(folder, (IsArm ? 0x404002 : 0x410002) | OpenCloseOnExec, 0x180) is >= 0 and var file
+        Open(folder, (IsArm ? 0x404002 : 0x410002) | OpenCloseOnExec, Modes.OwnerReadWrite) is >= 0 and var file
             ? new SafeFileHandle(file, ownsHandle: true)
             : null;
 
@@ -136,7 +136,9 @@ internal static unsafe partial class Libc
             uidAt = 5,
             modeAt = 7;
         var status = stackalloc uint[64];
-        return Status(file, "", ofDescriptor, typeAndOwner, status) == 0 && (status[modeAt] & 0xf000) == 0x8000
+        return
+            Status(file, "", ofDescriptor, typeAndOwner, status) == 0
+            && (status[modeAt] & Modes.TypeBits) == Modes.FileType
             ? status[uidAt]
             : null;
     }
@@ -156,7 +158,7 @@ internal static unsafe partial class Libc
     public static partial nint Write(SafeFileHandle file, IoVector* pieces, int count);
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Open(string path, int flags, int mode);
+    private static partial int Open(string path, int flags, uint mode);
 
     [LibraryImport("libc", EntryPoint = "linkat", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Link(int fromDirectory, string from, int toDirectory, string to, int flags);

@@ -21,9 +21,9 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
     private const string DefaultQuota = "100G",
         DefaultFiles = "1M";
 
-    private const uint PrivateMode = 0x1c0, // 0700
-        TeamMode = 0x1f8, // 0770
-        PublicMode = 0x1ed; // 0755
+    private static readonly uint PrivateMode = Modes.Parse("700"),
+        TeamMode = Modes.Parse("770"),
+        PublicMode = Modes.Parse("755");
 
     private readonly List<string> _lines = [];
 

@@ -21,7 +21,7 @@ internal sealed class AccountRemovalOperation(
     OperationFacts facts
 ) : Operation(admin.Request.Head, RecycleBin.Keeper, facts)
 {
-    private const uint PrivateMode = 0x1c0; // 0700
+    private static readonly uint PrivateMode = Modes.Parse("700");
 
     /// <summary>A directory of the account.</summary>
     /// <param name="Path">The path with symbolic links resolved.</param>

@@ -9,7 +9,7 @@ namespace Eos.Admin;
 /// <summary>Pure rules that evaluate the replica records found on the disks for one file.</summary>
 internal static class SalvageRules
 {
-    private const uint OwnerOnlyMode = 0x180;
+    private static readonly uint OwnerOnlyMode = Modes.Parse("600");
 
     /// <summary>Returns the newest version that has enough copies to be read, or null if there is none.</summary>
     public static FileRecord? FindVersion(IEnumerable<(FsId Fs, ReplicaRecord Record)> found, Instant now) =>

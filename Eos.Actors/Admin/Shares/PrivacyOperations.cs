@@ -54,8 +54,6 @@ internal sealed class OpenToSharesOperation(AdminFacts admin, OperationFacts fac
 /// </summary>
 internal sealed class CloseToSharesOperation(AdminFacts admin, OperationFacts facts) : AccessOperation(admin, facts)
 {
-    private const uint OwnerBits = 0x1c0;
-
     protected override async Task<IFinal> RunAsync()
     {
         var (probe, end) = await FindProbeAsync();
@@ -122,10 +120,10 @@ internal sealed class CloseToSharesOperation(AdminFacts admin, OperationFacts fa
     private static uint PrivateModeOf(AccessProbe probe)
     {
         if (probe.File is { } file)
-            return file.Mode & OwnerBits;
+            return file.Mode & Modes.OwnerBits;
         var mode = probe.Directory.Mode;
         var inheritance = (mode & Permission.Inherit) == 0 ? OwnershipRules.NoInheritance : 0;
-        return (mode & (OwnerBits | Permission.Sticky)) | inheritance;
+        return (mode & (Modes.OwnerBits | Permission.Sticky)) | inheritance;
     }
 
     private Revision EndShares(InstanceState instance, Func<Share, bool> isEnded)

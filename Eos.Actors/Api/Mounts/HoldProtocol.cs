@@ -80,7 +80,7 @@ internal sealed record FileSettings(uint? Mode, Instant? Accessed)
     public FileRecord ApplyTo(FileRecord file) =>
         file with
         {
-            Mode = (Mode & 0x1ff) ?? file.Mode,
+            Mode = (Mode & Modes.Permissions) ?? file.Mode,
             Accessed = Accessed ?? file.Accessed,
         };
 }

@@ -3,7 +3,7 @@ namespace Eos.Kernel;
 /// <summary>Restricts a folder that holds keys, metadata or file contents to its owner.</summary>
 internal static class PrivateFolder
 {
-    private const UnixFileMode GroupAndOtherBits = (UnixFileMode)0x3f; // 0077
+    private const UnixFileMode GroupAndOtherBits = (UnixFileMode)Modes.GroupAndOthers;
 
     /// <summary>Removes all permissions from group and others.</summary>
     /// <returns>False if the folder belongs to another user, is read-only, or is shared like <c>/tmp</c>.</returns>

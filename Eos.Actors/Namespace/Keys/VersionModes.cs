@@ -1,4 +1,5 @@
 using Eos.Api;
+using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
@@ -9,9 +10,6 @@ namespace Eos.Namespace;
 /// </summary>
 internal static class VersionModes
 {
-    private const uint GroupAndOthers = 0x3f,
-        Others = 0x7;
-
     public static Decision Add(DirectoryState s, Decision decision)
     {
         if (decision.Events.IsEmpty)
@@ -68,7 +66,8 @@ internal static class VersionModes
         foreach (var entry in history)
         {
             var mode =
-                entry.File.Mode & (newer is null ? uint.MaxValue : ~GroupAndOthers | AllowedBy(newer, entry.File));
+                entry.File.Mode
+                & (newer is null ? uint.MaxValue : ~Modes.GroupAndOthers | AllowedBy(newer, entry.File));
             if (mode != entry.File.Mode)
                 decision = decision.And(new ModeChanged(decision.Events[0].Stamp, entry.Name, mode));
             else if (newer is not null && isNewestFirst)
@@ -84,7 +83,7 @@ internal static class VersionModes
         var acl = newer.Attributes.GetValueOrDefault(PosixAcl.AccessKey);
         if (newer.Owner.Gid == older.Owner.Gid && acl == older.Attributes.GetValueOrDefault(PosixAcl.AccessKey))
             return newer.Mode;
-        var everybody = acl is null ? newer.Mode & (newer.Mode >> 3) & Others : 0;
+        var everybody = acl is null ? newer.Mode & (newer.Mode >> 3) & Modes.OthersBits : 0;
         return (everybody << 3) | everybody;
     }
 }

@@ -15,23 +15,20 @@ internal static class PosixRules
     public const string Key = AttributeKeys.Permissions,
         Posix = "posix";
 
-    private const uint OwnerWrites = 0x80,
-        OthersRead = 0x4;
-
     public static bool IsPosix(this DirectoryRecord directory) => IsSet(directory.Attributes);
 
     public static bool ModeApplies(DirectoryRecord directory, FileRecord file) =>
         !file.IsLink && (directory.IsPosix() || IsSet(file.Attributes));
 
     public static bool IsPrivate(DirectoryRecord directory, FileRecord file) =>
-        (file.Mode & OthersRead) == 0 && ModeApplies(directory, file);
+        (file.Mode & Modes.OthersRead) == 0 && ModeApplies(directory, file);
 
     /// <summary>Returns the entry as writable for its owner, who has it open, whatever its mode is now.</summary>
     public static DirectoryEntry? AsOpened(Caller caller, DirectoryEntry? entry) =>
         entry is FileEntry { File: var file } own && file.Owner.Uid == caller.Uid
             ? own with
             {
-                File = file with { Mode = file.Mode | OwnerWrites },
+                File = file with { Mode = file.Mode | Modes.OwnerWrite },
             }
             : entry;
 

@@ -26,7 +26,7 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
         DirectoryId.Root,
         default,
         default,
-        0x5ed,
+        Modes.Parse("2755"),
         Times.At(Instant.Epoch),
         ImmutableSortedDictionary<string, string>.Empty
     );

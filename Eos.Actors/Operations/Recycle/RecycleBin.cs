@@ -26,7 +26,7 @@ public static class RecycleBin
     public const string ProjectKey = "sys.forced.recycleid";
 
     /// <summary>The mode of everything in the bin, which users access only through <c>eos recycle</c>.</summary>
-    public const uint Mode = 0x1c0;
+    public const uint Mode = Modes.OwnerBits;
 
     /// <summary>The max number of entries in one dated directory; further entries go to the next index.</summary>
     public const ulong FolderSize = 100_000;

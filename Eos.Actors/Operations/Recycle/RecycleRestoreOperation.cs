@@ -27,7 +27,7 @@ public sealed class RecycleRestoreOperation(
     /// <summary>The max number of warnings about entries of a tree that remain in the bin.</summary>
     private const int MaxWarnings = 100;
 
-    private const uint TeamReadsMode = 0x1e8; // 0750
+    private static readonly uint TeamReadsMode = Modes.Parse("750");
 
     private readonly List<string> _lines = [];
     private string? _restored;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Identity;
+using Eos.Kernel;
 using Eos.Namespace;
 
 namespace Eos.Operations;
@@ -22,8 +23,6 @@ internal sealed class AccessComparison(Caller caller, OperationFacts facts)
 {
     /// <summary>An id that no permission names.</summary>
     public const uint Stranger = uint.MaxValue - 1;
-
-    private const uint OwnerBits = 0x1c0;
 
     private static readonly EntryAction[] FileActions = [EntryAction.Inspect, EntryAction.Write.WithoutLocks],
         DirectoryActions = [EntryAction.Enter, EntryAction.List, EntryAction.Create.WithoutLocks];
@@ -140,7 +139,7 @@ internal sealed class AccessComparison(Caller caller, OperationFacts facts)
             return withChmod && May(probe, EntryAction.ChangeMode, directory, null)
                 ? directory with
                 {
-                    Mode = directory.Mode | OwnerBits,
+                    Mode = directory.Mode | Modes.OwnerBits,
                 }
                 : directory;
         }
@@ -150,7 +149,7 @@ internal sealed class AccessComparison(Caller caller, OperationFacts facts)
             if (file is null)
                 return null;
             var opens = withChmod && May(probe, EntryAction.ChangeMode, directory, new FileEntry("", file));
-            return new("", opens ? file with { Mode = file.Mode | OwnerBits } : file);
+            return new("", opens ? file with { Mode = file.Mode | Modes.OwnerBits } : file);
         }
     }
 

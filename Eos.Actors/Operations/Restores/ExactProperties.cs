@@ -1,5 +1,6 @@
 using Eos.Api;
 using Eos.Identity;
+using Eos.Kernel;
 using Eos.Namespace;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -10,9 +11,6 @@ internal sealed class ExactProperties(Caller caller, OperationFacts facts)
 {
     /// <summary>The attribute that records who copied a file from which contents, so that it is copied once.</summary>
     private const string CopyKey = "sys.eos.restored";
-
-    private const uint PermissionBits = 0x1ff,
-        EnterBits = 0x49;
 
     private const int MaxNamedKeys = 8;
 
@@ -64,7 +62,7 @@ internal sealed class ExactProperties(Caller caller, OperationFacts facts)
             $"{facts.Users().User(state.Owner.Uid)}:{facts.Users().Group(state.Owner.Gid)}";
 
         static string ModeOf(EntryState state) =>
-            Convert.ToString((state.Mode & (PermissionBits | Permission.Sticky)) | state.SetIds, 8).PadLeft(3, '0');
+            Convert.ToString((state.Mode & (Modes.Permissions | Permission.Sticky)) | state.SetIds, 8).PadLeft(3, '0');
     }
 
     /// <summary>Checks for the same file, or a copy by root or the caller. Others could have sent any data.</summary>
@@ -90,7 +88,7 @@ internal sealed class ExactProperties(Caller caller, OperationFacts facts)
             live.Owner
         );
         var mask = AttributeRules.Effective(caller, live.Directory).GetValueOrDefault(OwnershipRules.MaskKey, "");
-        var masked = caller.IsRoot ? 0 : PermissionBits & ~(OwnershipRules.Octal(mask) ?? PermissionBits) & ~live.Mode;
+        var masked = caller.IsRoot ? 0 : Modes.Permissions & ~(Modes.TryParse(mask) ?? Modes.Permissions) & ~live.Mode;
         var setIds = past.SetIds & live.SetIds;
         if (owner == past.Owner)
             setIds |= OwnershipRules.AllowedSetIds(caller, owner, past.SetIds);
@@ -165,7 +163,7 @@ internal sealed class ExactProperties(Caller caller, OperationFacts facts)
                     [],
                     wanted.Directory with
                     {
-                        Mode = wanted.Directory.Mode | EnterBits,
+                        Mode = wanted.Directory.Mode | Modes.AllExecute,
                     },
                     file with
                     {

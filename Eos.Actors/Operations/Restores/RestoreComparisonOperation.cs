@@ -196,7 +196,7 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
     /// <summary>Checks whether the caller could read an own entry then, and has closed it since.</summary>
     private bool IsLocked(EntryState past, EntryState live)
     {
-        var needed = past.IsDirectory ? OwnerRead | (uint)UnixFileMode.UserExecute : OwnerRead;
+        var needed = past.IsDirectory ? Modes.OwnerReadExecute : Modes.OwnerRead;
         return past.IsDirectory == live.IsDirectory
             && (past.Owner.Uid, live.Owner.Uid) == (Caller.Uid, Caller.Uid)
             && (past.Mode & needed) == needed
@@ -244,7 +244,9 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
             Action = action,
             IsLinked = past.File?.InSnapshot!.Links > 1,
             IsReadOnly =
-                !Caller.IsRoot && live?.Owner.Uid == Caller.Uid && (live.Mode & wanted.Mode & OwnerBits) != OwnerBits,
+                !Caller.IsRoot
+                && live?.Owner.Uid == Caller.Uid
+                && (live.Mode & wanted.Mode & Modes.OwnerBits) != Modes.OwnerBits,
             Widens =
                 (live is not null && Properties.IsWider(wanted, live))
                 || (!stays && Properties.IsWiderThanOriginal(wanted, past)),

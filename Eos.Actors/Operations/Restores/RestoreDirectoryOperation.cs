@@ -39,6 +39,10 @@ internal sealed class RestoreDirectoryOperation(Administer request, VirtualIdent
         }
 
         var id = await MakeDirectoryAsync(path, found.Self, wanted);
-        return new Report(Op, [AdminRecord.Empty.Add("mode", (ulong)(wanted.Mode & 0x3ff)).Add("id", id.Value)], []);
+        return new Report(
+            Op,
+            [AdminRecord.Empty.Add("mode", (ulong)(wanted.Mode & Modes.PermissionsAndSticky)).Add("id", id.Value)],
+            []
+        );
     }
 }

@@ -14,8 +14,6 @@ namespace Eos.Operations;
 internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFacts facts, IOperationContext context)
     : DirectoryClient(head, who, facts, context)
 {
-    private const uint GroupAndOthers = 0x3f;
-
     private static readonly Refusal WideningError = new(
         Errno.NotPermitted,
         "the ACL of its directory would give more users access than the snapshot does; restore it elsewhere, or copy it"
@@ -55,7 +53,7 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
         };
         var closed = file with
         {
-            Mode = file.Mode & ~GroupAndOthers,
+            Mode = file.Mode & ~Modes.GroupAndOthers,
             Attributes = WithoutAcls(file.Attributes, NoOptions).SetItem(PosixRules.Key, PosixRules.Posix),
         };
         var comparison = new AccessComparison(Caller, Facts);
@@ -134,7 +132,7 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
         };
         var closed = directory with
         {
-            Mode = directory.Mode & ~GroupAndOthers,
+            Mode = directory.Mode & ~Modes.GroupAndOthers,
             Attributes = WithoutAcls(directory.Attributes, inherited),
         };
         var way = (await ReadWayAsync(target.Parent)).Add((parent, null));

@@ -22,7 +22,7 @@ internal sealed class TreeSnapshotStore(DirectoryId mark, OperationFacts facts, 
         Caller = Caller.Root with { App = TreeSnapshotProtocol.KeeperApp },
     };
 
-    private const uint RootOnly = 0x1c0;
+    private static readonly uint RootOnly = Modes.Parse("700");
 
     private EosPath Root => RootOf(Facts.Settings.Instance);
 
@@ -47,7 +47,7 @@ internal sealed class TreeSnapshotStore(DirectoryId mark, OperationFacts facts, 
     /// <returns>The error, or null on success.</returns>
     public async Task<Refusal?> CreateAsync()
     {
-        foreach (var (path, mode) in new[] { (Root.Parent, 0x1edu), (Root, RootOnly) })
+        foreach (var (path, mode) in new[] { (Root.Parent, Modes.Parse("755")), (Root, RootOnly) })
             await WithOwnIdAsync(call =>
                 new MakeDirectoryOperation(new(HeadOf(call), $"{path}", Parents: true, mode), Who, Facts).RunAsync(
                     Context

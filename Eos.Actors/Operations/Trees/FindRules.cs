@@ -14,8 +14,6 @@ namespace Eos.Operations;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FindRules
 {
-    private const uint Permissions = 0x1ff;
-
     private readonly FindQuery _query;
     private readonly Regex? _name;
 
@@ -135,5 +133,6 @@ public sealed class FindRules
     /// <summary>
     /// Compares modes. A wanted mode up to 0777 ignores setuid, setgid and sticky bits, as every directory has one.
     /// </summary>
-    private static bool IsMode(uint mode, uint wanted) => (wanted <= Permissions ? mode & Permissions : mode) == wanted;
+    private static bool IsMode(uint mode, uint wanted) =>
+        (wanted <= Modes.Permissions ? mode & Modes.Permissions : mode) == wanted;
 }

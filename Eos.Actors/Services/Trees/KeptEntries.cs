@@ -13,7 +13,7 @@ internal sealed class KeptEntries(
     ulong maxReplaced
 )
 {
-    private const uint RootOnly = 0x1c0;
+    private static readonly uint RootOnly = Modes.Parse("700");
 
     /// <summary>The default limit for replaced entries is the site's capacity divided by this.</summary>
     private const ulong CapacityShare = 4;

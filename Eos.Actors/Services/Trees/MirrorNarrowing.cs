@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Eos.Api;
+using Eos.Kernel;
 using Eos.Namespace;
 
 namespace Eos.Services;
@@ -10,9 +11,6 @@ namespace Eos.Services;
 /// </summary>
 internal static class MirrorNarrowing
 {
-    private const uint AllRights = 0x1ff,
-        OwnerRights = 0x1c0;
-
     private static readonly string[] GrantKeys =
     [
         EntryAcl.SysKey,
@@ -37,11 +35,11 @@ internal static class MirrorNarrowing
         if (hasSameRules && old.Mode == next.Mode)
             return null;
 
-        var rights = old.Mode & next.Mode & (hasSameRules ? AllRights : OwnerRights);
+        var rights = old.Mode & next.Mode & (hasSameRules ? Modes.Permissions : Modes.OwnerBits);
         var narrowed = next with
         {
             Owner = !hasMoved && old.Owner?.Uid == next.Owner?.Uid ? next.Owner : default(Owner),
-            Mode = (next.Mode & ~AllRights) | rights,
+            Mode = (next.Mode & ~Modes.Permissions) | rights,
             Modified = old.Modified,
             Attributes = hasSameRules ? next.Attributes : WithBothBlocks(old, next).RemoveRange(GrantKeys),
         };

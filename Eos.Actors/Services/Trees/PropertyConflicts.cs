@@ -13,8 +13,6 @@ namespace Eos.Services;
 /// </summary>
 internal sealed class PropertyConflicts(TreeDependencies dependencies)
 {
-    private const uint PermissionBits = 0x3ff;
-
     private ImmutableDictionary<string, ImmutableList<TreeEntry>> _byKey = ImmutableDictionary<
         string,
         ImmutableList<TreeEntry>
@@ -74,7 +72,7 @@ internal sealed class PropertyConflicts(TreeDependencies dependencies)
         var properties = old.IsDirectory
             ? old.Properties with
             {
-                Mode = old.Properties.Mode & PermissionBits,
+                Mode = old.Properties.Mode & Modes.PermissionsAndSticky,
             }
             : old.Properties;
         var record = new TreeEntry("", IsDirectory: false, 0, properties);

@@ -29,7 +29,7 @@ internal static class ChmodCommand
             {
                 var typed = parsed.GetValue(mode)!;
                 var target = session.Path(parsed.GetValue(path)!);
-                var octal = ParseOctal(typed);
+                var octal = Modes.TryParse(typed);
                 var withFiles = parsed.GetValue(files);
                 if (octal is null && !SymbolicMode.IsValid(typed))
                     throw new EosException(
@@ -58,8 +58,4 @@ internal static class ChmodCommand
         );
         return command;
     }
-
-    /// <summary>Parses a mode of one to four octal digits. Returns null for any other text.</summary>
-    public static uint? ParseOctal(string typed) =>
-        typed.Length is > 0 and <= 4 && typed.All(c => c is >= '0' and <= '7') ? Convert.ToUInt32(typed, 8) : null;
 }

@@ -11,11 +11,9 @@ namespace Eos.Cli.Commands;
 /// <param name="mode">A valid octal or symbolic mode.</param>
 internal sealed class ModeWalk(Session session, string mode, bool isRecursive, bool includesFiles)
 {
-    private const uint OwnerLists = 0x140; // 0500
-
     /// <summary>A directory that passes on its attributes has bit 02000. A request clears it with 04000.</summary>
-    private const uint Inherits = 0x400,
-        StopsInheritance = 0x800;
+    private const uint Inherits = Modes.SetGroupId,
+        StopsInheritance = Modes.SetUserId;
 
     private const int Concurrency = 16;
 
@@ -35,10 +33,10 @@ internal sealed class ModeWalk(Session session, string mode, bool isRecursive, b
         var old = entry.Attributes.Mode & ~Inherits;
         if (isDirectory && (entry.Attributes.Mode & Inherits) == 0)
             old |= StopsInheritance;
-        var wanted = ChmodCommand.ParseOctal(mode) ?? SymbolicMode.Apply(mode, old, isDirectory);
+        var wanted = Modes.TryParse(mode) ?? SymbolicMode.Apply(mode, old, isDirectory);
 
         // A directory is opened before its contents are changed, and closed after them.
-        var staysReadable = (wanted & OwnerLists) == OwnerLists;
+        var staysReadable = (wanted & Modes.OwnerReadExecute) == Modes.OwnerReadExecute;
         if (staysReadable)
             await TryAsync(() => ChangeAsync(path, entry, wanted, wanted == old, cancel));
         if (isDirectory && isRecursive)

@@ -1,20 +1,17 @@
 using System.Text.RegularExpressions;
+using Eos.Kernel;
 
 namespace Eos.Cli.Commands;
 
 /// <summary>Evaluates modes such as <c>g+rwX,o-rwx</c>, as POSIX <c>chmod</c> does with a umask of 0.</summary>
 internal static partial class SymbolicMode
 {
-    private const uint AllExecute = 0x49, // 0111
-        GroupAndOthersRead = 0x24, // 0044
-        Sticky = 0x200; // 01000
-
     public static bool IsValid(string text) => text.Split(',').All(Clause().IsMatch);
 
     /// <summary>Checks that a change would take nothing from the group and others, even if they could read.</summary>
     public static bool KeepsOthers(string text, uint mode)
     {
-        var open = mode | GroupAndOthersRead;
+        var open = mode | Modes.GroupAndOthersRead;
         return (open & ~Apply(text, open, isDirectory: false) & ~MaskOf('u')) == 0;
     }
 
@@ -42,23 +39,23 @@ internal static partial class SymbolicMode
     private static uint MaskOf(char who) =>
         who switch
         {
-            'u' => 0x1c0,
-            'g' => 0x38,
-            'o' => 0x7 | Sticky,
-            _ => 0x1ff | Sticky,
+            'u' => Modes.OwnerBits,
+            'g' => Modes.GroupBits,
+            'o' => Modes.OthersBits | Modes.Sticky,
+            _ => Modes.Permissions | Modes.Sticky,
         };
 
     private static uint BitsOf(char letter, uint mode, bool isDirectory) =>
         letter switch
         {
-            'r' => AllExecute << 2,
-            'w' => AllExecute << 1,
-            'x' => AllExecute,
-            'X' => isDirectory || (mode & AllExecute) != 0 ? AllExecute : 0,
-            't' => Sticky,
-            'u' => ((mode >> 6) & 7) * AllExecute,
-            'g' => ((mode >> 3) & 7) * AllExecute,
-            _ => (mode & 7) * AllExecute,
+            'r' => Modes.AllRead,
+            'w' => Modes.AllWrite,
+            'x' => Modes.AllExecute,
+            'X' => isDirectory || (mode & Modes.AllExecute) != 0 ? Modes.AllExecute : 0,
+            't' => Modes.Sticky,
+            'u' => ((mode >> 6) & 7) * Modes.AllExecute,
+            'g' => ((mode >> 3) & 7) * Modes.AllExecute,
+            _ => (mode & 7) * Modes.AllExecute,
         };
 
     [GeneratedRegex(@"^(?<who>[ugoa]*)(?<action>[-+=]([ugo]|[rwxXt]*))+\z")]

@@ -141,7 +141,7 @@ internal sealed class FindFilter
         var value = 0u;
         foreach (var digit in typed)
             value =
-                digit is >= '0' and <= '7' && value < 0x200
+                digit is >= '0' and <= '7' && value <= Modes.Permissions
                     ? (value << 3) | (uint)(digit - '0')
                     : throw new EosException(Errno.Invalid, $"'{typed}' is not an octal mode");
         return value;

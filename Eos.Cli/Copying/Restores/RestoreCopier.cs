@@ -16,7 +16,7 @@ internal interface IRestoreCopier
 
 internal sealed class RestoreCopier : IRestoreCopier
 {
-    private const uint PrivateMode = 0x180;
+    private static readonly uint PrivateMode = Modes.Parse("600");
 
     public int MaxConcurrency => 8;
 

@@ -14,12 +14,6 @@ internal sealed class SnapshotRestore(Session session, bool overwrites, Cancella
 {
     private const int MaxConcurrency = 8;
 
-    private const uint OwnerBits = 0x1c0,
-        OwnerRead = 0x100,
-        OwnerWrite = 0x80,
-        GroupRead = 0x20,
-        OthersRead = 0x4;
-
     private readonly Lock _errorLock = new();
     private bool _isCopy;
     private bool _locksOwnerOut;
@@ -198,7 +192,7 @@ internal sealed class SnapshotRestore(Session session, bool overwrites, Cancella
             Errno.NotPermitted
         );
         var mode = uint.Parse(created["mode"]!, CultureInfo.InvariantCulture);
-        if ((mode & OwnerBits) != OwnerBits)
+        if ((mode & Modes.OwnerBits) != Modes.OwnerBits)
             await client.ChangeModeAsync(target, mode, cancel);
         return true;
 
@@ -309,17 +303,17 @@ internal sealed class SnapshotRestore(Session session, bool overwrites, Cancella
     }
 
     private static bool IsReadOnly(Entry? existing, EosException error) =>
-        error.Why is Errno.AccessDenied or Errno.NotPermitted && (existing?.Attributes.Mode & OwnerWrite) == 0;
+        error.Why is Errno.AccessDenied or Errno.NotPermitted && (existing?.Attributes.Mode & Modes.OwnerWrite) == 0;
 
     /// <summary>Checks whether today's mode keeps the owner of that time from reading the entry.</summary>
     private static bool LocksOwnerOut(Entry entry, Entry restored)
     {
         var (then, now) = (entry.Attributes, restored.Attributes);
         var needed =
-            now.Owner.Uid == then.Owner.Uid ? OwnerRead
-            : now.Owner.Gid == then.Owner.Gid ? GroupRead
-            : OthersRead;
-        return then.Owner.Uid != 0 && (then.Mode & OwnerRead) != 0 && (now.Mode & needed) == 0;
+            now.Owner.Uid == then.Owner.Uid ? Modes.OwnerRead
+            : now.Owner.Gid == then.Owner.Gid ? Modes.GroupRead
+            : Modes.OthersRead;
+        return then.Owner.Uid != 0 && (then.Mode & Modes.OwnerRead) != 0 && (now.Mode & needed) == 0;
     }
 
     private static bool IsWider(Entry existing, Entry entry) =>

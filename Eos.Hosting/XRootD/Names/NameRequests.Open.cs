@@ -82,7 +82,8 @@ internal sealed partial class NameRequests
     }
 
     /// <summary>Returns the requested mode plus owner read and write access, or null if no mode is given.</summary>
-    private static uint? ModeOf(Request open) => (open.UInt16(4) & 0x1ffu) is > 0 and var bits ? bits | 0x180 : null;
+    private static uint? ModeOf(Request open) =>
+        (open.UInt16(4) & Modes.Permissions) is > 0 and var bits ? bits | Modes.OwnerReadWrite : null;
 
     private static bool MakesParents(RootPath path, OpenOptions options) =>
         (options & (OpenOptions.MakeParents | OpenOptions.Async)) != 0

@@ -204,9 +204,8 @@ internal sealed partial class NameRequests(
     private async Task<Reply> MakeDirectoryAsync(Request request, CancellationToken cancel)
     {
         const int withParents = 1;
-        const uint ownerRights = 0x1c0; // 0700
         var path = RootPath.Parse(request.Text);
-        uint? mode = request.UInt16(18) is > 0 and var asked ? asked | ownerRights : null;
+        uint? mode = request.UInt16(18) is > 0 and var asked ? asked | Modes.OwnerBits : null;
         var caller = ClientFor(path);
         if ((request.Byte(4) & withParents) != 0)
             await caller.MakeDirectoriesAsync(path.Path, mode, cancel);

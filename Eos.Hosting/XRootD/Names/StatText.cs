@@ -31,7 +31,7 @@ internal static class StatText
         return string.Create(
             CultureInfo.InvariantCulture,
             $"{id} {entry.Size} {FlagsOf(entry)} {times.Modified.Seconds} {times.Changed.Seconds} "
-                + $"{times.Modified.Seconds} {Octal(mode)} {WithoutSpaces(users.User(owner.Uid))} {WithoutSpaces(users.Group(owner.Gid))}"
+                + $"{times.Modified.Seconds} {Modes.Format(mode)} {WithoutSpaces(users.User(owner.Uid))} {WithoutSpaces(users.Group(owner.Gid))}"
         );
     }
 
@@ -43,15 +43,15 @@ internal static class StatText
         var (mode, owner, times, _) = entry.Attributes;
         var (type, inode) = entry.Kind switch
         {
-            GatewayProtocol.EntryKind.Directory => (0x4000u, entry.Id),
-            GatewayProtocol.EntryKind.Link => (0xa000u, new FileId(entry.Id).Inode),
-            _ => (0x8000u, new FileId(entry.Id).Inode),
+            GatewayProtocol.EntryKind.Directory => (Modes.DirectoryType, entry.Id),
+            GatewayProtocol.EntryKind.Link => (Modes.LinkType, new FileId(entry.Id).Inode),
+            _ => (Modes.FileType, new FileId(entry.Id).Inode),
         };
         var sectors = (entry.Size + sectorSize - 1) / sectorSize;
         var (modified, changed) = (times.Modified, times.Changed);
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"stat: 0 {inode} {type | (mode & 0xfff)} 1 {owner.Uid} {owner.Gid} 0 {entry.Size} {blockSize} {sectors} "
+            $"stat: 0 {inode} {type | (mode & Modes.AllButType)} 1 {owner.Uid} {owner.Gid} 0 {entry.Size} {blockSize} {sectors} "
                 + $"{modified.Seconds} {modified.Seconds} {changed.Seconds} "
                 + $"{modified.NanosecondOfSecond} {modified.NanosecondOfSecond} {changed.NanosecondOfSecond}\n"
         );
@@ -63,11 +63,11 @@ internal static class StatText
         var flags = isDirectory ? IsDirectory : 0;
         if (entry.IsOnTape)
             flags |= HasBackup | (entry is { Replicas: 0, Size: > 0 } ? IsOffline : 0);
-        if (isDirectory && (mode & 0x49) != 0) // 0111
+        if (isDirectory && (mode & Modes.AllExecute) != 0)
             flags |= MayEnter;
-        if ((mode & 0x124) != 0) // 0444
+        if ((mode & Modes.AllRead) != 0)
             flags |= MayRead;
-        if ((mode & 0x92) != 0) // 0222
+        if ((mode & Modes.AllWrite) != 0)
             flags |= MayWrite;
         return (byte)flags;
     }
@@ -77,8 +77,6 @@ internal static class StatText
         sum.Hex.Length > 0
             ? $" [ {RootChecksumNames.NameOf(sum.Type)}:{sum.Hex} ]"
             : $" [ {RootChecksumNames.NameOf(ChecksumType.Adler32)}:none ]";
-
-    private static string Octal(uint mode) => Convert.ToString(mode & 0xfff, 8).PadLeft(4, '0');
 
     private static string WithoutSpaces(string name) => name.Replace(' ', '_');
 }

@@ -25,7 +25,7 @@ public sealed class SyncRuleProperties
     [Fact]
     public void Changing_the_owner_clears_set_id_bits_and_limits_group_bits_to_those_of_others()
     {
-        for (var mode = 0u; mode <= SyncEntry.Permissions; mode++)
+        for (var mode = 0u; mode <= Modes.AllButType; mode++)
         {
             var entry = new SyncEntry("f", LocalKind.File, 0, default, mode, new(1, 1));
             var copied = SyncRule.ForOwner(entry, new(2, 2), widens: false).Mode;

@@ -1,20 +1,19 @@
 using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Identity;
+using Eos.Kernel;
 
 namespace Eos.Namespace;
 
 /// <summary>Evaluates mode bits and POSIX ACLs.</summary>
 internal static class ModeRules
 {
-    private const uint GroupAndOthers = 0x3f;
-
     public static Need BitsOf(Caller caller, DirectoryRecord directory) =>
         BitsOf(caller, directory.Owner, directory.Mode, directory.Attributes);
 
     public static Need BitsOf(Caller caller, FileRecord file) => BitsOf(caller, file.Owner, file.Mode, file.Attributes);
 
-    public static bool IsOwnerOnly(FileRecord file) => (file.Mode & GroupAndOthers) == 0;
+    public static bool IsOwnerOnly(FileRecord file) => (file.Mode & Modes.GroupAndOthers) == 0;
 
     /// <summary>
     /// Checks whether the caller may read or write a file whose mode applies. The file's own EOS ACLs apply in full.

@@ -11,9 +11,7 @@ namespace Eos.Host.Http;
 /// <summary>Creates, lists and deletes buckets, which are the directories in <c>/eos/INSTANCE/s3</c>.</summary>
 internal static class Buckets
 {
-    /// <summary>The modes 0700 and 01777.</summary>
-    private const uint OwnerOnlyMode = 0x1c0,
-        SharedAndSticky = 0x3ff;
+    private static readonly uint OwnerOnlyMode = Modes.Parse("700");
 
     private const int MaxListed = 10_000;
 
@@ -191,7 +189,7 @@ internal static class Buckets
     {
         var top = path[..path.LastIndexOf('/')];
         if (await OpenToUsersAsync(root, top, cancel))
-            await root.ChangeModeAsync(top, SharedAndSticky, CancellationToken.None);
+            await root.ChangeModeAsync(top, Modes.Parse("1777"), CancellationToken.None);
         try
         {
             await caller.MakeDirectoryAsync(path, mode: OwnerOnlyMode, cancel: cancel);
@@ -211,7 +209,7 @@ internal static class Buckets
     private static async Task<bool> OpenToUsersAsync(EosClient own, string top, CancellationToken cancel)
     {
         await own.MakeDirectoryAsync(top, parents: true, mode: 0, cancel);
-        if (((await own.StatAsync(top, cancel)).Attributes.Mode & SharedAndSticky) != 0)
+        if (((await own.StatAsync(top, cancel)).Attributes.Mode & Modes.PermissionsAndSticky) != 0)
             return false;
         await own.EditAclAsync(top, $"u:{VirtualIdentity.NobodyId}=!w", ofUser: false, cancel: cancel);
         return true;
