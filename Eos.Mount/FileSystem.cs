@@ -161,11 +161,18 @@ internal sealed class FileSystem
 
     private void Track(Task task)
     {
-        if (task.IsCompleted)
+        if (task.IsCompletedSuccessfully)
             return;
 
         _work.Add(task);
-        _ = task.ContinueWith(_work.Remove, TaskScheduler.Current);
+        _ = task.ContinueWith(Untrack, TaskScheduler.Current);
+    }
+
+    private void Untrack(Task task)
+    {
+        _work.Remove(task);
+        if (task.Exception?.InnerException is { } failure and not EosException)
+            _mount.LogError(failure, "background work failed");
     }
 
     /// <summary>Runs a request's handler, and replies with success if the handler has not replied.</summary>

@@ -31,6 +31,15 @@ internal sealed class LeaseRenewals(MountContext mount, Func<Task> reportOpens, 
             return;
 
         _isWaiting = true;
+        await BackgroundLoop.RunAsync("the lease renewal", RenewWhileDueAsync, mount.LogError, CancellationToken.None);
+        _isWaiting = false;
+        if (mount.Leases.AreBinding && !_awaitsRecall)
+            _ = AwaitRecallAsync();
+    }
+
+    private async Task RenewWhileDueAsync()
+    {
+        _isDue = true;
         for (var terms = Terms.None; _isDue || terms.IsAwaited; )
         {
             if (terms.IsAwaited || mount.Leases.HasPendingReleases)
@@ -48,10 +57,6 @@ internal sealed class LeaseRenewals(MountContext mount, Func<Task> reportOpens, 
             if (terms.Eviction.Length > 0)
                 evicted(terms.Eviction);
         }
-
-        _isWaiting = false;
-        if (mount.Leases.AreBinding && !_awaitsRecall)
-            _ = AwaitRecallAsync();
     }
 
     /// <summary>Checks at startup whether the server tracks open files. Renewals detect a later upgrade.</summary>
@@ -70,8 +75,10 @@ internal sealed class LeaseRenewals(MountContext mount, Func<Task> reportOpens, 
                 default
             );
         }
-        catch (EosException)
+        catch (Exception failure)
         {
+            if (failure is not EosException)
+                mount.LogError(failure, "the wait for a lease recall failed");
             isRecalled = false;
         }
 

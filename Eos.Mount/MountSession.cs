@@ -122,8 +122,13 @@ internal sealed class MountSession(
         if (toldToLeave.IsCompleted)
         {
             await CompletesWithinAsync(LeaveAsync(), HandoverTimeout);
+            await toldToLeave;
             return;
         }
+
+        // A worker that can no longer receive requests must fail, so that the supervisor starts another.
+        if (receiving.IsFaulted)
+            await receiving;
 
         if (end == evicted.Task)
             log($"evicted by an administrator: {await evicted.Task}");
@@ -146,7 +151,15 @@ internal sealed class MountSession(
 
         Task Tick()
         {
-            system.Tick();
+            try
+            {
+                system.Tick();
+            }
+            catch (Exception failure)
+            {
+                parts.LogError(failure, "the periodic work failed and starts again");
+            }
+
             return renewals.RenewIfDueAsync();
         }
 

@@ -79,8 +79,8 @@ public sealed class TlsTransport : Transport
         {
             _listener = await BindAsync().ConfigureAwait(false);
             _local = AddressOf(_listener);
-            _ = AcceptAsync(_listener, associations.Task);
-            _ = CloseRetiredAsync();
+            Supervise("the remoting listener", () => AcceptAsync(_listener, associations.Task));
+            Supervise("the check for retired keys", CloseRetiredAsync);
         }
         _metrics = new LinkMetrics($"akka.{_local}");
         return (_local, associations);
@@ -192,6 +192,9 @@ public sealed class TlsTransport : Transport
             _settings.PublicPort > 0 ? _settings.PublicPort : ((IPEndPoint)listener.LocalEndPoint!).Port
         );
     }
+
+    private void Supervise(string name, Func<Task> loop) =>
+        _ = BackgroundLoop.RunAsync(name, loop, _log.Error, _stopping.Token);
 
     private async Task AcceptAsync(Socket listener, Task<IAssociationEventListener> associations)
     {

@@ -4,6 +4,7 @@ using Akka.Event;
 using Eos.Api;
 using Eos.Client;
 using Eos.Host;
+using Eos.Kernel;
 using Eos.Logs;
 
 namespace Eos.Hosting;
@@ -50,7 +51,13 @@ internal sealed class RaftNode(ActorSystem application, EosOptions options) : IE
         var node = new Node(host, _folder!)
         {
             Created = system => system.ActorOf(Props.Create(() => new LogForwarder(application.EventStream))),
-            Started = (system, incarnation) => _ = OpenAsync(system, incarnation, gateway, stop),
+            Started = (system, incarnation) =>
+                _ = BackgroundLoop.RunAsync(
+                    "the wait for redundancy",
+                    () => OpenAsync(system, incarnation, gateway, stop),
+                    system.Log.Error,
+                    stop
+                ),
         };
         await node.RunAsync(problem => application.Log.Warning("{0}", problem), stop);
     }
@@ -92,7 +99,7 @@ internal sealed class RaftNode(ActorSystem application, EosOptions options) : IE
             return voters >= options.Voters
                 && online.DistinctBy(fs => fs.Report.Identity.Node).Count() >= Math.Min(voters, 2);
         }
-        catch (Kernel.EosException)
+        catch (EosException)
         {
             return false;
         }

@@ -44,7 +44,7 @@ public sealed class HttpDoors : IAsyncDisposable
     {
         if (settings.Tls is { } tls)
             Certificate = new(tls, SystemClock.Instance, log?.CreateLogger("tls") ?? NullLogger.Instance);
-        _stalledReaders = new StalledReaders(settings.ClientTimeout);
+        _stalledReaders = new(settings.ClientTimeout, log?.CreateLogger("http") ?? NullLogger.Instance);
         _blocks = new BlockPool(settings.BlockSize, MaxRetainedBlocks);
     }
 

@@ -37,7 +37,7 @@ public sealed class SocketDoor : IAsyncDisposable
         _settings = settings;
         Path = path;
         _clientSlots = new SemaphoreSlim(settings.MaxClients);
-        _listening = ListenAsync();
+        _listening = BackgroundLoop.RunAsync($"the listener at {path}", ListenAsync, system.Log.Error, _ended.Token);
     }
 
     public string Path { get; }
@@ -103,21 +103,11 @@ public sealed class SocketDoor : IAsyncDisposable
 
     private async Task ListenAsync()
     {
-        try
+        while (true)
         {
-            while (true)
-            {
-                await _clientSlots.WaitAsync(_ended.Token).ConfigureAwait(false);
-                var socket = await AcceptRetry
-                    .AcceptAsync(_listener.AcceptAsync, Warn, _ended.Token)
-                    .ConfigureAwait(false);
-                _ = ServeAsync(socket);
-            }
-        }
-        catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
-        {
-            if (!_ended.IsCancellationRequested)
-                _system.Log.Warning("the Unix socket at {0} stopped listening: {1}", Path, e.Message);
+            await _clientSlots.WaitAsync(_ended.Token).ConfigureAwait(false);
+            var socket = await AcceptRetry.AcceptAsync(_listener.AcceptAsync, Warn, _ended.Token).ConfigureAwait(false);
+            _ = ServeAsync(socket);
         }
 
         void Warn(string text) => _system.Log.Warning("cannot accept connections at {0}: {1}", Path, text);

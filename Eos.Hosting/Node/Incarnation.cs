@@ -91,7 +91,12 @@ internal sealed class Incarnation
                 LocalJournal.WarmUp(_system);
             await OpenEndpointsAsync();
             var group = await StartMemberAsync();
-            _ = WatchAsync(group.Member);
+            _ = BackgroundLoop.RunAsync(
+                "the status poll",
+                () => WatchAsync(group.Member),
+                _system.Log.Error,
+                _ended.Token
+            );
             await store.CheckGroupAsync(_ended.Token);
             group = await NodeEntry.EnterAsync(_system, _options, group, _ended.Token);
             _uplink = group.Uplink;

@@ -130,6 +130,10 @@ internal sealed class NodeAdmin
             {
                 _dependencies.System.Log.Debug("a periodic admin task failed, will try again: {0}", e.Message);
             }
+            catch (Exception e) when (!_ended.IsCancellationRequested)
+            {
+                _dependencies.System.Log.Error(e, "a periodic admin task failed, will try again");
+            }
         } while (await timer.WaitForNextTickAsync() && !_ended.IsCancellationRequested);
     }
 

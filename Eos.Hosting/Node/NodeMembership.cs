@@ -55,7 +55,12 @@ internal static class NodeMembership
         };
         await roster.JoinAsync(ended);
         KvGroup.Get(system).Format = () => roster.Format;
-        _ = roster.PollAsync(settings.KeysInterval, ended);
+        _ = BackgroundLoop.RunAsync(
+            "the roster poll",
+            () => roster.PollAsync(settings.KeysInterval, ended),
+            system.Log.Error,
+            ended
+        );
         return roster;
     }
 

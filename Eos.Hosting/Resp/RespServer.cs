@@ -129,8 +129,8 @@ public sealed class RespServer : IAsyncDisposable
         var factory = new SocketTransportFactory(Options.Create(options), NullLoggerFactory.Instance);
         var listener = await factory.BindAsync(place, cancel).ConfigureAwait(false);
         var server = new RespServer(settings, group, clock, log, listener, tls, password);
-        server._loops.Add(server.AcceptAsync());
-        server._loops.Add(server.WatchAsync());
+        server.Supervise("the Redis listener", server.AcceptAsync);
+        server.Supervise("the check of Redis clients", server.WatchAsync);
         return server;
     }
 
@@ -171,21 +171,13 @@ public sealed class RespServer : IAsyncDisposable
         return socket;
     }
 
+    private void Supervise(string name, Func<Task> loop) =>
+        _loops.Add(BackgroundLoop.RunAsync(name, loop, LogError, _stop.Token));
+
     private async Task AcceptAsync()
     {
-        try
-        {
-            while (await _listener.AcceptAsync(_stop.Token).ConfigureAwait(false) is { } accepted)
-                _ = ServeAsync(accepted);
-        }
-        catch (OperationCanceledException)
-        {
-            // The server is stopping.
-        }
-        catch (Exception e)
-        {
-            LogError(e, "the Redis endpoint has stopped accepting connections");
-        }
+        while (await _listener.AcceptAsync(_stop.Token).ConfigureAwait(false) is { } accepted)
+            _ = ServeAsync(accepted);
     }
 
     private async Task ServeAsync(ConnectionContext accepted)
@@ -279,30 +271,23 @@ public sealed class RespServer : IAsyncDisposable
     private async Task WatchAsync()
     {
         using var timer = new PollTimer(Settings.CheckInterval);
-        try
+        while (await timer.WaitForNextTickAsync(_stop.Token).ConfigureAwait(false))
         {
-            while (await timer.WaitForNextTickAsync(_stop.Token).ConfigureAwait(false))
-            {
-                var isIdle = Clients == 0 && Settings.CheckInterval < IdleCheckInterval;
-                timer.Interval = isIdle ? IdleCheckInterval : Settings.CheckInterval;
-                Statistics.RollInterval();
-                if (Group.View is { Leads: false } view)
-                    foreach (var subscriber in Hub.GetSubscribers())
-                        subscriber.CloseWithError(view.Redirection);
-                if (Settings.IdleTimeout == TimeSpan.Zero)
-                    continue;
-                foreach (var connection in Connections)
-                    if (
-                        connection.Backlog == 0
-                        && connection.Session is { Subscriptions: 0, IsMonitor: false }
-                        && Environment.TickCount64 - connection.LastActive > Settings.IdleTimeout.TotalMilliseconds
-                    )
-                        connection.Abort();
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            // The server is stopping.
+            var isIdle = Clients == 0 && Settings.CheckInterval < IdleCheckInterval;
+            timer.Interval = isIdle ? IdleCheckInterval : Settings.CheckInterval;
+            Statistics.RollInterval();
+            if (Group.View is { Leads: false } view)
+                foreach (var subscriber in Hub.GetSubscribers())
+                    subscriber.CloseWithError(view.Redirection);
+            if (Settings.IdleTimeout == TimeSpan.Zero)
+                continue;
+            foreach (var connection in Connections)
+                if (
+                    connection.Backlog == 0
+                    && connection.Session is { Subscriptions: 0, IsMonitor: false }
+                    && Environment.TickCount64 - connection.LastActive > Settings.IdleTimeout.TotalMilliseconds
+                )
+                    connection.Abort();
         }
     }
 }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using Eos.Host.Callers;
+using Eos.Kernel;
 using Microsoft.Extensions.Logging;
 
 namespace Eos.Host.XRootD;
@@ -48,15 +49,15 @@ internal sealed class RootListener
     private async Task AcceptAsync(Socket socket)
     {
         using var listening = socket;
-        try
+        await BackgroundLoop.RunAsync("the root:// listener", AdmitAllAsync, LogError, _stopping.Token);
+
+        async Task AdmitAllAsync()
         {
             while (true)
                 Admit(await AcceptRetry.AcceptAsync(listening.AcceptAsync, Warn, _stopping.Token));
         }
-        catch (OperationCanceledException)
-        {
-            // The listener is stopping.
-        }
+
+        void LogError(Exception error, string text) => _port.Log.LogError(error, "{Text}", text);
 
         void Warn(string text) => _port.Log.LogWarning("root://: cannot accept connections: {Text}", text);
     }

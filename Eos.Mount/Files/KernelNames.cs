@@ -40,6 +40,7 @@ internal sealed class KernelNames(
     Journal journal,
     TimeSpan cache,
     IClock clock,
+    Action<Exception, string> logError,
     Predicate<Node> isBusy
 )
 {
@@ -92,7 +93,7 @@ internal sealed class KernelNames(
     public void StartInvalidations()
     {
         if (!_isInvalidating && _toInvalidate.Count > 0)
-            _ = InvalidateAsync();
+            _ = BackgroundLoop.RunAsync("the invalidation of names", InvalidateAsync, logError, CancellationToken.None);
     }
 
     /// <summary>Waits briefly until the kernel has dropped the node's old name.</summary>

@@ -53,7 +53,7 @@ internal sealed record MountContext(
     public Leases Leases { get; } = new(Nodes, Options.Cache, BootClock.Instance);
 
     public KernelNames Names =>
-        field ??= new KernelNames(Channel, Journal, Options.Cache, BootClock.Instance, directory =>
+        field ??= new KernelNames(Channel, Journal, Options.Cache, BootClock.Instance, LogError, directory =>
             PendingRequests.Running.Any(request => request.Node == directory.Id)
         );
 
@@ -73,6 +73,9 @@ internal sealed record MountContext(
 
     /// <summary>The mounted top folder, or null if a directory is mounted.</summary>
     public TopFolderCache? Top { get; } = Options.IsTopFolder ? new(Client) : null;
+
+    /// <summary>Logs an unexpected exception with its stack trace.</summary>
+    public void LogError(Exception error, string text) => Log($"{text}: {error}");
 
     public InlineUploadPolicy InlineUploads { get; } = new();
 

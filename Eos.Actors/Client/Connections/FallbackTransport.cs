@@ -1,5 +1,5 @@
-using Akka.Configuration;
 using Eos.Gateway;
+using Eos.Kernel;
 
 namespace Eos.Client;
 
@@ -36,6 +36,7 @@ internal sealed class FallbackTransport : IGatewayTransport
         if (await Task.WhenAny(credentials, _switched.Task) == credentials)
             return await credentials;
         await either.CancelAsync();
+        await _switched.Task;
         return claim;
     }
 
@@ -58,8 +59,9 @@ internal sealed class FallbackTransport : IGatewayTransport
             _switched.SetResult();
             _user.HandleNewGateway();
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ConfigurationException)
+        catch (Exception e)
         {
+            _switched.TrySetException(new EosException(Errno.NoNetwork, $"no local node responds: {ErrorText.Of(e)}"));
             _user.HandleClosed();
         }
     }

@@ -53,7 +53,21 @@ internal sealed class HttpTransport(
 
     public async ValueTask DisposeAsync() => await _closing.CancelAsync().ConfigureAwait(false);
 
+    /// <summary>Fails the waiting requests however the loop ends, because nothing would answer them later.</summary>
     private async Task RunAsync(ITransportListener user)
+    {
+        try
+        {
+            await ReconnectAsync(user).ConfigureAwait(false);
+        }
+        finally
+        {
+            _credentials.TrySetException(new EosException(Errno.NoNetwork, "the connection to Eos is closed"));
+            user.HandleClosed();
+        }
+    }
+
+    private async Task ReconnectAsync(ITransportListener user)
     {
         using var timer = new PeriodicTimer(ReconnectDelay);
         await using var closing = _closing.Token.Register(timer.Dispose);
@@ -75,10 +89,7 @@ internal sealed class HttpTransport(
                 var reason = why == Errno.AccessDenied ? ErrorReason.Credentials : ErrorReason.None;
                 _credentials.TrySetException(new EosException(why, text) { Reason = reason });
                 if (!RetriesAfterRejection)
-                {
-                    user.HandleClosed();
                     return;
-                }
             }
             else if (_credentials.Task.IsFaulted)
                 _credentials = NewCredentialsSource();
@@ -109,8 +120,9 @@ internal sealed class HttpTransport(
         {
             problem = new IOException($"{node.Authority} does not respond");
         }
-        catch (Exception e) when (e is WebSocketException or IOException or InvalidDataException)
+        catch (Exception e)
         {
+            // Any type ends only this connection. A WebSocket that the timeout has aborted throws unusual ones.
             problem = new IOException($"{node.Authority}: {ErrorText.Of(e)}");
         }
 

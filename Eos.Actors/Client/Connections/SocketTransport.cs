@@ -99,7 +99,7 @@ internal sealed class SocketTransport(IReadOnlyList<string> paths, TimeSpan sile
                 user.HandleNewGateway();
             }
         }
-        catch (Exception e) when (e is SocketException or InvalidDataException or ArgumentException)
+        catch (Exception e)
         {
             _problem = $"{path}: {(File.Exists(path) ? ErrorText.Of(e) : "there is no such socket")}";
         }

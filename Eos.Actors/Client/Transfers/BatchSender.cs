@@ -89,6 +89,10 @@ internal sealed class BatchSender(
                 var failed = ReplicaBatch.Outcome.Of(new TransferRefusal(fault.Why, fault.Message));
                 batch.ForEach(waiting => waiting.Done.SetResult(failed));
             }
+            catch (Exception failure)
+            {
+                batch.ForEach(waiting => waiting.Done.TrySetException(failure));
+            }
         }
     }
 

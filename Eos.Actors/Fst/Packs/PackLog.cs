@@ -356,7 +356,7 @@ internal sealed class PackLog
             });
             return null;
         }
-        catch (Exception failure) when (DiskFault.Covers(failure))
+        catch (Exception failure)
         {
             // The batch may have reached the disk despite the error.
             lock (_stateLock)

@@ -99,7 +99,7 @@ internal sealed class HandleMaintainer : IAsyncDisposable
         {
             // The node is stopping.
         }
-        catch (Exception failure) when (failure is DiskFault or EosException or ObjectDisposedException)
+        catch (Exception failure)
         {
             _dependencies.Server.Notice($"maintenance of open files failed: {failure.Message}");
         }

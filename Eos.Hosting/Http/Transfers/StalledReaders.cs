@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
+using Eos.Kernel;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.Extensions.Logging;
 
 namespace Eos.Host.Http;
 
@@ -18,11 +20,16 @@ internal sealed class StalledReaders : IAsyncDisposable
     private readonly PeriodicTimer _timer;
     private readonly Task _polling;
 
-    public StalledReaders(TimeSpan timeout)
+    public StalledReaders(TimeSpan timeout, ILogger log)
     {
         _timeout = timeout;
         _timer = new PeriodicTimer(timeout / ClientReadProgress.MaxPolls);
-        _polling = PollAsync();
+        _polling = BackgroundLoop.RunAsync(
+            "the check for stalled readers",
+            PollAsync,
+            (error, text) => log.LogError(error, "{Text}", text),
+            CancellationToken.None
+        );
     }
 
     /// <summary>Monitors a connection for as long as it is served.</summary>

@@ -64,6 +64,25 @@ public sealed class ReplicaBatchTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_unexpected_exception_fails_its_batch_and_later_batches_are_sent()
+    {
+        var batches = 0;
+        var stored = new ReplicaBatch.Outcome(Errno.None, "", new PeerReplica(0, null));
+        var sender = new BatchSender(
+            (_, _) =>
+                ++batches == 1
+                    ? throw new NotSupportedException()
+                    : Task.FromResult(System.Collections.Immutable.ImmutableArray.Create(stored))
+        );
+        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        Task Send() =>
+            sender.SendAsync(new ChainGrant(Small(1), "", 1), new("", 1, null, default, new byte[1]), limit.Token);
+
+        await Assert.ThrowsAsync<NotSupportedException>(Send);
+        await Send();
+    }
+
+    [Fact]
     public async Task A_location_that_rejects_one_file_is_named_and_only_that_file_is_discarded()
     {
         _all.Ports[2].Gate.Admission = c => c.File.Value == 2 ? new EosException(Errno.NoSpace, "it is full") : null;
