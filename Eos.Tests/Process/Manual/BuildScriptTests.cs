@@ -15,9 +15,12 @@ public sealed class BuildScriptTests : IDisposable
             mkdir -p Eos.Tests/bin/Release/net10.0; touch Eos.Tests/bin/Release/net10.0/Eos.Tests.dll
             [ ! -f broken ] ;;
           test)
+            echo "${!#}" >>filters
             while [ "$1" != --results-directory ]; do shift; done; mkdir -p "$2"
             echo "<UnitTestResult testId=\"1\" duration=\"0:0:1\" outcome=\"$(cat outcome)\"><UnitTest id=\"1\">" \
-              '<TestMethod className="Eos.Tests.Unit.A">' | tr -d '\n' | sed 's/> </></' >"$2/tests.trx" ;;
+              '<TestMethod className="Eos.Tests.Unit.A"' "name=\"$(cat method)\">" |
+              tr -d '\n' | sed 's/> </></' >"$2/tests.trx"
+            [ ! -f aborted ] || echo '<Text>The active test run was aborted.</Text>' >>"$2/tests.trx" ;;
         esac
         """;
 
@@ -31,6 +34,7 @@ public sealed class BuildScriptTests : IDisposable
         foreach (var file in (string[])["Eos.Tests/report", "Eos.Tests/suites.txt"])
             File.Copy(RepositoryFile.Path(file), _script.Of(file));
         File.WriteAllText(_script.Of("outcome"), "Passed");
+        File.WriteAllText(_script.Of("method"), "B");
     }
 
     public void Dispose() => _script.Dispose();
@@ -124,5 +128,33 @@ public sealed class BuildScriptTests : IDisposable
         Assert.Equal(1, failed.Code);
         Assert.EndsWith("\n0 passed, 1 failed\n", failed.Output, StringComparison.Ordinal);
         Assert.False(File.Exists(_script.Of("artifacts/suites/mount")));
+        Assert.Contains("1.0  Eos.Tests.Unit.A.B\n", failed.Output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("echo Passed >outcome", true)]
+    [InlineData("echo Failed >outcome", false)]
+    [InlineData("echo NotExecuted >outcome", false)]
+    [InlineData("echo Passed >outcome; echo Renamed >method", false)]
+    public async Task Repeating_the_failures_passes_a_suite_only_if_each_of_them_passes(string fix, bool passes)
+    {
+        await _script.RunAsync("./eos test --suite all; echo Failed >outcome; ./eos test --suite mount; rm filters");
+
+        var repeated = await _script.RunAsync($"{fix}; ./eos test --suite all --failed");
+
+        Assert.Equal(passes, repeated.Code == 0);
+        Assert.Equal(passes, File.Exists(_script.Of("artifacts/suites/mount")));
+        Assert.Equal(["FullyQualifiedName=Eos.Tests.Unit.A.B"], await File.ReadAllLinesAsync(_script.Of("filters")));
+    }
+
+    [Fact]
+    public async Task The_failures_of_an_aborted_run_cannot_be_repeated()
+    {
+        await _script.RunAsync("touch aborted; echo Failed >outcome; ./eos test --suite mount; rm aborted");
+
+        var repeated = await _script.RunAsync("echo Passed >outcome; ./eos test --suite mount --failed");
+
+        Assert.Equal(1, repeated.Code);
+        Assert.Contains("'mount' has no complete run", repeated.Error, StringComparison.Ordinal);
     }
 }
