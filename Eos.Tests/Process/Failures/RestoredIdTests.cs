@@ -24,7 +24,7 @@ public sealed class RestoredIdTests
               ./eos up
               ./eos health | grep 'deletion is paused after a restore' >&2
               ./eos service release >&2
-              while ./eos health | grep paused >&2; do sleep 1; done
+              while ./eos health | grep paused >&2; do sleep 0.2; done
               ./eos mkdir /eos/dev/d
               ./eos cp eos /eos/dev/d/f >&2
               for path in /eos/dev/d /eos/dev/d/f; do
@@ -33,7 +33,7 @@ public sealed class RestoredIdTests
                 echo $inode
               done
             done
-            until ./eos ns salvage >&2; do sleep 1; done
+            until ./eos ns salvage >&2; do sleep 0.2; done
             ./eos cat "/eos/dev/lost+found/$(./eos ls /eos/dev/lost+found)" | cmp - eos
             """
         );
@@ -63,7 +63,7 @@ public sealed class RestoredIdTests
 
             # Without the summaries, the salvage reserves the ids that own files.
             ./eos down; find data -name accounts.json -delete; restore three
-            until ./eos ns salvage; do sleep 1; done
+            until ./eos ns salvage; do sleep 0.2; done
             ./eos user add dora; ./eos user show dora | grep 'uid: *70002'
             """
         );

@@ -26,7 +26,8 @@ public class SlowLinksTests(ITestOutputHelper output)
         using var client = await RespClient.ConnectAsync(group.Nodes[leader].Redis);
         Assert.Equal("+OK", await client.AskAsync("SET wan warm"));
         var took = new List<TimeSpan>();
-        for (var round = 0; round < 5; round++)
+        var limit = TimeSpan.FromSeconds(3); // A round trip takes 100 to 120 ms.
+        for (var round = 0; round < 5 && took.All(time => time >= limit); round++)
         {
             using var clock = new MachineClock();
             await client.SendAsync(
@@ -39,9 +40,8 @@ public class SlowLinksTests(ITestOutputHelper output)
         output.WriteLine(
             $"1000 writes at a time: {string.Join(", ", took.Select(t => $"{t.TotalMilliseconds:0} ms"))}"
         );
-        // A round trip takes 100 to 120 ms.
         Assert.True(
-            took.Min() < TimeSpan.FromSeconds(3),
+            took.Min() < limit,
             $"the quickest of five times 1000 writes took {took.Min()}, one after the other 100 s"
         );
 
@@ -102,10 +102,11 @@ public class SlowLinksTests(ITestOutputHelper output)
         foreach (var link in nodes.Links.All)
             link.Slow(delay, jitter);
         var took = new List<TimeSpan>();
-        for (var round = 0; round < 5; round++)
+        var limit = 50 * 2 * (delay + jitter);
+        for (var round = 0; round < 5 && took.All(time => time >= limit); round++)
             took.Add(await ListAsync());
         output.WriteLine($"{entries} entries: {string.Join(", ", took.Select(t => $"{t.TotalMilliseconds:0} ms"))}");
-        Assert.True(took.Min() < 50 * 2 * (delay + jitter), $"the quickest of five listings took {took.Min()}");
+        Assert.True(took.Min() < limit, $"the quickest of five listings took {took.Min()}");
 
         // Stall the link to the directory's node during a listing.
         nodes.Links[reader, home].Cut();

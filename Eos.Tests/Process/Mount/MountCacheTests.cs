@@ -2,8 +2,9 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Tests the mount cache. The tests count all requests, so they have their own instance.</summary>
-public sealed class MountCacheTests(MountedInstance eos) : IClassFixture<MountedInstance>
+/// <summary>Tests the mount cache.</summary>
+[Collection(nameof(CountedMountCollection))]
+public sealed class MountCacheTests(MountedInstance eos)
 {
     [FuseFact]
     public Task Small_files_take_few_requests_and_a_warm_listing_none() =>

@@ -3,7 +3,8 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Processes;
 
 /// <summary>Tests how a mount reaches its node, and how it changes to another.</summary>
-public sealed class MountConnectionTests(MountedInstance eos) : IClassFixture<MountedInstance>
+[Collection(nameof(MountCollection))]
+public sealed class MountConnectionTests(MountedInstance eos)
 {
     [FuseFact]
     public Task Connection_options_may_precede_the_command() =>
@@ -31,10 +32,5 @@ public sealed class MountConnectionTests(MountedInstance eos) : IClassFixture<Mo
 
     [FuseFact("python3")]
     public Task Delegated_locks_survive_a_kill_of_the_node() =>
-        eos.RunAsync(
-            """
-            python3 $REPOSITORY/Eos.Tests/Support/mount-locks.py killed $A $(eos status | grep -oP '^node1 pid=\K\d+')
-            eos up
-            """
-        );
+        eos.RunWithNodeKillAsync("python3 $REPOSITORY/Eos.Tests/Support/mount-locks.py killed $A $NODE");
 }

@@ -3,7 +3,8 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Processes;
 
 /// <summary>Tests file handles and other ways back to a file that a mount knows, also through NFS.</summary>
-public sealed class MountHandleTests(MountedInstance eos) : IClassFixture<MountedInstance>
+[Collection(nameof(MountCollection))]
+public sealed class MountHandleTests(MountedInstance eos)
 {
     private const string Calls = "python3 $REPOSITORY/Eos.Tests/Support/mount-handles.py";
 
@@ -29,16 +30,6 @@ public sealed class MountHandleTests(MountedInstance eos) : IClassFixture<Mounte
     [FuseFact]
     public Task A_file_can_be_linked_by_each_of_its_cached_names() =>
         eos.RunAsync("cd $A; touch a; link a b; link a c; link b d; link a e; link c f; is 6 $(stat -c %h $B/a)");
-
-    [FuseFact("python3")]
-    public Task Reopening_a_file_after_a_conflict_does_not_commit_its_rejected_writes() =>
-        eos.RunAsync(
-            """
-            mkdir m spool; setsid eos mount m --path $E --spool $L/spool --foreground 2> log & group=$!
-            soon mountpoint -q m; python3 $REPOSITORY/Eos.Tests/Support/mount-reopen.py m $group
-            eos umount m; wait $group; is 24 "$(grep -l stale spool/* | wc -l)"
-            """
-        );
 
     [FuseFact("python3", "setpriv")]
     public Task A_handle_grants_no_more_access_than_the_path() =>

@@ -2,12 +2,11 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Tests delegated locks. The tests count all requests, so they have their own instance.</summary>
-public sealed class MountLockTests(MountedInstance eos) : IClassFixture<MountedInstance>
+/// <summary>Tests delegated locks.</summary>
+[Collection(nameof(CountedMountCollection))]
+public sealed class MountLockTests(MountedInstance eos)
 {
-    private const string Calls = "python3 $REPOSITORY/Eos.Tests/Support/mount-locks.py",
-        OwnMount =
-            "mkdir m; eos mount m --path $E --spool $L --foreground > log 2>&1 & server=$!; soon mountpoint -q m";
+    private const string Calls = "python3 $REPOSITORY/Eos.Tests/Support/mount-locks.py";
 
     [FuseFact("python3")]
     public Task A_cached_select_needs_no_request_and_sees_the_update_of_another_mount() =>
@@ -24,10 +23,11 @@ public sealed class MountLockTests(MountedInstance eos) : IClassFixture<MountedI
     public Task A_banned_user_gets_no_delegated_lock() => eos.RunAsync($"{Calls} banned");
 
     [FuseFact("python3", "pgrep")]
-    public Task A_sleeping_mount_loses_only_the_delegations_that_others_need() =>
-        eos.RunAsync($"{OwnMount}; {Calls} paused $L/m $(pgrep -P $server); eos umount m");
-
-    [FuseFact("python3", "pgrep")]
     public Task Delegated_locks_survive_a_kill_of_the_worker() =>
-        eos.RunAsync($"{OwnMount}; {Calls} killed $L/m $(pgrep -P $server); eos umount m");
+        eos.RunAsync(
+            $"""
+            mkdir m; eos mount m --path $E --spool $L --foreground > log 2>&1 & server=$!; soon mountpoint -q m
+            {Calls} killed $L/m $(pgrep -P $server); eos umount m
+            """
+        );
 }

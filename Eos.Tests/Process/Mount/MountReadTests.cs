@@ -3,8 +3,8 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Processes;
 
 /// <summary>Tests reads of pieces of files.</summary>
+[Collection(nameof(MountCollection))]
 public sealed class MountReadTests(MountedInstance eos, Xunit.Abstractions.ITestOutputHelper output)
-    : IClassFixture<MountedInstance>
 {
     private const string Reads = "/usr/bin/python3 $REPOSITORY/Eos.Tests/Support/read-costs.py";
 

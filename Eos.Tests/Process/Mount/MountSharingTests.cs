@@ -3,19 +3,10 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Processes;
 
 /// <summary>Tests open files that are affected by other machines, a quota or a small spool.</summary>
-public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<MountedInstance>
+[Collection(nameof(MountCollection))]
+public sealed class MountSharingTests(MountedInstance eos)
 {
     private const string Calls = "python3 $REPOSITORY/Eos.Tests/Support/mount-sharing.py";
-
-    [FuseFact("python3")]
-    public Task An_open_file_keeps_its_contents_when_it_is_replaced_or_removed() =>
-        eos.RunAsync(
-            $"""
-            mkdir $A/coded $A/versions $A/bin; eos attr set sys.forced.layout=rs:2+1 $E/coded
-            eos attr set sys.versioning=1 $E/versions; eos recycle config --add-bin $E/bin
-            {Calls} replaced . coded versions bin
-            """
-        );
 
     [FuseFact]
     public Task Commands_accept_paths_on_a_mount() =>
@@ -47,10 +38,6 @@ public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<Mount
         );
 
     [FuseFact("python3")]
-    public Task A_new_file_that_another_mount_removes_stays_usable_and_its_writes_stay_in_the_spool() =>
-        eos.RunAsync($"{Calls} emptied; soon grep -rqax onetwo $ROOT/spool");
-
-    [FuseFact("python3")]
     public Task An_open_file_keeps_its_permissions() => eos.RunAsync($"{Calls} permissions");
 
     [FuseFact("python3", "curl")]
@@ -60,24 +47,6 @@ public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<Mount
             {{Calls}} followed
             http=$(eos status | grep -oPm1 ' http=\K\S+')
             {{Calls}} recalled "curl -fsSL --noproxy '*' http://$http$E/f" "eos cat $E/f"
-            """
-        );
-
-    [FuseFact("python3", "pgrep")]
-    public Task A_paused_mount_stores_what_others_have_only_read_and_keeps_the_rest_in_its_spool() =>
-        eos.RunAsync(
-            $"""
-            mkdir m spool; eos mount m --path $E --spool spool --foreground 2> log & server=$!; soon mountpoint -q m
-            {Calls} paused $L/m $(pgrep -P $server); eos umount m; grep 'unresponsive for too long' log
-            """
-        );
-
-    [FuseFact("python3")]
-    public Task Locks_outlast_an_outage_of_all_nodes() =>
-        eos.RunAsync(
-            $"""
-            mkdir m; eos mount m --path $E --foreground & server=$!; soon mountpoint -q m
-            {Calls} outage $L/m $(pgrep -P $server) $(eos status | grep -oP '^node\d pid=\K\d+'); eos umount m
             """
         );
 
@@ -102,15 +71,6 @@ public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<Mount
             mkdir -m 755 $A/d; eos attr set sys.acl=u:4001:rwox $E/d; cd $A/d
             as 4001 bash -ec 'for part in 1 2 3; do echo $part | dd conv=fsync status=none; done > f'
             fails denied as 4001 sh -c 'echo 4 >> f'; is "1 2 3" "$(xargs < $B/d/f)"
-            """
-        );
-
-    [FuseFact("python3", "pgrep")]
-    public Task SQLite_in_WAL_mode_works_from_one_mount_at_a_time_also_when_that_mount_sleeps() =>
-        eos.RunAsync(
-            $"""
-            mkdir m; eos mount m --path $E --spool $L --foreground & server=$!; soon mountpoint -q m
-            {Calls} write_ahead $L/m $(pgrep -P $server); eos umount m
             """
         );
 

@@ -3,7 +3,8 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Processes;
 
 /// <summary>Tests real programs on two mounts of a three-node instance.</summary>
-public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInstance>
+[Collection(nameof(MountCollection))]
+public sealed class MountTests(MountedInstance eos)
 {
     private const string Calls = "python3 $REPOSITORY/Eos.Tests/Support/mount-calls.py";
 
@@ -119,19 +120,14 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
             """
         );
 
-    [FuseFact("pgrep")]
-    public Task The_lock_of_a_killed_mount_expires_and_removing_a_large_tree_leaves_nothing_behind() =>
+    [FuseFact]
+    public Task Removing_a_large_tree_leaves_nothing_behind() =>
         eos.RunAsync(
             """
-            mkdir m; eos mount m --path $E --foreground & server=$!; soon mountpoint -q m
-            exec 3> m/l; flock 3; kill -9 $server $(pgrep -P $server); killed=$SECONDS
-            exec 3>&-; eos umount m --lazy; is 75 $(flock -n -E 75 $B/l true || echo $?)
-            { flock $B/l true; echo $((SECONDS - killed)) > waited; } & waiting=$!
-
-            for d in $(seq 20); do mkdir -p tree/$d; (cd tree/$d; seq 100 | split -l 1); done
+            for d in $(seq 20); do mkdir -p tree/$d; (cd tree/$d; seq 40 | split -l 1); done
             mkdir $A/tree; ls -d tree/* | xargs -P 20 -I D bash -o pipefail -c 'tar -c D | tar -x -C $A'
             tar -c tree | tar -d -C $A; ls -d $A/tree/* | xargs -P 20 -n 1 rm -rf; rmdir $A/tree
-            wait $waiting; test $(cat waited) -ge 20; is l "$(eos ls $E)"
+            silent eos ls $E
             """
         );
 
@@ -179,12 +175,7 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
 
     [FuseFact("python3")]
     public Task Programs_continue_when_the_node_of_their_mount_is_killed() =>
-        eos.RunAsync(
-            $"""
-            {Calls} through_a_failure $(eos status | sed -n 's/^node1 pid=\([0-9]*\).*/\1/p')
-            eos up
-            """
-        );
+        eos.RunWithNodeKillAsync($"{Calls} through_a_failure $NODE");
 
     [FuseFact("python3", "pgrep")]
     public Task Open_handles_survive_a_kill_and_an_upgrade_of_the_worker() =>

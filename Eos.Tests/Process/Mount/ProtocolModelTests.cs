@@ -5,19 +5,12 @@ namespace Eos.Tests.Processes;
 
 public sealed class ProtocolModelTests
 {
+    /// <summary>The smoke suite runs the first seed.</summary>
     [FuseFact("python3", "xrdcp", "zstdcat")]
-    public Task All_interfaces_agree_with_one_model() => RunAsync(seeds: 6);
+    public Task All_interfaces_agree_with_one_model() => RunAsync(first: 2, count: 5);
 
     [FuseFact("python3", "xrdcp", "zstdcat")]
-    public Task Every_protocol_agrees_with_the_model_for_one_seed() => RunAsync(seeds: 1);
-
-    [FuseFact("python3")]
-    public Task Open_and_locked_files_agree_with_the_model_while_mounts_are_suspended() =>
-        Seeds.RunAsync(async seed =>
-        {
-            var outcome = await ProtocolModel.RunOpenFilesAsync(seed);
-            Assert.True(outcome.Code == 0, outcome.Output + outcome.Error);
-        });
+    public Task Every_protocol_agrees_with_the_model_for_one_seed() => RunAsync(first: 1, count: 1);
 
     [FuseFact("python3", "xrdcp")]
     public Task Deletions_by_every_interface_go_to_the_bin_of_the_team() =>
@@ -43,7 +36,7 @@ public sealed class ProtocolModelTests
     }
 
     [FuseFact("python3", "setpriv", "rsync", "vim")]
-    public Task Saves_by_vim_sed_rsync_and_WebDAV_change_no_access() => SaveAsync("vim sed rsync");
+    public Task Saves_by_vim_sed_rsync_and_WebDAV_change_no_access() => SaveAsync("vim sed rsync webdav chmod");
 
     [FuseFact("python3", "setpriv", "soffice")]
     public Task A_share_survives_a_save_by_LibreOffice() => SaveAsync("soffice");
@@ -54,10 +47,13 @@ public sealed class ProtocolModelTests
         Assert.True(outcome.Code == 0, outcome.Output + outcome.Error);
     }
 
-    private static Task RunAsync(int seeds) =>
-        Seeds.RunAsync(async seed =>
+    /// <summary>The script runs consecutive seeds on one node, and names the one that fails.</summary>
+    private static async Task RunAsync(int first, int count)
+    {
+        foreach (var seed in Seeds.Range(1, first))
         {
-            var outcome = await ProtocolModel.RunAsync(seed, $"{seeds}");
+            var outcome = await ProtocolModel.RunAsync(seed, $"{count}");
             Assert.True(outcome.Code == 0, outcome.Output + outcome.Error);
-        });
+        }
+    }
 }

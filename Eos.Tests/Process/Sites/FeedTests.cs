@@ -3,7 +3,8 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Processes;
 
 /// <summary>Tests the change feed of a tree on three nodes, through all of its consumers.</summary>
-public sealed class FeedTests(MountedInstance eos) : IClassFixture<MountedInstance>
+[Collection(nameof(TreeCopyCollection))]
+public sealed class FeedTests(MountedInstance eos)
 {
     private const string Functions = """
         export NO_PROXY='*' no_proxy='*'; port() { eos status | grep -oPm1 " $1=\K\S+"; }

@@ -3,7 +3,8 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Processes;
 
 /// <summary>Tests <c>eos sync</c> between local trees and three nodes, and verifies the results with rsync.</summary>
-public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstance>
+[Collection(nameof(TreeCopyCollection))]
+public sealed class SyncTests(MountedInstance eos)
 {
     private const string Tree = """
         mkdir -p in/d/e in/empty in/closed; cd in; head -c 3000000 /dev/urandom > d/large; : > none

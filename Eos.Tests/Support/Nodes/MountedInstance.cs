@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Eos.Tests.Support;
 
 /// <summary>A test that needs a FUSE mount and the given programs.</summary>
@@ -36,6 +38,7 @@ public sealed class MountedInstance : IAsyncLifetime
         """;
 
     private StartScript? _script;
+    private int _runs;
 
     public static bool CanMount { get; } = Environment.IsPrivilegedProcess && TryMount();
 
@@ -76,8 +79,22 @@ public sealed class MountedInstance : IAsyncLifetime
     /// Runs bash commands, all of which must succeed, in the empty local folder <c>$L</c>. A new directory is available
     /// as <c>$A</c> and <c>$B</c> on the mounts, and as <c>$E</c> in the instance.
     /// </summary>
-    public Task RunAsync(string lines, [System.Runtime.CompilerServices.CallerLineNumber] int line = 0) =>
-        RunForOutputAsync(lines, line);
+    public Task RunAsync(string lines, [CallerLineNumber] int line = 0) => RunForOutputAsync(lines, line);
+
+    /// <summary>
+    /// Runs commands that kill the process <c>$NODE</c>, and starts that node again. Their <c>$A</c> is a new mount
+    /// through that node, because the shared one may have failed over in an earlier test.
+    /// </summary>
+    public Task RunWithNodeKillAsync(string lines, [CallerLineNumber] int line = 0) =>
+        RunAsync(
+            $"""
+            mkdir m; eos mount m --path $E; A=$L/m NODE=$(eos status | grep -oP '^node1 pid=\K\d+')
+            trap 'eos up' EXIT
+            {lines}
+            trap - EXIT; eos up; eos umount m; soon lacks stat.active=offline eos fs ls -m
+            """,
+            line
+        );
 
     /// <summary>Runs commands like <see cref="RunAsync"/> and returns their output.</summary>
     public Task<string> RunForOutputAsync(string lines, int line = 0) =>
@@ -110,9 +127,11 @@ public sealed class MountedInstance : IAsyncLifetime
             set -eEuo pipefail; trap 'echo "failed: $BASH_COMMAND" >&2' ERR
             export LC_ALL=C PATH=$PWD/artifacts/host:$PATH:/usr/sbin
             """;
-        await File.WriteAllTextAsync(_script!.Of("lines"), $"{strict}\n{text}\n");
-        var outcome = await _script.RunAsync("timeout -s KILL 540 bash lines");
-        Assert.True(outcome.Code == 0, $"{outcome.Code}: {outcome.Error}\n{outcome.Output}");
-        return outcome.Output;
+        var file = _script!.Of($"lines{Interlocked.Increment(ref _runs)}");
+        await File.WriteAllTextAsync(file, $"{strict}\n{text}\n");
+        var outcome = await _script.RunAsync($"timeout -s KILL 540 bash '{file}' > '{file}.out' 2> '{file}.err'");
+        var output = await File.ReadAllTextAsync($"{file}.out");
+        Assert.True(outcome.Code == 0, $"{outcome.Code}: {await File.ReadAllTextAsync($"{file}.err")}\n{output}");
+        return output;
     }
 }

@@ -1,7 +1,7 @@
 """
 Real programs save a shared document on a mount, and a WebDAV client a private one. Nobody's access changes.
 
-    saves.py PROGRAM...
+    saves.py (sed | rsync | vim | soffice | webdav | chmod)...
 """
 import io
 import json
@@ -116,11 +116,14 @@ def main() -> None:
         admin(f"user add owner --uid {OWNER} --gid {OWNER}", f"user add stranger --uid {STRANGER} --gid {STRANGER}")
         as_owner(node, "echo second > doc.txt")
         for name in sys.argv[1:]:
-            check_program(node, name)
-        check_folder(node)
-        admin("team add lab owner")
-        for top in HOME, "/eos/dev/teams/lab":
-            check_chmod(node, f"{top}/modes")
+            if name == "webdav":
+                check_folder(node)
+            elif name == "chmod":
+                admin("team add lab owner")
+                for top in HOME, "/eos/dev/teams/lab":
+                    check_chmod(node, f"{top}/modes")
+            else:
+                check_program(node, name)
     finally:
         node.stop()
         subprocess.run(["rm", "-rf", "--one-file-system", folder], check=False)

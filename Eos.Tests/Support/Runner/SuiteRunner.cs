@@ -39,7 +39,18 @@ internal sealed class SuiteRunner : XunitTestAssemblyRunner
         CancellationTokenSource cancel
     )
     {
-        Task<RunSummary> Run() => base.RunTestCollectionAsync(bus, collection, tests, cancel);
+        Task<RunSummary> Run() =>
+            tests.Any(test => OverlappingRunner.Overlaps(test.TestMethod.TestClass))
+                ? new OverlappingRunner(
+                    collection,
+                    tests,
+                    DiagnosticMessageSink,
+                    bus,
+                    TestCaseOrderer,
+                    new(Aggregator),
+                    cancel
+                ).RunAsync()
+                : base.RunTestCollectionAsync(bus, collection, tests, cancel);
 
         if (!tests.Any(test => Suites.StartsProcesses(test.TestMethod.TestClass.Class.Name)))
             return await Run();
