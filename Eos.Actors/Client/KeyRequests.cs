@@ -1,4 +1,5 @@
 using Eos.Api;
+using Eos.Kernel;
 using static Eos.Api.KeyProtocol;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -60,15 +61,13 @@ internal static class KeyRequests
     )
     {
         var rows = new List<UploadRow>();
-        for (var more = true; more; )
-        {
-            var page = await client.AskAsync<UploadListing>(
-                head => new ListUploads(head, at, rows.LastOrDefault()?.Id ?? ""),
-                cancel
-            );
+        var pages = PageReader.ReadAsync(
+            "",
+            after => client.AskAsync<UploadListing>(head => new ListUploads(head, at, after), cancel),
+            page => page.More ? page.Rows[^1].Id : null
+        );
+        await foreach (var page in pages)
             rows.AddRange(page.Rows);
-            more = page.More;
-        }
 
         return rows;
     }

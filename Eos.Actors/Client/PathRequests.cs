@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
@@ -46,21 +47,20 @@ internal static class PathRequests
     )
     {
         CallerContext.Leave();
-        var after = "";
-        while (true)
+        var pages = PageReader.ReadAsync(
+            "",
+            after =>
+                client.AskAsync<Listing>(
+                    head => new List(head, path, after, detailed) { FlushesMounts = true },
+                    cancel
+                ),
+            page => page is { More: true, Entries: [.., var last] } ? last.Name : null
+        );
+        await foreach (var page in pages)
+        foreach (var entry in page.Entries)
         {
-            var page = await client.AskAsync<Listing>(
-                head => new List(head, path, after, detailed) { FlushesMounts = true },
-                cancel
-            );
-            foreach (var entry in page.Entries)
-            {
-                yield return entry;
-                CallerContext.Leave();
-            }
-            if (!page.More || page.Entries.Length == 0)
-                yield break;
-            after = page.Entries[^1].Name;
+            yield return entry;
+            CallerContext.Leave();
         }
     }
 }

@@ -27,9 +27,11 @@ internal sealed class DropDeletionsOperation(
     {
         var after =
             request.From == 0 ? default(ReadOnlyMemory<byte>) : NamespaceIndex.Key(fs, new FileId(request.From));
-        for (var page = 0; page < Pages; page++)
+        var pages = 0;
+        await foreach (
+            var read in Context.ReadRowPagesAsync(NamespaceIndex.Unlinked, NamespaceIndex.Key(fs), PageSize, after)
+        )
         {
-            var read = await Context.ReadRowsAsync(NamespaceIndex.Unlinked, NamespaceIndex.Key(fs), after, PageSize);
             if (read is null)
                 return Refuse(Errno.NotSupported, "cannot list pending deletions: this instance has no indexes");
             if (!isKnown && read.Rows.IsEmpty && request.From == 0)
@@ -46,10 +48,9 @@ internal sealed class DropDeletionsOperation(
             );
             if (replies.OfType<DirectoryProtocol.Refused>().FirstOrDefault() is { } refused)
                 return Refuse(refused.Why, $"fsid={fs}: {refused.Text}");
-            if (!read.More)
-                return new Report(Op, [], [$"success: dropped deletions on fsid={fs}"]);
-            after = read.Rows[^1].Key;
+            if (read.More && ++pages == Pages)
+                return new Report(Op, [], [], NamespaceIndex.FileOf(read.Rows[^1].Key.Span).Value);
         }
-        return new Report(Op, [], [], NamespaceIndex.FileOf(after.Span).Value);
+        return new Report(Op, [], [$"success: dropped deletions on fsid={fs}"]);
     }
 }

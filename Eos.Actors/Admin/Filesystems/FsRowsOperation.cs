@@ -76,16 +76,10 @@ internal abstract class FsRowsOperation(Administer request, FsId fs, VirtualIden
     /// <summary>Counts the replicas that are waiting for deletion.</summary>
     protected async Task<ulong> CountUnlinkedAsync()
     {
-        var after = default(ReadOnlyMemory<byte>);
         var count = 0UL;
-        while (true)
-        {
-            var page = await Context.ReadRowsAsync(NamespaceIndex.Unlinked, NamespaceIndex.Key(fs), after, PageSize);
+        await foreach (var page in Context.ReadRowPagesAsync(NamespaceIndex.Unlinked, NamespaceIndex.Key(fs), PageSize))
             count += (ulong)(page?.Rows.Length ?? 0);
-            if (page is not { More: true })
-                return count;
-            after = page.Rows[^1].Key;
-        }
+        return count;
     }
 
     /// <summary>Returns a file's directory from the index, or null if this filesystem has no row for it.</summary>

@@ -66,14 +66,10 @@ internal sealed class QuotaListOperation(AdminFacts admin, bool isPersonal, Oper
     private async Task<Result<List<(DirectoryId Node, string Path)>>> FindAllAsync()
     {
         var nodes = new List<(DirectoryId Node, string Path)>();
-        var after = default(ReadOnlyMemory<byte>);
-        var hasMore = true;
-        while (hasMore)
+        await foreach (var page in Context.ReadRowPagesAsync(NamespaceIndex.QuotaNodes, [], PageSize))
         {
-            if (await Context.ReadRowsAsync(NamespaceIndex.QuotaNodes, default, after, PageSize) is not { } page)
+            if (page is null)
                 return Refuse(Errno.NotSupported, "this instance has no indexes; specify a path with -p");
-            after = page.More ? page.Rows[^1].Key : after;
-            hasMore = page.More;
             foreach (var row in page.Rows)
             {
                 var node = NamespaceIndex.DirectoryOf(row.Key.Span);

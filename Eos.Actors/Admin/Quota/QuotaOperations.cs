@@ -82,8 +82,8 @@ public sealed class RecountOperation(
             foreach (var page in replies.OfType<DirectoryProtocol.Page>())
             {
                 found.AddRange(page.Entries.OfType<ChildEntry>().Select(child => child.Id));
-                if (page.More)
-                    open.Add((page.Directory, page.Entries[^1].Name));
+                if (page.NextCursor() is { } after)
+                    open.Add((page.Directory, after));
             }
         }
         return found;

@@ -30,19 +30,23 @@ internal sealed class PolicyHealth(IOperationContext context, OperationFacts fac
     public async Task<PolicyProblems> ReadAsync()
     {
         var problems = new List<HealthProblem>();
-        var top = await ResolveAsync(_buckets);
-        for (var after = ""; top is { } id && await PeekAsync(id, after, EntryPages.MaxEntries) is { } page; )
+        if (await ResolveAsync(_buckets) is { } top)
+            await AddProblemsAsync(top, problems);
+        return new(_hasTimedOut ? default : facts.Now, [.. problems]);
+    }
+
+    private async Task AddProblemsAsync(DirectoryId top, List<HealthProblem> problems)
+    {
+        var pages = Listings.ReadAsync(after => AskAsync(new Peek(top, facts.NewOp(), after, EntryPages.MaxEntries)));
+        await foreach (var page in pages)
         {
+            if (page is null)
+                break;
             foreach (var some in page.Entries.Chunk(facts.Settings.WalkWidth))
             foreach (var (entry, policy) in some.Zip(await Task.WhenAll(some.Select(ReadPolicyAsync))))
                 problems.AddRange(policy is null ? [] : await CheckAsync(entry.Name, policy));
             context.NoteProgress();
-            if (page is not { More: true, Entries: [.., var last] })
-                break;
-            after = last.Name;
         }
-
-        return new(_hasTimedOut ? default : facts.Now, [.. problems]);
     }
 
     private async Task<IEnumerable<HealthProblem>> CheckAsync(string bucket, BucketPolicy policy)

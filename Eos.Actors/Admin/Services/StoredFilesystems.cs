@@ -23,17 +23,13 @@ internal sealed record StoredFilesystems(
     {
         var unheard = ImmutableArray.CreateBuilder<FsId>();
         var rows = 0;
-        for (
-            var after = default(ReadOnlyMemory<byte>);
-            await context.ReadRowsAsync(ServiceRows.Absences, default, after, 10_000) is { } page;
-            after = page.Rows[^1].Key
-        )
+        await foreach (var page in context.ReadRowPagesAsync(ServiceRows.Absences, [], 10_000))
         {
+            if (page is null)
+                break;
             var stored = page.Rows.Select(row => NamespaceIndex.FsOf(row.Key.Span));
             unheard.AddRange(stored.Where(fs => !places.View.Filesystems.ContainsKey(fs)));
             rows += page.Rows.Length;
-            if (!page.More)
-                break;
         }
 
         return new StoredFilesystems(

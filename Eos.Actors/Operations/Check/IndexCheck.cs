@@ -167,15 +167,14 @@ internal sealed class IndexCheck(
 
     private async Task ScanAsync(string index, ReadOnlyMemory<byte> after, Func<List<Row>, Task> take)
     {
-        while (await context.ReadRowsAsync(index, default, after, PageSize) is { } page)
+        await foreach (var page in context.ReadRowPagesAsync(index, [], PageSize, after))
         {
+            if (page is null)
+                return;
+
             var rows = page.Rows.Select(row => new Row(index, row.Key.ToArray(), row.Value.ToArray()));
             await take([.. rows.Where(row => !row.IsDetached)]);
             await report.SendIfDueAsync();
-            if (!page.More)
-                return;
-
-            after = page.Rows[^1].Key;
         }
     }
 

@@ -92,20 +92,17 @@ internal sealed class TotalsCheck(IOperationContext context, CheckFindings findi
     private async Task<List<string>?> RecountAsync(TreeNode directory, TotalsRead before)
     {
         var counted = OwnSums.None;
-        var after = "";
-        DirectoryProtocol.Page? page;
-        do
+        var recorded = default(DirectoryCounts);
+        await foreach (var page in context.PeekPagesAsync(facts, directory.Id))
         {
-            var peek = new DirectoryProtocol.Peek(directory.Id, facts.NewOp(), after, EntryPages.MaxEntries);
-            page = await context.AskDirectoryAsync(peek) as DirectoryProtocol.Page;
             if (page is null)
                 return [];
 
             counted = page.Entries.Aggregate(counted, (sums, entry) => sums.With(entry));
-            after = page.More ? page.Entries[^1].Name : "";
-        } while (page.More);
+            recorded = page.Counts;
+        }
 
-        var faults = CompareOwn(page.Counts, before, counted);
+        var faults = CompareOwn(recorded, before, counted);
         return faults.Count > 0 && await HasChangedAsync(directory, before) ? null : faults;
     }
 

@@ -185,6 +185,12 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
         return replies;
     }
 
+    /// <summary>Reads a whole directory. If a page cannot be read, the last element is null.</summary>
+    public IAsyncEnumerable<DirectoryProtocol.Page?> ReadPagesAsync(DirectoryId directory) =>
+        Listings.ReadAsync(after =>
+            AskAsync(new DirectoryProtocol.ReadPage(directory, facts.NewOp(), after, EntryPages.MaxEntries))
+        );
+
     /// <summary>Creates a query for a directory's record and one entry.</summary>
     /// <param name="name">The entry, or empty for the record alone.</param>
     public DirectoryProtocol.Lookup Lookup(DirectoryId directory, string name, OpId? earlier = null) =>

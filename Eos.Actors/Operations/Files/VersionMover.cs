@@ -60,9 +60,11 @@ internal sealed class VersionMover(OperationFacts facts, IOperationContext conte
 
     private async Task MergeAsync(DirectoryId from, DirectoryId to)
     {
-        var read = new DirectoryProtocol.ReadPage(from, Facts.NewOp(), "", EntryPages.MaxEntries);
-        while (await AskAsync(read) is DirectoryProtocol.Page { Entries.IsEmpty: false } page)
+        await foreach (var page in ReadPagesAsync(from))
         {
+            if (page is null)
+                return;
+
             var versions = page
                 .Entries.OfType<FileEntry>()
                 .Where(entry =>
@@ -78,7 +80,6 @@ internal sealed class VersionMover(OperationFacts facts, IOperationContext conte
                     NoOptions
                 )
             );
-            read = read with { Op = Facts.NewOp(), After = page.Entries[^1].Name };
         }
     }
 }

@@ -58,22 +58,25 @@ public sealed class PurgeVersionsOperation(
     private async Task<Result<DirectoryId?>> ReadAsync(List<FileEntry> all)
     {
         var directory = default(DirectoryId?);
-        for (var (after, hasMore) = ("", true); hasMore; )
+        var replies = PageReader.ReadAsync(
+            "",
+            after =>
+                AskAtAsync(versions, at => new DirectoryProtocol.ReadPage(
+                    at,
+                    Facts.NewOp(),
+                    after,
+                    EntryPages.MaxEntries
+                )),
+            read => (read.Value.Reply as DirectoryProtocol.Page)?.NextCursor()
+        );
+        await foreach (var ((_, reply), end) in replies)
         {
-            var ((_, reply), end) = await AskAtAsync(versions, at => new DirectoryProtocol.ReadPage(
-                at,
-                Facts.NewOp(),
-                after,
-                EntryPages.MaxEntries
-            ));
             if (end is Refused { Why: not Errno.NoEntry })
                 return new(directory, end);
             if (end is not null || reply is not DirectoryProtocol.Page page)
                 break;
             directory = page.Directory;
             all.AddRange(page.Entries.OfType<FileEntry>());
-            after = page.Entries.IsEmpty ? after : page.Entries[^1].Name;
-            hasMore = page.More && !page.Entries.IsEmpty;
         }
         return directory;
     }

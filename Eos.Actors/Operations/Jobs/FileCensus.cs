@@ -51,8 +51,8 @@ internal sealed class FileCensus
             if (await context.AskDirectoryAsync(peek) is not DirectoryProtocol.Page page)
                 continue;
             entries += page.Entries.Length;
-            if (page.More)
-                pending = pending.Push(at with { Name = page.Entries[^1].Name });
+            if (page.NextCursor() is { } after)
+                pending = pending.Push(at with { Name = after });
             foreach (var child in page.Entries.OfType<ChildEntry>())
                 pending = pending.Push(new(child.Id, ""));
             foreach (var file in page.Entries.OfType<FileEntry>())

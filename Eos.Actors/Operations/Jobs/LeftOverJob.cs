@@ -43,21 +43,14 @@ internal sealed class LeftOverJob(SourceItem item, Instant oldest, JobStart star
             return null;
 
         var parts = new List<FileEntry>();
-        for (var more = true; more; )
+        await foreach (var page in Context.PeekPagesAsync(Facts, folder.Id))
         {
-            var peek = new DirectoryProtocol.Peek(
-                folder.Id,
-                Facts.NewOp(),
-                parts.LastOrDefault()?.Name ?? "",
-                EntryPages.MaxEntries
-            );
-            if (await Context.AskDirectoryAsync(peek) is not DirectoryProtocol.Page page)
+            if (page is null)
                 break;
             if (parts.Count > MaxParts || !page.Entries.All(entry => IsOldPart(entry, folder)))
                 return null;
 
             parts.AddRange(page.Entries.OfType<FileEntry>());
-            more = page.More;
         }
 
         foreach (var part in parts)

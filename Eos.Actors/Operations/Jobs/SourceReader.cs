@@ -43,7 +43,7 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
     ) => await Context.ReadRowsAsync(index, prefix, from, limit) ?? new SystemProtocol.IndexRows([], More: false);
 
     private SourcePage PageOf(IEnumerable<SourceItem> items, SystemProtocol.IndexRows rows) =>
-        new(Op, [.. items], rows.More ? rows.Rows[^1].Key.ToArray() : null);
+        new(Op, [.. items], rows.NextCursor());
 
     private async Task<SourcePage> ReadRowsAsync(FileSource.Rows index)
     {
@@ -175,21 +175,16 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
                 items.Add(new SourceItem(default, at.Directory, null) { Walked = walked });
         }
 
-        for (
-            var name = at.Name;
-            await PeekAsync(at.Directory, name, EntryPages.MaxEntries) is DirectoryProtocol.Page page;
-
-        )
+        await foreach (var page in Context.PeekPagesAsync(Facts, at.Directory, at.Name))
         {
+            if (page is null)
+                break;
+
             items.AddRange(
                 page.Entries.OfType<FileEntry>()
                     .Select(entry => new SourceItem(entry.File.Id, at.Directory, entry) { Walked = walked })
             );
-            if (!page.More)
-                break;
-
-            name = page.Entries[^1].Name;
-            if (items.Count >= WalkFiles)
+            if (items.Count >= WalkFiles && page.NextCursor() is { } name)
                 return name;
         }
 

@@ -67,13 +67,16 @@ internal sealed class BucketExpiryJob(WalkedDirectory bucket, JobStart start)
 
     private async Task<IFinal?> RemoveUploadsAsync(ExpiryPlan plan)
     {
-        for (string? after = ""; after is not null; )
+        var answers = PageReader.ReadAsync(
+            "",
+            after =>
+                new ListUploadsOperation(new ListUploads(start.Head, _bucketAddress, after), Who, Facts).RunAsync(
+                    Context
+                ),
+            answer => answer is UploadListing { More: true } page ? page.Rows[^1].Id : null
+        );
+        await foreach (var answer in answers)
         {
-            var answer = await new ListUploadsOperation(
-                new ListUploads(start.Head, _bucketAddress, after),
-                Who,
-                Facts
-            ).RunAsync(Context);
             if (answer is not UploadListing page)
                 return answer;
             foreach (var upload in page.Rows.Where(plan.HasExpired))
@@ -82,7 +85,6 @@ internal sealed class BucketExpiryJob(WalkedDirectory bucket, JobStart start)
                     Who,
                     Facts
                 ));
-            after = page.More ? page.Rows[^1].Id : null;
         }
 
         return null;

@@ -59,14 +59,8 @@ internal sealed class BucketFinder(OperationFacts facts, IOperationContext conte
 
     public async IAsyncEnumerable<DirectoryEntry> ReadAsync(DirectoryId directory)
     {
-        var read = new DirectoryProtocol.ReadPage(directory, Facts.NewOp(), "", EntryPages.MaxEntries);
-        while (await AskAsync(read) is DirectoryProtocol.Page page)
-        {
-            foreach (var entry in page.Entries)
-                yield return entry;
-            if (!page.More)
-                break;
-            read = read with { Op = Facts.NewOp(), After = page.Entries[^1].Name };
-        }
+        await foreach (var page in ReadPagesAsync(directory))
+        foreach (var entry in page?.Entries ?? [])
+            yield return entry;
     }
 }

@@ -73,17 +73,15 @@ internal abstract class RecycleWalk(
     /// <summary>Reads all entries of a directory, page by page.</summary>
     protected async IAsyncEnumerable<DirectoryProtocol.Page> ReadAsync(DirectoryId directory)
     {
-        for (var (after, hasMore) = ("", true); hasMore && !IsDone; )
+        if (IsDone)
+            yield break;
+        await foreach (var page in ReadPagesAsync(directory))
         {
-            var reply = await AskAsync(
-                new DirectoryProtocol.ReadPage(directory, Facts.NewOp(), after, EntryPages.MaxEntries)
-            );
             Context.NoteProgress();
-            if (reply is not DirectoryProtocol.Page { Entries.IsEmpty: false } page)
+            if (page is { Entries.IsEmpty: false })
+                yield return page;
+            if (IsDone)
                 yield break;
-            yield return page;
-            after = page.Entries[^1].Name;
-            hasMore = page.More;
         }
     }
 

@@ -65,7 +65,7 @@ internal sealed class NameHistories(DirectoryId mark, OperationFacts facts, IOpe
     )
     {
         var page = live as Page;
-        var last = page is { More: true } ? page.Entries[^1].Name : null;
+        var last = page?.NextCursor();
         var changed = new Dictionary<string, List<(ulong, DirectoryEntry?)>>();
         var start = UndoKeys.At(UndoKeys.Entry(mark, live.Directory, after), ulong.MaxValue);
         var epochs = default(UndoEpochs)!;

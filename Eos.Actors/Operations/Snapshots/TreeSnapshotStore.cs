@@ -132,7 +132,7 @@ internal sealed class TreeSnapshotStore(DirectoryId mark, OperationFacts facts, 
         await ChangeEachAsync(unused, (file, call) =>
             new DirectoryProtocol.RemoveFile(directory, call, file.Name) { Only = file.File.Id }
         );
-        return (page.More ? page.Entries[^1].Name : null, unused.Count);
+        return (page.NextCursor(), unused.Count);
     }
 
     /// <summary>

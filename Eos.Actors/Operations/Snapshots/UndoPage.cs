@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Eos.Kernel;
 using Eos.Kv;
 
 namespace Eos.Operations;
@@ -19,19 +20,14 @@ internal sealed record UndoPage(UndoEpochs Epochs, ImmutableArray<KvRow> Rows, b
             : new(new(0, []), [], More: false);
 
     /// <summary>Reads the rows after a key, one page at a time. There is at least one page.</summary>
-    public static async IAsyncEnumerable<UndoPage> ReadAllAsync(
+    public static IAsyncEnumerable<UndoPage> ReadAllAsync(
         IOperationContext context,
         byte[] prefix,
         ReadOnlyMemory<byte> after = default
-    )
-    {
-        while (true)
-        {
-            var page = await ReadAsync(context, prefix, after);
-            yield return page;
-            if (!page.More)
-                yield break;
-            after = page.Rows[^1].Key;
-        }
-    }
+    ) =>
+        PageReader.ReadAsync(
+            after.ToArray(),
+            key => ReadAsync(context, prefix, key),
+            page => page.More ? page.Rows[^1].Key.ToArray() : null
+        );
 }

@@ -3,6 +3,7 @@ using Eos.Journal;
 using Eos.Kernel;
 using Eos.Kv;
 using Eos.Master;
+using Eos.Operations;
 using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Services;
@@ -41,19 +42,21 @@ internal sealed class ServiceStore(KvClient? client, ulong token, Action<Action>
 
         foreach (var index in client is null ? [] : indexes)
         {
-            for (ReadOnlyMemory<byte>? after = ReadOnlyMemory<byte>.Empty; after is { } from; )
-            {
-                var page =
-                    await client!.LookAsync(new ScanIndex(index, default, from, MaxBatchSize)).ConfigureAwait(false)
-                        as IndexRows
-                    ?? throw new EosException(Errno.TryAgain, "can't read the service state from the metadata store");
+            var pages = PageReader.ReadAsync(
+                Array.Empty<byte>(),
+                after => ReadPageAsync(index, after),
+                Listings.NextCursor
+            );
+            await foreach (var page in pages.ConfigureAwait(false))
                 rows.AddRange(page.Rows.Select(row => (index, row)));
-                after = page.More ? page.Rows[^1].Key : default(ReadOnlyMemory<byte>?);
-            }
         }
 
         return rows.ToLookup(row => row.Index, row => row.Row);
     }
+
+    private async Task<IndexRows> ReadPageAsync(string index, byte[] after) =>
+        await client!.LookAsync(new ScanIndex(index, default, after, MaxBatchSize)).ConfigureAwait(false) as IndexRows
+        ?? throw new EosException(Errno.TryAgain, "can't read the service state from the metadata store");
 
     /// <summary>Sets a row, or deletes it if <c>value</c> is null.</summary>
     public void Set(string index, byte[] key, byte[]? value) =>

@@ -111,11 +111,10 @@ internal sealed class ExclusionMarker(ExcludedDirectories listed, OperationFacts
         bool rejectsOffline
     )
     {
-        var after = "";
-        while (
-            await _session.AskAsync(new ReadPage(directory, facts.NewOp(), after, EntryPages.MaxEntries)) is Page page
-        )
+        await foreach (var page in _session.ReadPagesAsync(directory))
         {
+            if (page is null)
+                break;
             foreach (var entry in page.Entries)
             {
                 if (entry is ChildEntry child && TreeRules.IsMember(page.Self, child.Name))
@@ -123,9 +122,6 @@ internal sealed class ExclusionMarker(ExcludedDirectories listed, OperationFacts
                 if (rejectsOffline && !page.Self.Exclusion.IsActive && entry is FileEntry file && file.File.IsOffline())
                     return OfflineError(file.Name);
             }
-            if (!page.More)
-                break;
-            after = page.Entries[^1].Name;
         }
         return null;
     }

@@ -36,7 +36,7 @@ internal sealed class HistoryMeter(DirectoryId mark, OperationFacts facts, IOper
         var files = new List<MeasuredFile>();
         foreach (var some in page.Entries.OfType<FileEntry>().Chunk(facts.Settings.WalkWidth))
             files.AddRange((await Task.WhenAll(some.Select(MeasureAsync))).OfType<MeasuredFile>());
-        return (files, page.More ? page.Entries[^1].Name : null);
+        return (files, page.NextCursor());
     }
 
     private async Task<MeasuredFile?> MeasureAsync(FileEntry entry)
