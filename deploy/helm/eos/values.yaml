@@ -4,6 +4,10 @@ imagePullPolicy: IfNotPresent
 # Such as [{ name: registry }].
 imagePullSecrets: []
 
+# The pods' uid, which is also the gid of their volumes. With `platform`, the cluster assigns both, as OpenShift
+# requires. Choose it at installation: the files of a node belong to the uid that created them.
+runAsUser: 990
+
 # Labels for all objects, and further labels and annotations for the pods.
 commonLabels: {}
 podLabels: {}

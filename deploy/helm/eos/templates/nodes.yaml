@@ -3,6 +3,8 @@
 {{- $domain := printf "%s-nodes.%s.svc" .Release.Name .Release.Namespace }}
 {{- $suffix := ternary "" "-disks" .votes }}
 {{- $labels := set (include "eos.labels" . | fromJson) "app.kubernetes.io/name" (print "eos" $suffix) }}
+{{- /* An upgrade with --reuse-values may have no such value. */}}
+{{- $user := .Values.runAsUser | default 990 | toJson | trimAll "\"" }}
 {{- $members := list }}
 {{- range until 3 }}
 {{- $members = append $members (printf "%s-%d.%s:2552" $.Release.Name . $domain) }}
@@ -33,8 +35,10 @@ spec:
       imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
       securityContext:
         runAsNonRoot: true
-        runAsUser: 990
-        fsGroup: 990
+        {{- if ne $user "platform" }}
+        runAsUser: {{ $user }}
+        fsGroup: {{ $user }}
+        {{- end }}
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: { type: RuntimeDefault }
       # The pod's first process then collects orphaned processes.
@@ -140,6 +144,10 @@ spec:
             - { name: data, mountPath: /var/lib/eos }
             - { name: keytab, mountPath: /etc/eos/key, readOnly: true }
             - { name: settings, mountPath: /etc/eos/settings, readOnly: true }
+            {{- if ne $user "990" }}
+            # In the image, only uid 990 can create the socket.
+            - { name: socket, mountPath: /run/eos }
+            {{- end }}
             {{- if .Values.tlsSecret }}
             - { name: tls, mountPath: /etc/eos/tls, readOnly: true }
             {{- end }}
@@ -150,6 +158,10 @@ spec:
           secret: { secretName: {{ .Release.Name }}-keytab }
         - name: settings
           secret: { secretName: {{ .Release.Name }}-settings }
+        {{- if ne $user "990" }}
+        - name: socket
+          emptyDir: {}
+        {{- end }}
         {{- with .Values.tlsSecret }}
         - name: tls
           secret: { secretName: {{ . | quote }} }
