@@ -38,11 +38,12 @@ public class DeployTests
     }
 
     [Fact]
-    public void The_systemd_unit_passes_valid_options_to_the_node()
+    public void The_systemd_unit_starts_the_packaged_program_with_valid_options()
     {
         var line = File.ReadAllLines(RepositoryFile.Path("deploy/eos@.service"))
             .Single(l => l.StartsWith("ExecStart=", StringComparison.Ordinal));
-        var options = HostOptions.Parse(line.Replace("%i", "node1").Split(' ')[1..]);
+        Assert.StartsWith("ExecStart=/usr/bin/eos server ", line, StringComparison.Ordinal);
+        var options = HostOptions.Parse(line.Replace("%i", "node1").Split(' ')[2..]);
         Assert.Equal(
             ("node1", "/var/eos/node1", "/etc/eos/node1.conf", 3),
             (options.Name, options.Data, options.ConfigFile, options.Members.Count)

@@ -191,7 +191,7 @@ public sealed class PackageTests : IAsyncLifetime
         _site.RunAsync(
             """
             mkdir units; cp repository/deploy/*.service units
-            sed -i -E 's,=/(usr/bin|opt/eos/host)/,=/mnt/program/,' units/*
+            sed -i 's,=/usr/bin/,=/mnt/program/,' units/*
             verify() { systemd-analyze verify --man=no --recursive-errors=no "$@"; }
             for unit in units/*; do verify $unit; done
 
