@@ -128,7 +128,7 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
     /// <summary>Holds a new file open for its creator, who may use it regardless of its mode.</summary>
     private async Task<IFinal> HoldAsync(DirectoryRecord directory, EosPath path, FileRecord file)
     {
-        var usable = new FileEntry(path.Name, file with { Mode = file.Mode | 0x180 });
+        var usable = new FileEntry(path.Name, file with { Mode = file.Mode | Modes.OwnerReadWrite });
         var rights = await FindLastingRightsAsync(request.Head, path, directory, usable, request.Opens);
         var held = await new FileHolder(request.Head, Who, Facts, Context) { VolumeLeft = _volumeLeft }.DescribeAsync(
             path,

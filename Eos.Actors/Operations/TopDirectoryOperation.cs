@@ -16,9 +16,8 @@ namespace Eos.Operations;
 internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, OperationFacts facts)
     : Operation(head, who, facts)
 {
-    private const uint Open = 0x5ff, // 02777
-        Closed = 0x1ed, // 0755
-        OthersWrite = 0x2;
+    private static readonly uint Open = Modes.Parse("2777"),
+        Closed = Modes.Parse("755");
 
     private readonly Head _head = head;
 
@@ -86,7 +85,7 @@ internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, Oper
 
     private IEnumerable<string> RisksOf(Entry top, InstanceState instance)
     {
-        if ((top.Attributes.Mode & OthersWrite) != 0)
+        if ((top.Attributes.Mode & Modes.OthersWrite) != 0)
             yield return $"unauthenticated callers can change {Top}: restrict it with 'eos chmod 755 {Top}'";
         var space = ViewConfiguration.Parse(instance).SpaceKeys(Facts.Settings.Usual.Space);
         var isChosen = space.ContainsKey(GatewaySettings.RedundantKey) || space.ContainsKey("policy.layout");

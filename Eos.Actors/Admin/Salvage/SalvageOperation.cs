@@ -23,7 +23,7 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
     /// <summary>The approximate number of files per page. Their paths must fit in one message.</summary>
     private const int PageFiles = 128;
     private const int MaxPageChars = 40_000;
-    private const uint RootOnlyMode = 0x1c0;
+    private static readonly uint RootOnlyMode = Modes.Parse("700");
 
     /// <summary>Starts the position of the last pages, which check snapshots once all files have their data.</summary>
     private const string InSnapshots = "snapshots:";

@@ -244,7 +244,7 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
             yield return "note: a share does not apply to S3 requests; those need a bucket policy or an S3 ACL";
         if (found is FoundFile { Record: var file } && PrivateEntries.IsPrivate(file.Mode, file.Attributes))
             yield return "note: the file is private, so the share ends when an editor replaces it; to prevent that, "
-                + $"run 'eos chmod {Convert.ToString(PrivateEntries.Shown(file.Mode & 0x1ff), 8)} {found.Path}', "
+                + $"run 'eos chmod {Convert.ToString(PrivateEntries.Shown(file.Mode & Modes.Permissions), 8)} {found.Path}', "
                 + "which also opens it to everybody who can read its directory";
         if (Admin.Option("expires") is { Length: > 0 } number && number.All(char.IsAsciiDigit))
             yield return $"note: --expires {number} means {number} seconds; for days, write {number}d";

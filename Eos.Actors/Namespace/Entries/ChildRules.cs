@@ -37,7 +37,7 @@ public static class ChildRules
             c.Child,
             parent.Id,
             OwnershipRules.OwnerOfNew(c.Call.Caller, parent),
-            mode is { } wanted ? (wanted & 0x3ff) | Permission.Inherit : parent.Mode,
+            mode is { } wanted ? (wanted & Modes.PermissionsAndSticky) | Permission.Inherit : parent.Mode,
             Times.At(facts.Now),
             DavRules.InheritDeepLocks(AttributeRules.Inherited(parent, c.Name), parent, facts.Now)
         );

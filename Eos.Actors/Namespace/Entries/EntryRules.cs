@@ -11,10 +11,10 @@ namespace Eos.Namespace;
 public static class EntryRules
 {
     /// <summary>The permission bits of every symbolic link. They have no effect.</summary>
-    private const uint LinkMode = 0x1ff;
+    private static readonly uint LinkMode = Modes.Parse("777");
 
     /// <summary>The mode bits that a new file may have, which exclude setuid and setgid.</summary>
-    private const uint FileBits = 0x3ff;
+    private const uint FileBits = Modes.PermissionsAndSticky;
 
     public static Decision RemoveFile(DirectoryState s, RemoveFile c, Facts facts)
     {

@@ -8,8 +8,6 @@ namespace Eos.Namespace;
 /// <summary>Handles imports: uploads that specify the file's owner, mode, time and attributes.</summary>
 internal static class ImportRules
 {
-    private const uint ModeBits = 0x3ff;
-
     /// <summary>Checks that the caller may replace any existing file and set the imported properties.</summary>
     public static Refusal? Validate(DirectoryState s, OpenFile c, FileEntry? replaced, Facts facts)
     {
@@ -52,7 +50,7 @@ internal static class ImportRules
                 Import = import with
                 {
                     Mode =
-                        (import.Mode & ModeBits)
+                        (import.Mode & Modes.PermissionsAndSticky)
                         | OwnershipRules.AllowedSetIds(
                             caller,
                             OwnershipRules.OwnerOfNew(caller, directory),
@@ -82,7 +80,7 @@ internal static class ImportRules
         return file with
         {
             Owner = import.Owner ?? file.Owner,
-            Mode = import.Mode & ModeBits,
+            Mode = import.Mode & Modes.PermissionsAndSticky,
             SetIds = import.Mode & SetIds.Both,
             Times = file.Times with { Modified = import.Modified },
             Attributes = attributes,

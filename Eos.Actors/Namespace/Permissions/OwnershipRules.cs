@@ -17,9 +17,8 @@ public static class OwnershipRules
     public const string OwnerKey = "sys.owner.auth";
 
     /// <summary>The mode flag that stops sub-directories from inheriting attributes (4000 in EOS).</summary>
-    public const uint NoInheritance = 0x800;
+    public const uint NoInheritance = Modes.SetUserId;
 
-    private const uint PermissionBits = 0x1ff;
     private const uint Sticky = Permission.Sticky;
 
     public static Decision ChangeMode(DirectoryState s, ChangeMode c, Facts facts)
@@ -28,8 +27,8 @@ public static class OwnershipRules
         if ((refusal ?? MayChangeMode(c.Call.Caller, s.Self!, file)) is { } denied)
             return c.Refuse(denied);
         var mask = Octal(AttributeRules.Effective(c.Call.Caller, s.Self!).GetValueOrDefault(MaskKey, "777"))
-            ?? PermissionBits;
-        var mode = c.Mode & (mask | Sticky) & (PermissionBits | Sticky);
+            ?? Modes.Permissions;
+        var mode = c.Mode & (mask | Sticky) & (Modes.Permissions | Sticky);
         if (file is null && (c.Mode & NoInheritance) == 0)
             mode |= Permission.Inherit;
         var mayKeep =
@@ -142,12 +141,7 @@ public static class OwnershipRules
         Authorization.Authorize(caller, EntryAction.SeeSystemAttributes, directory, file).IsAllowed;
 
     /// <summary>Parses an octal number of at most four digits. Returns null if the text is invalid.</summary>
-    public static uint? Octal(string text)
-    {
-        if (text.Length is 0 or > 4 || text.Any(c => c is < '0' or > '7'))
-            return null;
-        return text.Aggregate(0u, (value, c) => value * 8 + (uint)(c - '0'));
-    }
+    public static uint? Octal(string text) => Modes.TryParse(text);
 
     /// <summary>Returns the file that a command names, or a null file if it names the directory itself.</summary>
     internal static (FileRecord? File, Refusal? Refusal) FindFileOrSelf(DirectoryState s, IOwnershipCommand c)

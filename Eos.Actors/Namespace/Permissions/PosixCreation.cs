@@ -10,11 +10,9 @@ namespace Eos.Namespace;
 internal static class PosixCreation
 {
     /// <summary>The private placeholder mode of an unpublished upload that requested no mode.</summary>
-    private const uint PlaceholderMode = Permission.Sticky | 0x180;
+    private const uint PlaceholderMode = Permission.Sticky | Modes.OwnerReadWrite;
 
-    private const uint PermissionBits = 0x1ff,
-        GroupAndOthersWrite = 0x12,
-        ReadWriteForAll = 0x1b6;
+    private const uint ReadWriteForAll = Modes.AllRead | Modes.AllWrite;
 
     /// <summary>The attributes that open a file to others, which an overwrite keeps.</summary>
     private static readonly string[] AccessKeys =
@@ -37,7 +35,9 @@ internal static class PosixCreation
         if (DefaultAclOf(directory) is { } acl)
             return Masked(TeamDirectory.ModeOfNew(directory, wanted) ?? ReadWriteForAll, acl);
         return wanted
-            ?? (standard | ((directory.Mode & Permission.Sticky) == 0 ? directory.Mode & GroupAndOthersWrite : 0));
+            ?? (
+                standard | ((directory.Mode & Permission.Sticky) == 0 ? directory.Mode & Modes.GroupAndOthersWrite : 0)
+            );
     }
 
     /// <summary>Returns the file with the access ACL that it inherits from its directory.</summary>
@@ -102,7 +102,8 @@ internal static class PosixCreation
         if (acl is not null)
             seed = seed with
             {
-                Mode = (seed.Mode & ~PermissionBits) | (Masked(wanted ?? PermissionBits, acl) & PermissionBits),
+                Mode =
+                    (seed.Mode & ~Modes.Permissions) | (Masked(wanted ?? Modes.Permissions, acl) & Modes.Permissions),
             };
 
         // The group bits of an inherited mode are the mask of the parent's ACL, so the ACL must be inherited too.

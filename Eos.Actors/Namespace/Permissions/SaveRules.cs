@@ -18,8 +18,6 @@ internal static class SaveRules
     /// <summary>Carries <c>SHARE-ID/BACKUP</c> from the open of an upload to its commit, which removes it.</summary>
     private const string PendingKey = "sys.eos.pending-share";
 
-    private const uint GroupAndOthers = 0x3f;
-
     private static readonly ImmutableSortedDictionary<string, string> None = ImmutableSortedDictionary<
         string,
         string
@@ -226,7 +224,7 @@ internal static class SaveRules
     {
         if (file.Owner == old.Owner && old.Mode != 0 && old.Attributes.TryGetValue(PosixAcl.AccessKey, out var acl))
             file = file with { Attributes = file.Attributes.SetItem(PosixAcl.AccessKey, acl) };
-        return file with { Mode = file.Mode & (~GroupAndOthers | VersionModes.AllowedBy(old, file)) };
+        return file with { Mode = file.Mode & (~Modes.GroupAndOthers | VersionModes.AllowedBy(old, file)) };
     }
 
     /// <summary>The added events name no operation, so that they do not replace the reply to a retry.</summary>

@@ -12,8 +12,6 @@ namespace Eos.Namespace;
 /// </summary>
 internal static class TeamDirectory
 {
-    private const uint OthersRead = 0x4;
-
     public static bool Is(DirectoryRecord directory) =>
         (directory.SetIds & SetIds.Group) != 0
         && directory.IsPosix()
@@ -27,7 +25,7 @@ internal static class TeamDirectory
     public static uint? ModeOfNew(DirectoryRecord directory, uint? wanted) =>
         wanted is { } mode
         && (mode | (mode >> SetIds.UmaskShift)) is var unmasked
-        && (unmasked & OthersRead) != 0
+        && (unmasked & Modes.OthersRead) != 0
         && Is(directory)
             ? PrivateEntries.ForTeam(mode)
             : wanted;

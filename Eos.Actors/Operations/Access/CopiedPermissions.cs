@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Identity;
+using Eos.Kernel;
 using Eos.Namespace;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -10,9 +11,7 @@ namespace Eos.Operations;
 internal sealed class CopiedPermissions(Head head, VirtualIdentity who, OperationFacts facts, IOperationContext context)
     : DirectoryClient(head, who, facts, context)
 {
-    private const uint OwnerBits = 0x1c0,
-        OwnerAndGroupBits = 0x1f8,
-        OthersRead = 0x4;
+    private const uint OwnerAndGroupBits = Modes.OwnerBits | Modes.GroupBits;
 
     public static bool AreRequested(ImmutableSortedDictionary<string, string> options) =>
         options.ContainsKey(CopyOptions.Source) || options.ContainsKey(CopyOptions.SourceMode);
@@ -23,10 +22,8 @@ internal sealed class CopiedPermissions(Head head, VirtualIdentity who, Operatio
         ImmutableSortedDictionary<string, string> options
     )
     {
-        if (
-            target.IsPosix() && OwnershipRules.Octal(options.GetValueOrDefault(CopyOptions.SourceMode, "")) is { } local
-        )
-            plan = plan with { Mode = plan.Mode ?? ((local & OthersRead) == 0 ? local & OwnerBits : null) };
+        if (target.IsPosix() && Modes.TryParse(options.GetValueOrDefault(CopyOptions.SourceMode, "")) is { } local)
+            plan = plan with { Mode = plan.Mode ?? ((local & Modes.OthersRead) == 0 ? local & Modes.OwnerBits : null) };
         if (!options.TryGetValue(CopyOptions.Source, out var text))
             return plan;
         if (await ParseAsync(text) is not ({ } path, null))
@@ -46,7 +43,7 @@ internal sealed class CopiedPermissions(Head head, VirtualIdentity who, Operatio
         var headers = (plan.Headers ?? NoOptions).SetItem(PosixRules.Key, PosixRules.Posix);
         return plan with
         {
-            Mode = source.Mode & (keepsGroup ? OwnerAndGroupBits : OwnerBits),
+            Mode = source.Mode & (keepsGroup ? OwnerAndGroupBits : Modes.OwnerBits),
             Headers = isInherited && !keepsGroup ? headers.SetItem(PrivateEntries.InheritedKey, "1") : headers,
         };
     }

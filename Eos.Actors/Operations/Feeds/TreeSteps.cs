@@ -32,7 +32,7 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
     private const string LinkName = "link";
 
     private const int MaxDuplicates = 16;
-    private const uint RootOnly = 0x1c0;
+    private static readonly uint RootOnly = Modes.Parse("700");
 
     private static readonly VirtualIdentity Mirror = new(
         Caller.Root with

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using Eos.Api;
 using Eos.Identity;
+using Eos.Kernel;
 using Eos.Namespace;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -15,8 +16,6 @@ internal sealed class OpenParents(OperationFacts facts, IOperationContext contex
     : DirectoryClient(new Head(facts.NewOp(), 0, Claim.Nobody), RecycleBin.Keeper, facts, context)
 {
     private const string Field = "open";
-
-    private const uint OwnerBits = 0x1c0;
 
     private static readonly string[] RuleKeys =
     [
@@ -59,7 +58,7 @@ internal sealed class OpenParents(OperationFacts facts, IOperationContext contex
     private static bool IsOpen(DirectoryRecord directory, DirectoryRecord parent) =>
         directory.IsPosix()
         && !PrivateEntries.IsPrivate(directory.Mode, directory.Attributes)
-        && (directory.Mode & (OwnerBits | Permission.Sticky)) == OwnerBits
+        && (directory.Mode & (Modes.OwnerBits | Permission.Sticky)) == Modes.OwnerBits
         && RuleKeys.All(key => directory.Attributes.GetValueOrDefault(key) == parent.Attributes.GetValueOrDefault(key))
         && (
             !TeamDirectory.Is(parent)

@@ -11,7 +11,7 @@ namespace Eos.Operations;
 internal class RecycleBinClient(OperationFacts facts, IOperationContext context)
     : DirectoryClient(new Head(facts.NewOp(), 0, Claim.Nobody), RecycleBin.Keeper, facts, context)
 {
-    private const uint ModeOfProc = 0x1ed;
+    private static readonly uint ModeOfProc = Modes.Parse("755");
 
     protected EosPath Bin => RecycleBin.Root(Facts.Settings.Instance);
 

@@ -13,9 +13,6 @@ namespace Eos.Operations;
 internal abstract class RestoreOperation(Head head, VirtualIdentity who, OperationFacts facts)
     : RecycleOperation(head, who, facts)
 {
-    protected const uint OwnerBits = 0x1c0,
-        OwnerRead = 0x100;
-
     protected ExactProperties Properties => new(Caller, Facts);
 
     protected static T Require<T>(Result<T> result) => result.End is { } end ? throw ErrorOf(end) : result.Value;
@@ -64,7 +61,7 @@ internal abstract class RestoreOperation(Head head, VirtualIdentity who, Operati
 
     /// <inheritdoc cref="RestoreAction.Unlock"/>
     protected static EntryState Unlock(EntryState live) =>
-        live.WithMode(live.Mode | (live.IsDirectory ? OwnerBits : OwnerRead));
+        live.WithMode(live.Mode | (live.IsDirectory ? Modes.OwnerBits : Modes.OwnerRead));
 
     /// <summary>Checks whether newer entries go to the bin. Only root may use it where it is not turned on.</summary>
     protected bool UsesBin(EosPath path, DirectoryRecord directory) =>
@@ -151,7 +148,7 @@ internal abstract class RestoreOperation(Head head, VirtualIdentity who, Operati
     {
         Demand(EntryAction.CreateDirectory, path, parent);
         var id = new DirectoryId(await Context.NextNumberAsync(IdProtocol.Counter.Directory));
-        var template = wanted.WithMode(wanted.Mode | OwnerBits).Directory;
+        var template = wanted.WithMode(wanted.Mode | Modes.OwnerBits).Directory;
         var reply = await Facts.OwnIds.UseAsync(Caller.Root with { Links = Caller.Links }, call =>
             AskAsync(new DirectoryProtocol.MakeChild(parent.Id, call, path.Name, id, null) { Template = template })
         );
