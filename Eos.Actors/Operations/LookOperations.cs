@@ -68,16 +68,16 @@ public sealed class ListOperation(List request, VirtualIdentity who, OperationFa
         if (!page.Entries.Any(entry => entry is FileEntry { File.IsHardLink: true }))
             return page.Entries.Select(entry => (entry, page.Directory));
 
-        var shown = new List<(DirectoryEntry? Entry, DirectoryId Home)>();
+        var outcomes = new List<LinkOutcome>();
         foreach (var some in page.Entries.Chunk(Facts.Settings.WalkWidth))
-            shown.AddRange(
-                await Task.WhenAll(some.Select(entry => Shared.ResolveWithHomeAsync(page.Directory, entry)))
-            );
+            outcomes.AddRange(await Task.WhenAll(some.Select(entry => Shared.ResolveAsync(page.Directory, entry))));
+
+        var shown = outcomes.OfType<LinkOutcome.Present>().Select(one => (one.Entry, one.Home));
 
         // Keep the last entry, because its name is the cursor for the next page.
-        if (page.More && shown[^1].Entry is null)
-            shown[^1] = (page.Entries[^1], page.Directory);
-        return shown.Where(one => one.Entry is not null).Select(one => (one.Entry!, one.Home));
+        return page.More && outcomes[^1] is LinkOutcome.Removed
+            ? shown.Append((page.Entries[^1], page.Directory))
+            : shown;
     }
 
     /// <summary>Lists a single file as a page with one entry.</summary>
@@ -86,7 +86,8 @@ public sealed class ListOperation(List request, VirtualIdentity who, OperationFa
         var (found, end) = await StatEntryAsync(path);
         if (end is not null || found is not FoundFile file)
             return end ?? new Unknown(Op, $"{path}: changed concurrently");
-        var shown = request.After.Length == 0 ? await Shared.ResolveAsync(file.Parent, file.Entry) : null;
+        var outcome = request.After.Length == 0 ? await Shared.ResolveAsync(file.Parent, file.Entry) : null;
+        var shown = (outcome as LinkOutcome.Present)?.Entry;
         return await RepeatIfFlushedAsync(file.Parent, [shown])
             ?? new Listing(Op, shown is null ? [] : [Row(shown, file.Above, [])], More: false);
     }

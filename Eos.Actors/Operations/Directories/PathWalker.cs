@@ -157,7 +157,8 @@ internal sealed class PathWalker(DirectorySession session)
         var link = place.Path.Child(name);
         if (place.Links >= MaxLinks)
             return session.Refuse(Errno.Stale, $"{link}: the target of this hard link was not found");
-        var file = await SharedFiles.Of(session).LocateAsync(place.Directory, link, target) ?? link;
+        var location = await SharedFiles.Of(session).LocateAsync(place.Directory, link, target);
+        var file = location is TargetLocation.At at ? at.Path : link;
         if (place.Links > 0)
             InvalidateCachedPath(file, file.Names.Length - 1); // A stale cached path may have caused this retry.
         session.Paths.FollowHardLink(link, file);

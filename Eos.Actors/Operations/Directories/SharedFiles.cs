@@ -40,42 +40,54 @@ internal sealed class SharedFiles(DirectorySession session)
             );
     }
 
-    /// <summary>Returns an entry as users see it, with a hard link resolved, or null if the name was removed.</summary>
-    public async Task<DirectoryEntry?> ResolveAsync(DirectoryId directory, DirectoryEntry listed) =>
-        (await ResolveWithHomeAsync(directory, listed)).Entry;
-
-    /// <summary>Like <see cref="ResolveAsync"/>, but also returns the directory that stores the entry.</summary>
-    public async Task<(DirectoryEntry? Entry, DirectoryId Home)> ResolveWithHomeAsync(
-        DirectoryId directory,
-        DirectoryEntry listed
-    )
+    /// <summary>Returns an entry as users see it, with a hard link replaced by its target.</summary>
+    public async Task<LinkOutcome> ResolveAsync(DirectoryId directory, DirectoryEntry listed)
     {
         var entry = listed;
         for (var tries = 0; tries < MaxTries && entry is FileEntry { File: { IsHardLink: true } named }; tries++)
         {
             if (await FindAsync(directory, named.Link) is { } home)
-                return (home.File with { Name = listed.Name }, home.Directory);
+                return new LinkOutcome.Resolved(home.File with { Name = listed.Name }, home.Directory);
             entry = (await session.AskAsync(session.Lookup(directory, listed.Name)) as DirectoryProtocol.Found)?.Entry;
         }
 
-        return (entry, directory);
+        return entry switch
+        {
+            null => new LinkOutcome.Removed(),
+            FileEntry { File.IsHardLink: true } => new LinkOutcome.Dangling(entry, directory),
+            _ => new LinkOutcome.Resolved(entry, directory),
+        };
     }
 
-    /// <summary>Returns the path of a hard link's target, or null if the link must be looked up again.</summary>
+    /// <summary>Looks up the target if the entry is a hard link. Returns null if the target no longer exists.</summary>
+    public async Task<DirectoryProtocol.Found?> FollowHardLinkAsync(DirectoryProtocol.Found found)
+    {
+        if (found.Entry is not FileEntry { File: { IsHardLink: true } link })
+            return found;
+        if (await FindAsync(found.Directory, link.Link) is not { } home)
+            return null;
+
+        var reply = await session.AskAsync(session.Lookup(home.Directory, home.File.Name));
+        return reply is DirectoryProtocol.Found { Entry: FileEntry } target ? target : null;
+    }
+
+    /// <summary>Finds the path of a hard link's target, or moves a misplaced target to a link.</summary>
     /// <param name="link">The link's path with symbolic links resolved.</param>
-    public async Task<EosPath?> LocateAsync(DirectoryId directory, EosPath link, string hidden)
+    public async Task<TargetLocation> LocateAsync(DirectoryId directory, EosPath link, string hidden)
     {
         if (await FindAsync(directory, hidden) is not { } home)
-            return null;
+            return new TargetLocation.Missing();
 
+        var name = new NamespaceIndex.Spot(directory, link.Name);
         var above = home.Directory == directory ? link.Parent : await session.AscendAsync(home.Directory, []);
         if (home.IsStranded && await RelocateStrandedAsync(home.Directory, hidden))
-            return null;
+            return new TargetLocation.Moved();
 
-        var isMisplaced = home.IsStranded || (IsInBin(above) && !IsInBin(link));
-        if (isMisplaced && !home.IsStranded && await IsRevokedAsync(home, new(directory, link.Name)))
-            return above?.Child(hidden); // The file stays in the bin, to be restored with its tree.
-        return isMisplaced && await MoveAsync(home, new(directory, link.Name)) ? null : above?.Child(hidden);
+        // The target of a revoked link stays in the bin, to be restored with its tree.
+        var isMisplaced = home.IsStranded || (IsInBin(above) && !IsInBin(link) && !await IsRevokedAsync(home, name));
+        if (isMisplaced && await MoveAsync(home, name))
+            return new TargetLocation.Moved();
+        return above is null ? new TargetLocation.Missing() : new TargetLocation.At(above.Child(hidden));
     }
 
     /// <summary>Moves a stranded target to its newest link, preferably one outside the recycle bin.</summary>
@@ -128,7 +140,7 @@ internal sealed class SharedFiles(DirectorySession session)
         return true;
     }
 
-    /// <summary>Finds a hard link target; null if it has replaced its last link or was removed with it.</summary>
+    /// <summary>Finds a hard link target by its hidden name. Returns null if no file has that name any more.</summary>
     public async Task<Home?> FindAsync(DirectoryId near, string hidden)
     {
         DirectoryId? at = near;

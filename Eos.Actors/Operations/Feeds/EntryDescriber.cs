@@ -130,14 +130,9 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
             );
         return await Shared.ResolveAsync(directory, entry) switch
         {
-            null => new(null),
-            FileEntry { File: { IsHardLink: false } file } => new(
-                await DescribeAsync(
-                    entry.Name,
-                    file,
-                    isAway: entry is FileEntry { File: { IsHardLink: true } link }
-                        && (await Shared.FindAsync(directory, link.Link))?.Directory != directory
-                )
+            LinkOutcome.Removed => new(null),
+            LinkOutcome.Resolved(FileEntry { File: var file }, var home) => new(
+                await DescribeAsync(entry.Name, file, isAway: home != directory)
             ),
             _ => new(null, Errno.TryAgain, $"the target of the hard link '{entry.Name}' was not found"),
         };

@@ -136,7 +136,7 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
         return new(
             [.. page.Entries.OfType<ChildEntry>().Where(child => TreeRules.IsMember(page.Self, child.Name))],
             [.. links.Distinct().Except(page.Entries.Select(entry => entry.Name))],
-            page.More ? page.Entries[^1].Name : ""
+            page.NextCursor() ?? ""
         );
     }
 

@@ -17,7 +17,8 @@ internal abstract class LruJob(JobStart start) : Operation(start.Head, RecycleBi
     public static bool IsExempt(EosPath path, string instance) =>
         path.Names is ["eos", var name, "proc", ..] && name == instance || path.Role.IsFileHistory();
 
-    /// <summary>Removes a file unless it changed after it was selected. Returns EBUSY if it is being written.</summary>
+    /// <summary>Removes a file unless it changed after it was selected. A skipped file is not an error.</summary>
+    /// <returns>The error, such as EBUSY for a file that is being written, or null.</returns>
     protected async Task<Refusal?> RemoveAsync(EosPath path, DirectoryId directory, FileRecord judged)
     {
         if (!Facts.DeletionPause.Allows(DeletionKind.Expiry))
@@ -33,21 +34,12 @@ internal abstract class LruJob(JobStart start) : Operation(start.Head, RecycleBi
         if (HardLinkRules.IsShared(entry))
             return null; // Removed with its last hard link.
 
-        var contents =
-            !file.IsHardLink ? found
-            : await Shared.FindAsync(directory, file.Link) is { } home
-                ? await AskAsync(Lookup(home.Directory, home.File.Name)) as DirectoryProtocol.Found
-            : null;
-        if (contents is not { Entry: FileEntry stored })
+        if (await Shared.FollowHardLinkAsync(found) is not { Entry: FileEntry stored } contents)
             return null;
         if (contents.IsBeingWritten)
             return BeingWritten(path);
-        if (
-            await CheckUncommittedWritesAsync(
-                new FoundFile(path, contents.Directory, stored) { Writer = contents.Writer }
-            ) is
-            { } busy
-        )
+        var target = new FoundFile(path, contents.Directory, stored) { Writer = contents.Writer };
+        if (await CheckUncommittedWritesAsync(target) is { } busy)
             return busy;
 
         var answer = await WithOwnIdAsync(call =>
@@ -112,14 +104,15 @@ internal sealed class ExpiryJob(SourceItem item, JobStart start) : LruJob(start)
 /// <summary>Removes one hard link if the age and size of the linked file match an expiry rule.</summary>
 internal sealed class HardLinkExpiryJob(SourceItem item, LruPolicy policy, JobStart start) : LruJob(start)
 {
-    protected override async Task<IFinal> RunAsync() =>
-        new JobResult(
-            Op,
-            await Shared.ResolveAsync(item.Directory, item.Entry!) is FileEntry file
-            && policy.Expiries.Any(rule => rule.Matches(file, Facts.ExpiryTime))
-                ? await RemoveAsync(item.Walked!.Path.Child(file.Name), item.Directory, item.Entry!.File)
-                : null
-        );
+    protected override async Task<IFinal> RunAsync()
+    {
+        var link = item.Entry!;
+        var isExpired =
+            await Shared.ResolveAsync(item.Directory, link) is LinkOutcome.Resolved { Entry: FileEntry file }
+            && policy.Expiries.Any(rule => rule.Matches(file, Facts.ExpiryTime));
+        var path = item.Walked!.Path.Child(link.Name);
+        return new JobResult(Op, isExpired ? await RemoveAsync(path, item.Directory, link.File) : null);
+    }
 }
 
 /// <summary>Removes a directory that is still empty, unchanged, and at its path.</summary>

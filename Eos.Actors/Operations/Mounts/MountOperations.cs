@@ -135,7 +135,7 @@ internal sealed class MountStatOperation(Look request, VirtualIdentity who, Oper
     /// <summary>Resolves a hard link. Its attributes are visible without access to the target's directory.</summary>
     protected override async Task<Result<FoundEntry>> FindFileOfAsync(EosPath path, FoundFile link) =>
         request.Needs == Rights.None
-        && await Shared.ResolveWithHomeAsync(link.Parent, link.Entry) is (FileEntry file, var home)
+        && await Shared.ResolveAsync(link.Parent, link.Entry) is LinkOutcome.Present(FileEntry file, var home)
             ? link with
             {
                 Entry = file,

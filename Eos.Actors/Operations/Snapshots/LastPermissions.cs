@@ -197,11 +197,12 @@ internal sealed class LastPermissions(
     {
         if (live is not Found { Entry: FileEntry entry })
             return default;
-        if (!entry.File.IsHardLink)
-            return (entry.File, live.Directory);
-        var (target, home) = await SharedFiles
-            .Of(DirectorySession.OfRoot(facts, context))
-            .ResolveWithHomeAsync(live.Directory, entry);
-        return ((target as FileEntry)?.File, home);
+        var outcome = await new SharedFiles(DirectorySession.OfRoot(facts, context)).ResolveAsync(
+            live.Directory,
+            entry
+        );
+        return outcome is LinkOutcome.Present(var target, var home)
+            ? ((target as FileEntry)?.File, home)
+            : (null, live.Directory);
     }
 }

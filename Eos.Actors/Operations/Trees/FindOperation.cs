@@ -128,7 +128,7 @@ public sealed class FindOperation(Find request, VirtualIdentity who, OperationFa
         public async Task AddAsync(string path, TreeNode directory, FileEntry entry)
         {
             var parent = directory.Id;
-            if (await Shared.ResolveAsync(parent, entry) is not FileEntry file)
+            if (await Shared.ResolveAsync(parent, entry) is not LinkOutcome.Present { Entry: FileEntry file })
                 return;
 
             if (Writes.Add(parent, file.Name, file.File))

@@ -57,7 +57,7 @@ internal sealed class MirrorProgress(TreeDependencies dependencies, DirectoryId 
 
         var progress = new MirrorProgress(parts, top, stored);
         await foreach (var page in parts.ScanAllAsync(TreeRows.Index, TreeRows.Key(top, TreeRows.Failures)))
-        foreach (var row in page)
+        foreach (var row in page.Rows)
             progress._failures[TreeRows.NameOf(row.Key.Span)] = ServiceRows.Decode<string>(row);
         foreach (var (name, _) in progress._failures.Where(one => one.Value == Waits))
             progress._waitingSince[name] = stored.SyncedAt;
@@ -125,7 +125,7 @@ internal sealed class MirrorProgress(TreeDependencies dependencies, DirectoryId 
         var sources = new List<DirectoryId>();
         await foreach (var page in dependencies.ScanAllAsync(TreeRows.Index, TreeRows.Key(top, TreeRows.Directories)))
             sources.AddRange(
-                page.Where(row => targets.Contains(ServiceRows.Decode<Copy>(row).Id))
+                page.Rows.Where(row => targets.Contains(ServiceRows.Decode<Copy>(row).Id))
                     .Select(row => TreeRows.NameOf(row.Key.Span).Directory)
             );
         return sources;
@@ -159,7 +159,7 @@ internal sealed class MirrorProgress(TreeDependencies dependencies, DirectoryId 
         foreach (var kind in (char[])[TreeRows.Directories, TreeRows.Links])
         await foreach (var page in dependencies.ScanAllAsync(TreeRows.Index, TreeRows.Key(top, kind)))
             await dependencies.WriteAsync(
-                page.Where(row => ServiceRows.Decode<Copy>(row).Walk + 1 < Status.Walk)
+                page.Rows.Where(row => ServiceRows.Decode<Copy>(row).Walk + 1 < Status.Walk)
                     .Select(row => TreeDependencies.Delete(TreeRows.Index, row.Key))
             );
     }

@@ -108,15 +108,8 @@ internal sealed class TreeDependencies(ServiceParts node, KvClient store, ulong 
         int limit = PageRows
     ) => await store.LookAsync(new ScanIndex(index, prefix, after, limit), Timeout) as IndexRows ?? throw Unavailable();
 
-    public async IAsyncEnumerable<ImmutableArray<KvRow>> ScanAllAsync(string index, byte[] prefix)
-    {
-        for (
-            var page = await ScanAsync(index, prefix);
-            !page.Rows.IsEmpty;
-            page = await ScanAsync(index, prefix, page.Rows[^1].Key)
-        )
-            yield return page.Rows;
-    }
+    public IAsyncEnumerable<IndexRows> ScanAllAsync(string index, byte[] prefix) =>
+        PageReader.ReadAsync(Array.Empty<byte>(), after => ScanAsync(index, prefix, after), Listings.NextCursor);
 
     /// <summary>Reads a row. Returns the default value if the row does not exist.</summary>
     public async Task<T?> ReadAsync<T>(byte[] key) =>
@@ -141,7 +134,7 @@ internal sealed class TreeDependencies(ServiceParts node, KvClient store, ulong 
     public async Task DeleteAllAsync(string index, byte[] prefix)
     {
         await foreach (var page in ScanAllAsync(index, prefix))
-            await WriteAsync(page.Select(row => Delete(index, row.Key)));
+            await WriteAsync(page.Rows.Select(row => Delete(index, row.Key)));
     }
 
     public ValueTask DisposeAsync() => Client.DisposeAsync();
