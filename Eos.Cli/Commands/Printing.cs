@@ -16,6 +16,17 @@ internal sealed class Printing
         return printing;
     }
 
+    /// <summary>Adds the options to a command, and sets its action, which receives the chosen format.</summary>
+    public static void SetAction(
+        Command command,
+        Session session,
+        Func<ParseResult, Form, CancellationToken, Task<int>> action
+    )
+    {
+        var printing = OptionsOf(command);
+        command.SetAction((parsed, cancel) => action(parsed, printing.Form(parsed, session), cancel));
+    }
+
     /// <summary>
     /// Returns the output format. The command's option overrides the global one, but JSON always wins, as in CERN EOS.
     /// </summary>

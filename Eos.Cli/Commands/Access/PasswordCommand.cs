@@ -29,20 +29,12 @@ internal static class PasswordCommand
         };
         var user = new Option<string>("--user") { Description = "Create the password for this user (root only)." };
         var command = new Command("new", "Generate a password. It is shown only once.") { label, user };
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
-            {
-                var form = printing.Form(parsed, session);
-                var made = await session.Client.CreatePasswordAsync(
-                    parsed.GetValue(label)!,
-                    parsed.GetValue(user),
-                    cancel
-                );
-                Reports.Print(session, form, made);
-                return 0;
-            }
-        );
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            var made = await session.Client.CreatePasswordAsync(parsed.GetValue(label)!, parsed.GetValue(user), cancel);
+            Reports.Print(session, form, made);
+            return 0;
+        });
         return command;
     }
 }

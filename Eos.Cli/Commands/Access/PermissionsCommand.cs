@@ -24,33 +24,29 @@ internal static class PermissionsCommand
             dryRun,
             yes,
         };
-        var printing = Printing.OptionsOf(posix);
-        posix.SetAction(
-            async (parsed, cancel) =>
-            {
-                var form = printing.Form(parsed, session);
-                var top = await session.ResolvePathAsync(parsed.GetValue(path)!, cancel);
-                var changes = await session.Client.AdministerAsync("permissions", "preview", [top], cancel: cancel);
-                Reports.Print(session, form, changes);
-                if (changes.Records.IsEmpty && form == Form.Human)
-                    session.Out.WriteLine("nobody's access to existing files changes");
-                if (parsed.GetValue(dryRun))
-                    return 0;
-                if (!changes.Records.IsEmpty && !parsed.GetValue(yes))
-                    Confirmation.Ask(
-                        session,
-                        $"switching {top} to POSIX permissions",
-                        "Switch to POSIX permissions? Type yes => ",
-                        "yes",
-                        "--yes"
-                    );
-
-                var done = await session.Client.AdministerAsync("permissions", "posix", [top], cancel: cancel);
-                if (form == Form.Human)
-                    Reports.WriteLines(session.Out, done.Lines);
+        Printing.SetAction(posix, session, async (parsed, form, cancel) =>
+        {
+            var top = await session.ResolvePathAsync(parsed.GetValue(path)!, cancel);
+            var changes = await session.Client.AdministerAsync("permissions", "preview", [top], cancel: cancel);
+            Reports.Print(session, form, changes);
+            if (changes.Records.IsEmpty && form == Form.Human)
+                session.Out.WriteLine("nobody's access to existing files changes");
+            if (parsed.GetValue(dryRun))
                 return 0;
-            }
-        );
+            if (!changes.Records.IsEmpty && !parsed.GetValue(yes))
+                Confirmation.Ask(
+                    session,
+                    $"switching {top} to POSIX permissions",
+                    "Switch to POSIX permissions? Type yes => ",
+                    "yes",
+                    "--yes"
+                );
+
+            var done = await session.Client.AdministerAsync("permissions", "posix", [top], cancel: cancel);
+            if (form == Form.Human)
+                Reports.WriteLines(session.Out, done.Lines);
+            return 0;
+        });
         var user = new Option<string>("--user") { Description = "The user's name or uid (default: you)." };
         return new Command("permissions", "Show who has access and why, or choose the permission rules of a tree.")
         {
@@ -65,22 +61,18 @@ internal static class PermissionsCommand
         var path = new Argument<string>("path");
         var command = new Command(verb, description) { path };
         Array.ForEach(flags, command.Add);
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
-            {
-                var form = printing.Form(parsed, session);
-                var target = await session.ResolvePathAsync(parsed.GetValue(path)!, cancel);
-                var options = Reports.OptionsOf(parsed, flags);
-                var report = await session.Client.AdministerAsync("permissions", verb, [target], options, cancel);
-                if (form == Form.Human)
-                    report = report with { Records = [.. report.Records.Select(ForPeople)] };
-                Reports.Print(session, form, report);
-                if (form == Form.Human && verb == "who")
-                    Reports.WriteLines(session.Out, Notes);
-                return 0;
-            }
-        );
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            var target = await session.ResolvePathAsync(parsed.GetValue(path)!, cancel);
+            var options = Reports.OptionsOf(parsed, flags);
+            var report = await session.Client.AdministerAsync("permissions", verb, [target], options, cancel);
+            if (form == Form.Human)
+                report = report with { Records = [.. report.Records.Select(ForPeople)] };
+            Reports.Print(session, form, report);
+            if (form == Form.Human && verb == "who")
+                Reports.WriteLines(session.Out, Notes);
+            return 0;
+        });
         return command;
     }
 

@@ -87,33 +87,29 @@ internal static class ShareCommand
         var command = new Command(verb, description) { operand };
         foreach (var option in options)
             command.Options.Add(option);
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            string[] arguments = parsed.GetValue(operand) is { } text
+                ? [verb is "rm" or "leave" && IsId(text) ? text : await session.ResolvePathAsync(text, cancel)]
+                : [];
+            var requests = RequestsOf(session, parsed, options);
+            Report? report = null;
+            try
             {
-                var form = printing.Form(parsed, session);
-                string[] arguments = parsed.GetValue(operand) is { } text
-                    ? [verb is "rm" or "leave" && IsId(text) ? text : await session.ResolvePathAsync(text, cancel)]
-                    : [];
-                var requests = RequestsOf(session, parsed, options);
-                Report? report = null;
-                try
+                foreach (var given in requests)
                 {
-                    foreach (var given in requests)
-                    {
-                        var next = await session.Client.AdministerAsync("share", verb, arguments, given, cancel);
-                        report = report is null ? next : Join(report, next);
-                    }
+                    var next = await session.Client.AdministerAsync("share", verb, arguments, given, cancel);
+                    report = report is null ? next : Join(report, next);
                 }
-                finally
-                {
-                    // If one name is wrong, the user must still learn what was done for the earlier ones.
-                    if (report is not null)
-                        Reports.Print(session, form, verb == "ls" && form == Form.Human ? ForPeople(report) : report);
-                }
-                return 0;
             }
-        );
+            finally
+            {
+                // If one name is wrong, the user must still learn what was done for the earlier ones.
+                if (report is not null)
+                    Reports.Print(session, form, verb == "ls" && form == Form.Human ? ForPeople(report) : report);
+            }
+            return 0;
+        });
         return command;
     }
 

@@ -112,23 +112,19 @@ internal static class UserCommand
         var command = new Command(verb, description) { names };
         foreach (var flag in flags)
             command.Options.Add(flag);
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
-            {
-                var form = printing.Form(parsed, session);
-                var options = Reports.OptionsOf(parsed, flags).ToList();
-                var users = parsed.GetValue(names)!;
-                if (
-                    users.Length > 1
-                    && options.Find(option => option.Key is "uid" or "gid" or "home" or "email").Key is { } single
-                )
-                    throw new EosException(Errno.Invalid, $"--{single} can be used with only one user");
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            var options = Reports.OptionsOf(parsed, flags).ToList();
+            var users = parsed.GetValue(names)!;
+            if (
+                users.Length > 1
+                && options.Find(option => option.Key is "uid" or "gid" or "home" or "email").Key is { } single
+            )
+                throw new EosException(Errno.Invalid, $"--{single} can be used with only one user");
 
-                await PrintInvitationsAsync(session, form, verb, users, options, withNames: users.Length > 1, cancel);
-                return 0;
-            }
-        );
+            await PrintInvitationsAsync(session, form, verb, users, options, withNames: users.Length > 1, cancel);
+            return 0;
+        });
         return command;
     }
 

@@ -12,17 +12,13 @@ internal static class WhoCommands
     {
         var names = Flag("--names", "Also print the names of your user and groups (the default on a terminal).");
         var command = new Command("whoami", "Print the identity that the instance maps you to.") { names };
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
-            {
-                var form = printing.Form(parsed, session);
-                var withNames = parsed.GetValue(names) || (form == Form.Human && session.Terminal.OutputIsTerminal);
-                KeyValuePair<string, string>[] options = withNames ? [new("names", "")] : [];
-                Reports.Print(session, form, await session.Client.AdministerAsync("whoami", "", [], options, cancel));
-                return 0;
-            }
-        );
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            var withNames = parsed.GetValue(names) || (form == Form.Human && session.Terminal.OutputIsTerminal);
+            KeyValuePair<string, string>[] options = withNames ? [new("names", "")] : [];
+            Reports.Print(session, form, await session.Client.AdministerAsync("whoami", "", [], options, cancel));
+            return 0;
+        });
         return command;
     }
 

@@ -64,28 +64,22 @@ internal static class FileCommand
         command.Add(proxy);
         foreach (var (option, _) in only)
             command.Add(option);
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            var found = await session.Client.InfoAsync(session.Path(parsed.GetValue(path)!), cancel);
+            var chosen = only.Where(o => parsed.GetValue(o.Option)).SelectMany(o => o.Lines(found)).ToList();
+            if (chosen.Count > 0)
+                foreach (var line in chosen)
+                    session.Out.WriteLine(line);
+            else if (form == Form.Json && found is DirectoryInformation directory)
+                session.Out.WriteLine(FileInfoJson.Write(directory, await ChildrenAsync(session, directory, cancel)));
+            else
             {
-                var form = printing.Form(parsed, session);
-                var found = await session.Client.InfoAsync(session.Path(parsed.GetValue(path)!), cancel);
-                var chosen = only.Where(o => parsed.GetValue(o.Option)).SelectMany(o => o.Lines(found)).ToList();
-                if (chosen.Count > 0)
-                    foreach (var line in chosen)
-                        session.Out.WriteLine(line);
-                else if (form == Form.Json && found is DirectoryInformation directory)
-                    session.Out.WriteLine(
-                        FileInfoJson.Write(directory, await ChildrenAsync(session, directory, cancel))
-                    );
-                else
-                {
-                    var seen = parsed.GetValue(fullPath) ? await QueryReplicasAsync(session, found, cancel) : null;
-                    Print(session, form, found, seen, parsed.GetValue(proxy));
-                }
-                return 0;
+                var seen = parsed.GetValue(fullPath) ? await QueryReplicasAsync(session, found, cancel) : null;
+                Print(session, form, found, seen, parsed.GetValue(proxy));
             }
-        );
+            return 0;
+        });
         return command;
     }
 

@@ -46,78 +46,74 @@ internal static class LsCommand
             literal,
             path,
         };
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            var style = new ListingStyle(
+                parsed.GetValue(longForm),
+                parsed.GetValue(inode),
+                parsed.GetValue(checksum),
+                parsed.GetValue(numeric),
+                parsed.GetValue(human),
+                parsed.GetValue(classify)
+            )
             {
-                var form = printing.Form(parsed, session);
-                var style = new ListingStyle(
-                    parsed.GetValue(longForm),
-                    parsed.GetValue(inode),
-                    parsed.GetValue(checksum),
-                    parsed.GetValue(numeric),
-                    parsed.GetValue(human),
-                    parsed.GetValue(classify)
-                )
-                {
-                    Copies = parsed.GetValue(copies),
-                };
-                var paths = parsed.GetValue(path) is { Length: > 0 } given ? given : ["."];
-                if (paths is [var only])
-                    return await ListAsync(only);
+                Copies = parsed.GetValue(copies),
+            };
+            var paths = parsed.GetValue(path) is { Length: > 0 } given ? given : ["."];
+            if (paths is [var only])
+                return await ListAsync(only);
 
-                var code = 0;
-                foreach (var typed in paths)
+            var code = 0;
+            foreach (var typed in paths)
+            {
+                try
                 {
-                    try
-                    {
-                        if (
-                            form == Form.Human
-                            && !parsed.GetValue(silent)
-                            && !parsed.GetValue(directory)
-                            && !parsed.GetValue(recursive)
-                        )
-                            session.Out.WriteLine($"{PlainText.Name(typed)}:");
-                        code = Math.Max(code, await ListAsync(typed));
-                    }
-                    catch (EosException failure) when (failure.Why != Errno.NoNetwork)
-                    {
-                        code = Failure.Report(session.Terminal, form, failure);
-                    }
+                    if (
+                        form == Form.Human
+                        && !parsed.GetValue(silent)
+                        && !parsed.GetValue(directory)
+                        && !parsed.GetValue(recursive)
+                    )
+                        session.Out.WriteLine($"{PlainText.Name(typed)}:");
+                    code = Math.Max(code, await ListAsync(typed));
                 }
-                return code;
-
-                async Task<int> ListAsync(string typed)
+                catch (EosException failure) when (failure.Why != Errno.NoNetwork)
                 {
-                    if (parsed.GetValue(recursive) && !parsed.GetValue(directory))
-                    {
-                        return await new TreeListing(session, style.IsDetailed, parsed.GetValue(all)).RunAsync(
-                            session.Path(typed),
-                            typed,
-                            async (name, entries) =>
-                            {
-                                if (form == Form.Human && !parsed.GetValue(silent))
-                                    session.Out.WriteLine(name);
-                                await PrintAsync(session, form, style, parsed.GetValue(silent), entries);
-                            },
-                            cancel
-                        );
-                    }
-                    var entries = parsed.GetValue(directory)
-                        ? SingleEntry(session, session.Path(typed), cancel)
-                        : Entries(
-                            session,
-                            session.Path(typed),
-                            style.IsDetailed,
-                            parsed.GetValue(all),
-                            !parsed.GetValue(literal),
-                            cancel
-                        );
-                    await PrintAsync(session, form, style, parsed.GetValue(silent), entries);
-                    return 0;
+                    code = Failure.Report(session.Terminal, form, failure);
                 }
             }
-        );
+            return code;
+
+            async Task<int> ListAsync(string typed)
+            {
+                if (parsed.GetValue(recursive) && !parsed.GetValue(directory))
+                {
+                    return await new TreeListing(session, style.IsDetailed, parsed.GetValue(all)).RunAsync(
+                        session.Path(typed),
+                        typed,
+                        async (name, entries) =>
+                        {
+                            if (form == Form.Human && !parsed.GetValue(silent))
+                                session.Out.WriteLine(name);
+                            await PrintAsync(session, form, style, parsed.GetValue(silent), entries);
+                        },
+                        cancel
+                    );
+                }
+                var entries = parsed.GetValue(directory)
+                    ? SingleEntry(session, session.Path(typed), cancel)
+                    : Entries(
+                        session,
+                        session.Path(typed),
+                        style.IsDetailed,
+                        parsed.GetValue(all),
+                        !parsed.GetValue(literal),
+                        cancel
+                    );
+                await PrintAsync(session, form, style, parsed.GetValue(silent), entries);
+                return 0;
+            }
+        });
         return command;
     }
 

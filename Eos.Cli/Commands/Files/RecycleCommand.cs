@@ -136,64 +136,57 @@ internal static class RecycleCommand
         var command = new Command("config", "Configure the recycle bin (root only).") { add, remove };
         foreach (var setting in settings)
             command.Add(setting);
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            if (parsed.GetValue(add) is null && parsed.GetValue(remove) is null)
             {
-                var form = printing.Form(parsed, session);
-                if (parsed.GetValue(add) is null && parsed.GetValue(remove) is null)
-                {
-                    var given = settings
-                        .Where(s => parsed.GetResult(s) is { Implicit: false })
-                        .Select(s =>
-                            KeyValuePair.Create(
-                                s.Name.TrimStart('-'),
-                                parsed.GetResult(s)!.Tokens is [var value, ..] ? value.Value : ""
-                            )
-                        );
-                    Reports.Print(
-                        session,
-                        form,
-                        await session.Client.AdministerAsync("recycle", "config", [], given, cancel)
-                    );
-                    return 0;
-                }
-                if (session.Options.Claim.Uid != 0)
-                    throw new EosException(
-                        Errno.NotPermitted,
-                        "recycle config: you don't have the required privileges"
-                    );
-                var code = 0;
-                if (parsed.GetValue(add) is { } typed && session.Path(typed) is var tree)
-                {
-                    var bin =
-                        (await session.Client.AdministerAsync("recycle", "", [], cancel: cancel))
-                            .Records[0]
-                            .Pairs.First(p => p.Key == "recycle-bin")
-                            .Value + "/";
-                    code = await TreeProgress.ShowAsync(session, "changed", take =>
-                        session.Client.ChangeAttributesOfTreeAsync(
-                            tree,
-                            [new(Attribute, bin)],
-                            "",
-                            take: take,
-                            cancel: cancel
+                var given = settings
+                    .Where(s => parsed.GetResult(s) is { Implicit: false })
+                    .Select(s =>
+                        KeyValuePair.Create(
+                            s.Name.TrimStart('-'),
+                            parsed.GetResult(s)!.Tokens is [var value, ..] ? value.Value : ""
                         )
                     );
-                    if (code == 0)
-                        session.Out.WriteLine($"success: what is removed below {tree} comes into the recycle bin");
-                }
-                if (code == 0 && parsed.GetValue(remove) is { } named && session.Path(named) is var other)
-                {
-                    code = await TreeProgress.ShowAsync(session, "changed", take =>
-                        session.Client.ChangeAttributesOfTreeAsync(other, [], Attribute, take: take, cancel: cancel)
-                    );
-                    if (code == 0)
-                        session.Out.WriteLine($"success: deletions below {other} no longer go to the recycle bin");
-                }
-                return code;
+                Reports.Print(
+                    session,
+                    form,
+                    await session.Client.AdministerAsync("recycle", "config", [], given, cancel)
+                );
+                return 0;
             }
-        );
+            if (session.Options.Claim.Uid != 0)
+                throw new EosException(Errno.NotPermitted, "recycle config: you don't have the required privileges");
+            var code = 0;
+            if (parsed.GetValue(add) is { } typed && session.Path(typed) is var tree)
+            {
+                var bin =
+                    (await session.Client.AdministerAsync("recycle", "", [], cancel: cancel))
+                        .Records[0]
+                        .Pairs.First(p => p.Key == "recycle-bin")
+                        .Value + "/";
+                code = await TreeProgress.ShowAsync(session, "changed", take =>
+                    session.Client.ChangeAttributesOfTreeAsync(
+                        tree,
+                        [new(Attribute, bin)],
+                        "",
+                        take: take,
+                        cancel: cancel
+                    )
+                );
+                if (code == 0)
+                    session.Out.WriteLine($"success: what is removed below {tree} comes into the recycle bin");
+            }
+            if (code == 0 && parsed.GetValue(remove) is { } named && session.Path(named) is var other)
+            {
+                code = await TreeProgress.ShowAsync(session, "changed", take =>
+                    session.Client.ChangeAttributesOfTreeAsync(other, [], Attribute, take: take, cancel: cancel)
+                );
+                if (code == 0)
+                    session.Out.WriteLine($"success: deletions below {other} no longer go to the recycle bin");
+            }
+            return code;
+        });
         return command;
     }
 

@@ -31,18 +31,14 @@ internal static class RecycleRestoreCommand
         ];
         var command = new Command("restore", "Restore a deleted file or directory tree.") { entry };
         Array.ForEach(flags, command.Add);
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
-            {
-                var form = printing.Form(parsed, session);
-                var key = await FindKeyAsync(session, parsed.GetValue(entry)!, cancel);
-                var options = Reports.OptionsOf(parsed, flags);
-                var report = await session.Client.AdministerAsync("recycle", "restore", [key], options, cancel);
-                Reports.Print(session, form, report);
-                return 0;
-            }
-        );
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            var key = await FindKeyAsync(session, parsed.GetValue(entry)!, cancel);
+            var options = Reports.OptionsOf(parsed, flags);
+            var report = await session.Client.AdministerAsync("recycle", "restore", [key], options, cancel);
+            Reports.Print(session, form, report);
+            return 0;
+        });
         return command;
     }
 

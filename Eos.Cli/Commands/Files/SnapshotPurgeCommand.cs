@@ -17,34 +17,30 @@ internal static class SnapshotPurgeCommand
             dryRun,
             yes,
         };
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
-            {
-                var form = printing.Form(parsed, session);
-                var target = await session.ResolvePathAsync(parsed.GetValue(path)!, cancel);
-                var client = session.Client.WithoutTimeout();
-                var plan = await client.AdministerAsync("snapshot", "purge", [target], null, cancel);
-                Reports.Print(session, form, plan with { Lines = [] });
-                if (form == Form.Human)
-                    Reports.WriteLines(session.Out, plan.Lines);
-                if (parsed.GetValue(dryRun))
-                    return 0;
-                if (!parsed.GetValue(yes))
-                    Confirmation.Ask(
-                        session,
-                        $"purging {target} from snapshots",
-                        "This cannot be undone. Type yes => ",
-                        "yes",
-                        "--yes"
-                    );
-
-                var done = await client.AdministerAsync("snapshot", "purge", [target], [new("yes", "")], cancel);
-                if (form == Form.Human)
-                    Reports.WriteLines(session.Out, done.Lines);
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            var target = await session.ResolvePathAsync(parsed.GetValue(path)!, cancel);
+            var client = session.Client.WithoutTimeout();
+            var plan = await client.AdministerAsync("snapshot", "purge", [target], null, cancel);
+            Reports.Print(session, form, plan with { Lines = [] });
+            if (form == Form.Human)
+                Reports.WriteLines(session.Out, plan.Lines);
+            if (parsed.GetValue(dryRun))
                 return 0;
-            }
-        );
+            if (!parsed.GetValue(yes))
+                Confirmation.Ask(
+                    session,
+                    $"purging {target} from snapshots",
+                    "This cannot be undone. Type yes => ",
+                    "yes",
+                    "--yes"
+                );
+
+            var done = await client.AdministerAsync("snapshot", "purge", [target], [new("yes", "")], cancel);
+            if (form == Form.Human)
+                Reports.WriteLines(session.Out, done.Lines);
+            return 0;
+        });
         return command;
     }
 }

@@ -21,20 +21,16 @@ internal static class StatCommand
         };
         var path = new Argument<string>("path");
         var command = new Command("stat", "Print the type and size of a file or directory.") { file, directory, path };
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
-            {
-                var form = printing.Form(parsed, session);
-                var whole = session.Path(parsed.GetValue(path)!);
-                var entry = await StatAsync(session, whole, cancel);
-                if (parsed.GetValue(file) || parsed.GetValue(directory))
-                    return entry.Kind == (parsed.GetValue(file) ? EntryKind.File : EntryKind.Directory) ? 0 : 1;
-                if (!Printing.Rows(session, form, [EntryText.Record(entry)]))
-                    session.Out.WriteLine(Text(whole, entry));
-                return 0;
-            }
-        );
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            var whole = session.Path(parsed.GetValue(path)!);
+            var entry = await StatAsync(session, whole, cancel);
+            if (parsed.GetValue(file) || parsed.GetValue(directory))
+                return entry.Kind == (parsed.GetValue(file) ? EntryKind.File : EntryKind.Directory) ? 0 : 1;
+            if (!Printing.Rows(session, form, [EntryText.Record(entry)]))
+                session.Out.WriteLine(Text(whole, entry));
+            return 0;
+        });
         return command;
     }
 

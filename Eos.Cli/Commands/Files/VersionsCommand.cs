@@ -76,57 +76,52 @@ internal static class VersionsCommand
             Description = "The version to restore. The current contents are saved as a new version.",
         };
         var command = new Command("versions", "List the versions of a file, or restore one.") { path, grab };
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            if (
+                await session.Client.InfoAsync(session.Path(parsed.GetValue(path)!), cancel) is not FileInformation file
+            )
+                throw new EosException(Errno.IsADirectory, $"{parsed.GetValue(path)} is a directory");
+            if (parsed.GetValue(grab) is { } version)
             {
-                var form = printing.Form(parsed, session);
-                if (
-                    await session.Client.InfoAsync(session.Path(parsed.GetValue(path)!), cancel)
-                    is not FileInformation file
-                )
-                    throw new EosException(Errno.IsADirectory, $"{parsed.GetValue(path)} is a directory");
-                if (parsed.GetValue(grab) is { } version)
-                {
-                    Reports.Print(
-                        session,
-                        form,
-                        await session.Client.AdministerAsync("file", "grab", [file.Path, version], cancel: cancel)
-                    );
-                    return 0;
-                }
-                var directory = RemotePath.Join(
-                    RemotePath.Parent(file.Path),
-                    HiddenNames.VersionsOf(RemotePath.Name(file.Path))
+                Reports.Print(
+                    session,
+                    form,
+                    await session.Client.AdministerAsync("file", "grab", [file.Path, version], cancel: cancel)
                 );
-                var style = new ListingStyle(
-                    Long: true,
-                    Inode: false,
-                    Checksum: false,
-                    NumericIds: false,
-                    HumanSizes: false,
-                    Classify: false
-                );
-                var now = Instant.From(TimeProvider.System.GetUtcNow());
-                var rows = new List<Pairs>();
-                try
-                {
-                    await foreach (var entry in session.Client.ListAsync(directory, detailed: true, cancel))
-                    {
-                        if (form == Form.Human)
-                            session.Out.WriteLine(EntryText.Line(entry, style, session.Names, now, TimeZoneInfo.Local));
-                        else
-                            rows.Add(EntryText.Record(entry));
-                    }
-                }
-                catch (EosException none) when (none.Why == Errno.NoEntry)
-                {
-                    // The file has no versions, so there is nothing to list.
-                }
-                Printing.Rows(session, form, rows);
                 return 0;
             }
-        );
+            var directory = RemotePath.Join(
+                RemotePath.Parent(file.Path),
+                HiddenNames.VersionsOf(RemotePath.Name(file.Path))
+            );
+            var style = new ListingStyle(
+                Long: true,
+                Inode: false,
+                Checksum: false,
+                NumericIds: false,
+                HumanSizes: false,
+                Classify: false
+            );
+            var now = Instant.From(TimeProvider.System.GetUtcNow());
+            var rows = new List<Pairs>();
+            try
+            {
+                await foreach (var entry in session.Client.ListAsync(directory, detailed: true, cancel))
+                {
+                    if (form == Form.Human)
+                        session.Out.WriteLine(EntryText.Line(entry, style, session.Names, now, TimeZoneInfo.Local));
+                    else
+                        rows.Add(EntryText.Record(entry));
+                }
+            }
+            catch (EosException none) when (none.Why == Errno.NoEntry)
+            {
+                // The file has no versions, so there is nothing to list.
+            }
+            Printing.Rows(session, form, rows);
+            return 0;
+        });
         return command;
     }
 

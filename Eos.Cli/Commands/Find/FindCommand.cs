@@ -25,45 +25,41 @@ internal static class FindCommand
         var filter = new FindFilter(command, session.Names);
         var output = new FindOutput(command);
         var action = new FindAction(command);
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            var query = filter.Query(parsed, Instant.From(TimeProvider.System.GetUtcNow()));
+            var typed = parsed.GetValue(path) ?? ".";
+            Schemes.RejectUnsupported(typed);
+            if (LocalFind.IsLocalPath(typed))
             {
-                var form = printing.Form(parsed, session);
-                var query = filter.Query(parsed, Instant.From(TimeProvider.System.GetUtcNow()));
-                var typed = parsed.GetValue(path) ?? ".";
-                Schemes.RejectUnsupported(typed);
-                if (LocalFind.IsLocalPath(typed))
-                {
-                    session.Terminal.RequireLocalFiles();
-                    var isPlain =
-                        !action.IsRequested(parsed)
-                        && output.Style(parsed) is null or { OutputFormat: FindFormat.Path, Keys.IsEmpty: true };
-                    return LocalFind.Run(session, form, typed, isPlain ? query : null, output.Style(parsed) is null);
-                }
-                await RootUrl.RequireOwnAsync(session, [typed], cancel);
-                var target = session.Path(RootUrl.PathOf(typed) ?? typed);
-                if (action.IsRequested(parsed))
-                    return await action.RunAsync(parsed, session, target, query, cancel);
-                if (output.Style(parsed) is not { } style)
-                    return await CountAsync(session, form, target, query, cancel);
-
-                var views = style.NeedsViews ? (await session.Client.FilesystemsAsync(cancel)).Rows : [];
-                query = query with { Files = query.Files && !style.DirectoriesOnly };
-                var printer = FindPrinter.Create(session.Out, form, style, views, session.Options.Endpoints[0]);
-                var done = await session.Client.FindAsync(
-                    target,
-                    query with
-                    {
-                        Detail = style.NeedsRecords(form) ? FindDetail.Records : FindDetail.Paths,
-                    },
-                    part => Print(session, printer, part),
-                    cancel
-                );
-                printer.End((int)done.First);
-                return (int)done.First;
+                session.Terminal.RequireLocalFiles();
+                var isPlain =
+                    !action.IsRequested(parsed)
+                    && output.Style(parsed) is null or { OutputFormat: FindFormat.Path, Keys.IsEmpty: true };
+                return LocalFind.Run(session, form, typed, isPlain ? query : null, output.Style(parsed) is null);
             }
-        );
+            await RootUrl.RequireOwnAsync(session, [typed], cancel);
+            var target = session.Path(RootUrl.PathOf(typed) ?? typed);
+            if (action.IsRequested(parsed))
+                return await action.RunAsync(parsed, session, target, query, cancel);
+            if (output.Style(parsed) is not { } style)
+                return await CountAsync(session, form, target, query, cancel);
+
+            var views = style.NeedsViews ? (await session.Client.FilesystemsAsync(cancel)).Rows : [];
+            query = query with { Files = query.Files && !style.DirectoriesOnly };
+            var printer = FindPrinter.Create(session.Out, form, style, views, session.Options.Endpoints[0]);
+            var done = await session.Client.FindAsync(
+                target,
+                query with
+                {
+                    Detail = style.NeedsRecords(form) ? FindDetail.Records : FindDetail.Paths,
+                },
+                part => Print(session, printer, part),
+                cancel
+            );
+            printer.End((int)done.First);
+            return (int)done.First;
+        });
         return command;
     }
 

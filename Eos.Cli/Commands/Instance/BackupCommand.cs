@@ -41,35 +41,31 @@ internal static class BackupCommand
         };
         command.Add(folder);
         command.Add(node);
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            string[] args = parsed.GetValue(folder) is { Length: > 0 } path ? [Path.GetFullPath(path)] : [];
+            var options = new Dictionary<string, string>
             {
-                var form = printing.Form(parsed, session);
-                string[] args = parsed.GetValue(folder) is { Length: > 0 } path ? [Path.GetFullPath(path)] : [];
-                var options = new Dictionary<string, string>
+                ["job"] = $"{Guid.NewGuid():n}",
+                ["node"] = parsed.GetValue(node) ?? "",
+            };
+            if (verb.Length == 0 && parsed.GetResult("--keep") is { Tokens: [var keep] })
+                options["keep"] = keep.Value;
+            using var progress = new ProgressLine(session);
+            while (true)
+            {
+                var report = await session.Client.AdministerAsync("backup", verb, args, options, cancel);
+                if (report.Records is [var only] && only.ValueOf("running") is { Length: > 0 } place)
                 {
-                    ["job"] = $"{Guid.NewGuid():n}",
-                    ["node"] = parsed.GetValue(node) ?? "",
-                };
-                if (verb.Length == 0 && parsed.GetResult("--keep") is { Tokens: [var keep] })
-                    options["keep"] = keep.Value;
-                using var progress = new ProgressLine(session);
-                while (true)
-                {
-                    var report = await session.Client.AdministerAsync("backup", verb, args, options, cancel);
-                    if (report.Records is [var only] && only.ValueOf("running") is { Length: > 0 } place)
-                    {
-                        options["node"] = place;
-                        progress.ShowWaiting($"waiting for the job on {place}");
-                        continue;
-                    }
-                    progress.Clear();
-                    Reports.Print(session, form, report with { Lines = report.Lines.RemoveAll(Reports.IsFailure) });
-                    return Reports.PrintErrors(session, report) == 0 ? 0 : (int)Errno.InputOutput;
+                    options["node"] = place;
+                    progress.ShowWaiting($"waiting for the job on {place}");
+                    continue;
                 }
+                progress.Clear();
+                Reports.Print(session, form, report with { Lines = report.Lines.RemoveAll(Reports.IsFailure) });
+                return Reports.PrintErrors(session, report) == 0 ? 0 : (int)Errno.InputOutput;
             }
-        );
+        });
         return command;
     }
 }

@@ -66,29 +66,25 @@ internal static class ConfigCommand
             file,
             force,
         };
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
-            {
-                var form = printing.Form(parsed, session);
-                session.Terminal.RequireLocalFiles();
-                var path = parsed.GetValue(file)!;
-                var lines = await File.ReadAllLinesAsync(path, cancel);
-                var name =
-                    Path.GetFileName(path) is var own && own.EndsWith(".eoscf", StringComparison.Ordinal)
-                        ? own[..^".eoscf".Length]
-                        : own;
-                IEnumerable<KeyValuePair<string, string>> options = parsed.GetValue((Option<bool>)force)
-                    ? [KeyValuePair.Create("force", "")]
-                    : [];
-                Reports.Print(
-                    session,
-                    form,
-                    await session.Client.AdministerAsync("config", "export", lines.Prepend(name), options, cancel)
-                );
-                return 0;
-            }
-        );
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            session.Terminal.RequireLocalFiles();
+            var path = parsed.GetValue(file)!;
+            var lines = await File.ReadAllLinesAsync(path, cancel);
+            var name =
+                Path.GetFileName(path) is var own && own.EndsWith(".eoscf", StringComparison.Ordinal)
+                    ? own[..^".eoscf".Length]
+                    : own;
+            IEnumerable<KeyValuePair<string, string>> options = parsed.GetValue((Option<bool>)force)
+                ? [KeyValuePair.Create("force", "")]
+                : [];
+            Reports.Print(
+                session,
+                form,
+                await session.Client.AdministerAsync("config", "export", lines.Prepend(name), options, cancel)
+            );
+            return 0;
+        });
         return command;
     }
 

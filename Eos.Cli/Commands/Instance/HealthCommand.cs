@@ -74,28 +74,24 @@ internal static class HealthCommand
         Func<ParseResult, string?> stateOf
     )
     {
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            var kept = new List<Pairs>();
+            await foreach (var file in UnhealthyAsync(session, cancel, onlyIncomplete))
             {
-                var form = printing.Form(parsed, session);
-                var kept = new List<Pairs>();
-                await foreach (var file in UnhealthyAsync(session, cancel, onlyIncomplete))
-                {
-                    if (stateOf(parsed) is { } wanted && file.ValueOf("state") != wanted)
-                        continue;
-                    if (form == Form.Json)
-                        kept.Add(Reports.PairsOf(file, isRow: false));
-                    else
-                        session.Out.WriteLine(
-                            form == Form.Human ? LineOf(file) : Reports.PairsOf(file, isRow: false).Line()
-                        );
-                }
-
-                Printing.Rows(session, form, kept);
-                return 0;
+                if (stateOf(parsed) is { } wanted && file.ValueOf("state") != wanted)
+                    continue;
+                if (form == Form.Json)
+                    kept.Add(Reports.PairsOf(file, isRow: false));
+                else
+                    session.Out.WriteLine(
+                        form == Form.Human ? LineOf(file) : Reports.PairsOf(file, isRow: false).Line()
+                    );
             }
-        );
+
+            Printing.Rows(session, form, kept);
+            return 0;
+        });
         return command;
     }
 

@@ -31,32 +31,28 @@ internal static class LogCommands
             node,
             filter,
         };
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            var arg = parsed.GetValue(level)!;
+            var where = parsed.GetValue(node);
+            var isGet = arg == "get" || arg == "this" && where is null;
+            string[] args = (arg, where) switch
             {
-                var form = printing.Form(parsed, session);
-                var arg = parsed.GetValue(level)!;
-                var where = parsed.GetValue(node);
-                var isGet = arg == "get" || arg == "this" && where is null;
-                string[] args = (arg, where) switch
-                {
-                    ("get", _) => [where ?? "*"],
-                    ("this", null) => ["."],
-                    ("this", _) => [where, "."],
-                    _ => [arg, where ?? "*"],
-                };
-                IEnumerable<KeyValuePair<string, string>> options = parsed.GetValue(filter) is { } sources
-                    ? [KeyValuePair.Create("filter", sources)]
-                    : [];
-                Reports.Print(
-                    session,
-                    form,
-                    await session.Client.AdministerAsync("debug", isGet ? "get" : "set", args, options, cancel)
-                );
-                return 0;
-            }
-        );
+                ("get", _) => [where ?? "*"],
+                ("this", null) => ["."],
+                ("this", _) => [where, "."],
+                _ => [arg, where ?? "*"],
+            };
+            IEnumerable<KeyValuePair<string, string>> options = parsed.GetValue(filter) is { } sources
+                ? [KeyValuePair.Create("filter", sources)]
+                : [];
+            Reports.Print(
+                session,
+                form,
+                await session.Client.AdministerAsync("debug", isGet ? "get" : "set", args, options, cancel)
+            );
+            return 0;
+        });
         return command;
     }
 

@@ -15,27 +15,23 @@ internal static class MotdCommand
             Description = "A local file that contains the new message. An empty file clears the message.",
         };
         var command = new Command("motd", "Print the message of the day, or set it (root only).") { file };
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
-            {
-                var form = printing.Form(parsed, session);
-                var report = parsed.GetValue(file) is { } path
-                    ? await session.Client.AdministerAsync(
-                        "motd",
-                        "set",
-                        [await ReadAsync(session, path, cancel)],
-                        cancel: cancel
-                    )
-                    : await session.Client.AdministerAsync("motd", "", [], cancel: cancel);
-                // The message is not escaped: it may contain color codes, and only root can set it.
-                if (form == Form.Human)
-                    session.Out.Write(string.Concat(report.Lines.Select(line => line + "\n")));
-                else
-                    Reports.Print(session, form, report);
-                return 0;
-            }
-        );
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            var report = parsed.GetValue(file) is { } path
+                ? await session.Client.AdministerAsync(
+                    "motd",
+                    "set",
+                    [await ReadAsync(session, path, cancel)],
+                    cancel: cancel
+                )
+                : await session.Client.AdministerAsync("motd", "", [], cancel: cancel);
+            // The message is not escaped: it may contain color codes, and only root can set it.
+            if (form == Form.Human)
+                session.Out.Write(string.Concat(report.Lines.Select(line => line + "\n")));
+            else
+                Reports.Print(session, form, report);
+            return 0;
+        });
         return command;
     }
 

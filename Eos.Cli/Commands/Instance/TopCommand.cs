@@ -25,22 +25,18 @@ internal static class TopCommand
             HelpName = "seconds",
         };
         var command = new Command("top", "Show live I/O rates of the busiest users and applications.") { count, delay };
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            var pause = GlobalOptions.ParseTimeout(parsed.GetValue(delay) ?? "2");
+            var pictures = parsed.GetValue(count) ?? (session.ShowsProgress ? uint.MaxValue : 1);
+            for (var shown = 0u; shown < pictures; shown++)
             {
-                var form = printing.Form(parsed, session);
-                var pause = GlobalOptions.ParseTimeout(parsed.GetValue(delay) ?? "2");
-                var pictures = parsed.GetValue(count) ?? (session.ShowsProgress ? uint.MaxValue : 1);
-                for (var shown = 0u; shown < pictures; shown++)
-                {
-                    if (shown > 0)
-                        await Task.Delay(pause, cancel);
-                    await ShowAsync(session, form, cancel);
-                }
-                return 0;
+                if (shown > 0)
+                    await Task.Delay(pause, cancel);
+                await ShowAsync(session, form, cancel);
             }
-        );
+            return 0;
+        });
         return command;
     }
 

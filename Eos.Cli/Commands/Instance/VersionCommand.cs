@@ -22,40 +22,36 @@ internal static class VersionCommand
             features,
             optional,
         };
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            var (ownVersion, ownRelease) = Split(ClientVersion);
+            var ownLine = $"EOS_CLIENT_VERSION={ownVersion} EOS_CLIENT_RELEASE={ownRelease}";
+            if (parsed.GetValue(optional) && !await IsReachableAsync(session, cancel))
             {
-                var form = printing.Form(parsed, session);
-                var (ownVersion, ownRelease) = Split(ClientVersion);
-                var ownLine = $"EOS_CLIENT_VERSION={ownVersion} EOS_CLIENT_RELEASE={ownRelease}";
-                if (parsed.GetValue(optional) && !await IsReachableAsync(session, cancel))
-                {
-                    var own = new Pairs().Add("eos.client.version", ownVersion).Add("eos.client.release", ownRelease);
-                    if (!Printing.Rows(session, form, [own]))
-                        session.Out.WriteLine(ownLine);
-                    return 0;
-                }
-
-                var server = await session.Client.VersionAsync(cancel);
-                var (version, release) = Split(server.ServerVersion);
-                var record = new Pairs()
-                    .Add("eos.instance.name", server.Instance)
-                    .Add("eos.instance.version", version)
-                    .Add("eos.instance.release", release)
-                    .Add("xrootd.version", "none")
-                    .Add("eos.engine", server.Engine);
-                if (Printing.Rows(session, form, [record]))
-                    return 0;
-                session.Out.WriteLine($"EOS_INSTANCE={server.Instance}");
-                session.Out.WriteLine($"EOS_SERVER_VERSION={version} EOS_SERVER_RELEASE={release}");
-                if (!session.Terminal.IsServerSide)
+                var own = new Pairs().Add("eos.client.version", ownVersion).Add("eos.client.release", ownRelease);
+                if (!Printing.Rows(session, form, [own]))
                     session.Out.WriteLine(ownLine);
-                if (parsed.GetValue(features))
-                    session.Out.WriteLine($"xrootd.version=none\neos.engine={server.Engine}");
                 return 0;
             }
-        );
+
+            var server = await session.Client.VersionAsync(cancel);
+            var (version, release) = Split(server.ServerVersion);
+            var record = new Pairs()
+                .Add("eos.instance.name", server.Instance)
+                .Add("eos.instance.version", version)
+                .Add("eos.instance.release", release)
+                .Add("xrootd.version", "none")
+                .Add("eos.engine", server.Engine);
+            if (Printing.Rows(session, form, [record]))
+                return 0;
+            session.Out.WriteLine($"EOS_INSTANCE={server.Instance}");
+            session.Out.WriteLine($"EOS_SERVER_VERSION={version} EOS_SERVER_RELEASE={release}");
+            if (!session.Terminal.IsServerSide)
+                session.Out.WriteLine(ownLine);
+            if (parsed.GetValue(features))
+                session.Out.WriteLine($"xrootd.version=none\neos.engine={server.Engine}");
+            return 0;
+        });
         return command;
     }
 

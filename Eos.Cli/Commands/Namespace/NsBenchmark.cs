@@ -24,33 +24,29 @@ internal static class NsBenchmark
             directories,
             files,
         };
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            var width = parsed.GetValue(threads);
+            var deep = parsed.GetValue(directories);
+            var wide = parsed.GetValue(files);
+            if (width is < 1 or > 1024 || deep < 1 || wide < 1 || (long)width * deep * wide > 10_000_000)
+                throw new EosException(
+                    Errno.Invalid,
+                    "ns benchmark needs 1 to 1024 threads, at least one directory and one file, and at most 10000000 files in total"
+                );
+            var instance = (await session.Client.VersionAsync(cancel)).Instance["eos".Length..];
+            var root = $"/eos/{instance}/.benchmark.{Environment.ProcessId}";
+            await session.Client.MakeDirectoryAsync(root, parents: true, cancel: cancel);
+            try
             {
-                var form = printing.Form(parsed, session);
-                var width = parsed.GetValue(threads);
-                var deep = parsed.GetValue(directories);
-                var wide = parsed.GetValue(files);
-                if (width is < 1 or > 1024 || deep < 1 || wide < 1 || (long)width * deep * wide > 10_000_000)
-                    throw new EosException(
-                        Errno.Invalid,
-                        "ns benchmark needs 1 to 1024 threads, at least one directory and one file, and at most 10000000 files in total"
-                    );
-                var instance = (await session.Client.VersionAsync(cancel)).Instance["eos".Length..];
-                var root = $"/eos/{instance}/.benchmark.{Environment.ProcessId}";
-                await session.Client.MakeDirectoryAsync(root, parents: true, cancel: cancel);
-                try
-                {
-                    await MeasureAsync(session, form, root, (width, deep, wide), cancel);
-                }
-                finally
-                {
-                    await session.Client.RemoveTreeAsync(root, cancel: CancellationToken.None);
-                }
-                return 0;
+                await MeasureAsync(session, form, root, (width, deep, wide), cancel);
             }
-        );
+            finally
+            {
+                await session.Client.RemoveTreeAsync(root, cancel: CancellationToken.None);
+            }
+            return 0;
+        });
         return command;
     }
 

@@ -48,51 +48,47 @@ internal static class NsCheckCommand
             sample,
             storeEvery,
         };
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            var named = parsed.GetValue(after) ?? "";
+            if (parsed.GetValue(sample) is { } percent)
             {
-                var form = printing.Form(parsed, session);
-                var named = parsed.GetValue(after) ?? "";
-                if (parsed.GetValue(sample) is { } percent)
-                {
-                    if (named.Length > 0 || parsed.GetValue(slots) is not null)
-                        throw new EosException(Errno.Invalid, "--sample cannot be combined with --slots or --after");
-                    named = ChooseSample(session, percent);
-                }
-
-                var range = parsed.GetValue(slots) ?? SlotsOf(named);
-                var first = range.Length == 0 ? "" : $"{range}@";
-                if (named.Length > 0 && range != SlotsOf(named))
-                    throw new EosException(Errno.Invalid, "the --after position does not belong to the --slots range");
-
-                var interval = parsed.GetValue(storeEvery) is { } seconds
-                    ? TimeSpan.FromSeconds(seconds)
-                    : CheckProgress.DefaultSaveInterval;
-                var stored = new CheckProgress(session.Client, session.Clock, range, interval);
-                await stored.LoadAsync(goesOn: named.Length == 0 && !parsed.GetValue(restart), cancel);
-                var done = await CheckAsync(
-                    session,
-                    named,
-                    first,
-                    stored,
-                    text =>
-                        session.Out.WriteLine(
-                            form == Form.Monitoring ? new Pairs().AddQuoted("difference", text).Line() : text
-                        ),
-                    cancel
-                );
-                var sums = new Pairs()
-                    .Add("files", done.Files)
-                    .Add("directories", done.Directories)
-                    .Add("differences", done.Faults);
-                if (!Printing.Rows(session, form, [sums]))
-                    session.Out.WriteLine(
-                        $"ns check: {done.Files} files, {done.Directories} directories, {done.Faults} differences"
-                    );
-                return await WarnAboutUnhealthyFilesAsync(session, cancel) && done.Faults == 0 ? 0 : 1;
+                if (named.Length > 0 || parsed.GetValue(slots) is not null)
+                    throw new EosException(Errno.Invalid, "--sample cannot be combined with --slots or --after");
+                named = ChooseSample(session, percent);
             }
-        );
+
+            var range = parsed.GetValue(slots) ?? SlotsOf(named);
+            var first = range.Length == 0 ? "" : $"{range}@";
+            if (named.Length > 0 && range != SlotsOf(named))
+                throw new EosException(Errno.Invalid, "the --after position does not belong to the --slots range");
+
+            var interval = parsed.GetValue(storeEvery) is { } seconds
+                ? TimeSpan.FromSeconds(seconds)
+                : CheckProgress.DefaultSaveInterval;
+            var stored = new CheckProgress(session.Client, session.Clock, range, interval);
+            await stored.LoadAsync(goesOn: named.Length == 0 && !parsed.GetValue(restart), cancel);
+            var done = await CheckAsync(
+                session,
+                named,
+                first,
+                stored,
+                text =>
+                    session.Out.WriteLine(
+                        form == Form.Monitoring ? new Pairs().AddQuoted("difference", text).Line() : text
+                    ),
+                cancel
+            );
+            var sums = new Pairs()
+                .Add("files", done.Files)
+                .Add("directories", done.Directories)
+                .Add("differences", done.Faults);
+            if (!Printing.Rows(session, form, [sums]))
+                session.Out.WriteLine(
+                    $"ns check: {done.Files} files, {done.Directories} directories, {done.Faults} differences"
+                );
+            return await WarnAboutUnhealthyFilesAsync(session, cancel) && done.Faults == 0 ? 0 : 1;
+        });
         return command;
     }
 

@@ -44,17 +44,13 @@ internal static class NsCommand
         };
         foreach (var verb in QuotaCommand.NamespaceCommands(session))
             command.Add(verb);
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
-            {
-                var form = printing.Form(parsed, session);
-                var summary = await NsSummary.FetchAsync(session, cancel);
-                if (!Printing.Rows(session, form, summary.Rows))
-                    summary.Draw(session.Out);
-                return 0;
-            }
-        );
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            var summary = await NsSummary.FetchAsync(session, cancel);
+            if (!Printing.Rows(session, form, summary.Rows))
+                summary.Draw(session.Out);
+            return 0;
+        });
         return command;
     }
 

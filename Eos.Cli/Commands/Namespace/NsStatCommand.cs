@@ -55,34 +55,25 @@ internal static class NsStatCommand
             numeric,
             reset,
         };
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
-            {
-                var form = printing.Form(parsed, session);
-                var options = new (Option<bool> Option, string Name)[]
-                {
-                    (all, "all"),
-                    (apps, "apps"),
-                    (reset, "reset"),
-                }
-                    .Where(o => parsed.GetValue(o.Option))
-                    .Select(o => KeyValuePair.Create(o.Name, ""));
-                var report = await session.Client.AdministerAsync("ns", "stat", [], options, cancel);
-                var summary = await NsSummary.FetchAsync(session, cancel);
-                if (
-                    Printing.Rows(
-                        session,
-                        form,
-                        summary.Rows.Concat(report.Records.Select(r => Reports.PairsOf(r, isRow: true)))
-                    )
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            var options = new (Option<bool> Option, string Name)[] { (all, "all"), (apps, "apps"), (reset, "reset") }
+                .Where(o => parsed.GetValue(o.Option))
+                .Select(o => KeyValuePair.Create(o.Name, ""));
+            var report = await session.Client.AdministerAsync("ns", "stat", [], options, cancel);
+            var summary = await NsSummary.FetchAsync(session, cancel);
+            if (
+                Printing.Rows(
+                    session,
+                    form,
+                    summary.Rows.Concat(report.Records.Select(r => Reports.PairsOf(r, isRow: true)))
                 )
-                    return 0;
-                summary.Draw(session.Out);
-                Draw(session, report, parsed.GetValue(numeric));
+            )
                 return 0;
-            }
-        );
+            summary.Draw(session.Out);
+            Draw(session, report, parsed.GetValue(numeric));
+            return 0;
+        });
         return command;
     }
 

@@ -172,23 +172,19 @@ internal static class TreeCommand
             HelpName = "file",
         };
         var command = new Command("add", "Add a webhook, or replace its URL and token.") { name, url, tokenFile };
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
-            {
-                var form = printing.Form(parsed, session);
-                var token = MirrorCommand.ReadCredentialFile(session, parsed.GetValue(tokenFile));
-                var report = await session.Client.AdministerAsync(
-                    "webhook",
-                    "add",
-                    [parsed.GetValue(name)!, parsed.GetValue(url)!],
-                    token is null ? [] : [new("token", token)],
-                    cancel
-                );
-                Reports.Print(session, form, report);
-                return 0;
-            }
-        );
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            var token = MirrorCommand.ReadCredentialFile(session, parsed.GetValue(tokenFile));
+            var report = await session.Client.AdministerAsync(
+                "webhook",
+                "add",
+                [parsed.GetValue(name)!, parsed.GetValue(url)!],
+                token is null ? [] : [new("token", token)],
+                cancel
+            );
+            Reports.Print(session, form, report);
+            return 0;
+        });
         return command;
     }
 

@@ -134,21 +134,13 @@ internal static class ConvertCommand
     private static Command Queue(Session session, string name, string verb, string description)
     {
         var command = new Command(name, description);
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
-            {
-                var form = printing.Form(parsed, session);
-                var report = await session.Client.AdministerAsync("service", verb, [Service], null, cancel);
-                var isEmpty = form == Form.Human && report is { Records.IsEmpty: true, Lines.IsEmpty: true };
-                Reports.Print(
-                    session,
-                    form,
-                    isEmpty ? report with { Lines = ["info: no pending conversions"] } : report
-                );
-                return 0;
-            }
-        );
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            var report = await session.Client.AdministerAsync("service", verb, [Service], null, cancel);
+            var isEmpty = form == Form.Human && report is { Records.IsEmpty: true, Lines.IsEmpty: true };
+            Reports.Print(session, form, isEmpty ? report with { Lines = ["info: no pending conversions"] } : report);
+            return 0;
+        });
         return command;
     }
 }

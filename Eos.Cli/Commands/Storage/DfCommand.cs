@@ -29,46 +29,42 @@ internal static class DfCommand
         };
         var bytes = new Option<bool>("-b") { Description = "Print sizes in bytes." };
         var command = new Command("df", "Show the capacity and usage of each space.") { path, human, bytes };
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            if (parsed.GetValue(path) is { } typed)
+                await session.Client.StatAsync(session.Path(typed), cancel);
+            var instance = (await session.Client.VersionAsync(cancel)).Instance;
+            var mounted = $"/eos/{instance["eos".Length..]}/";
+            var rows = (await session.Client.SpacesAsync(cancel)).Rows.Where(s => s.Sums.Filesystems > 0).ToList();
+            if (form != Form.Human)
             {
-                var form = printing.Form(parsed, session);
-                if (parsed.GetValue(path) is { } typed)
-                    await session.Client.StatAsync(session.Path(typed), cancel);
-                var instance = (await session.Client.VersionAsync(cancel)).Instance;
-                var mounted = $"/eos/{instance["eos".Length..]}/";
-                var rows = (await session.Client.SpacesAsync(cancel)).Rows.Where(s => s.Sums.Filesystems > 0).ToList();
-                if (form != Form.Human)
-                {
-                    var tree = ((DirectoryInformation)await session.Client.InfoAsync("/", cancel)).Tree;
-                    Printing.Rows(session, form, rows.Select(s => Record(s, instance, mounted, tree.Directories + 1)));
-                    return 0;
-                }
-                string Size(ulong size) =>
-                    parsed.GetValue(bytes) ? size.ToString(CultureInfo.InvariantCulture) : HumanSize.Format((long)size);
-                session.Out.Write(
-                    Table.Draw(
-                        Columns,
-                        [
-                            .. rows.Select(s =>
-                                new[]
-                                {
-                                    s.Name,
-                                    Size(s.Sums.Capacity),
-                                    Size(s.Sums.Used),
-                                    Size(s.Sums.FreeRw),
-                                    $"{FsStatusNames.Filled(s.Sums.Used, s.Sums.Capacity).ToString("0", CultureInfo.InvariantCulture)}%",
-                                    s.Sums.Files.ToString(CultureInfo.InvariantCulture),
-                                    mounted,
-                                }
-                            ),
-                        ]
-                    )
-                );
+                var tree = ((DirectoryInformation)await session.Client.InfoAsync("/", cancel)).Tree;
+                Printing.Rows(session, form, rows.Select(s => Record(s, instance, mounted, tree.Directories + 1)));
                 return 0;
             }
-        );
+            string Size(ulong size) =>
+                parsed.GetValue(bytes) ? size.ToString(CultureInfo.InvariantCulture) : HumanSize.Format((long)size);
+            session.Out.Write(
+                Table.Draw(
+                    Columns,
+                    [
+                        .. rows.Select(s =>
+                            new[]
+                            {
+                                s.Name,
+                                Size(s.Sums.Capacity),
+                                Size(s.Sums.Used),
+                                Size(s.Sums.FreeRw),
+                                $"{FsStatusNames.Filled(s.Sums.Used, s.Sums.Capacity).ToString("0", CultureInfo.InvariantCulture)}%",
+                                s.Sums.Files.ToString(CultureInfo.InvariantCulture),
+                                mounted,
+                            }
+                        ),
+                    ]
+                )
+            );
+            return 0;
+        });
         return command;
     }
 

@@ -124,28 +124,24 @@ internal static class FsCommand
         var list = new Command("ls", "List filesystems.") { silent, brief, match };
         foreach (var (option, _) in forms)
             list.Add(option);
-        var printing = Printing.OptionsOf(list);
-        list.SetAction(
-            async (parsed, cancel) =>
-            {
-                var form = printing.Form(parsed, session);
-                var rows = (await session.Client.FilesystemsAsync(cancel))
-                    .Rows.Where(f => Matches(f, parsed.GetValue(match) ?? []))
-                    .OrderBy(f => f.Id)
-                    .ToList();
-                if (parsed.GetValue(silent) || Printing.Rows(session, form, rows.Select(FsTables.Record)))
-                    return 0;
-                var kind = forms
-                    .Where(f => parsed.GetValue(f.Option))
-                    .Select(f => f.Kind)
-                    .DefaultIfEmpty(FsTables.Kind.Default)
-                    .First();
-                if (parsed.GetValue(brief))
-                    rows = [.. rows.Select(Brief)];
-                session.Out.Write(FsTables.Draw(kind, rows));
+        Printing.SetAction(list, session, async (parsed, form, cancel) =>
+        {
+            var rows = (await session.Client.FilesystemsAsync(cancel))
+                .Rows.Where(f => Matches(f, parsed.GetValue(match) ?? []))
+                .OrderBy(f => f.Id)
+                .ToList();
+            if (parsed.GetValue(silent) || Printing.Rows(session, form, rows.Select(FsTables.Record)))
                 return 0;
-            }
-        );
+            var kind = forms
+                .Where(f => parsed.GetValue(f.Option))
+                .Select(f => f.Kind)
+                .DefaultIfEmpty(FsTables.Kind.Default)
+                .First();
+            if (parsed.GetValue(brief))
+                rows = [.. rows.Select(Brief)];
+            session.Out.Write(FsTables.Draw(kind, rows));
+            return 0;
+        });
         return list;
     }
 

@@ -19,32 +19,28 @@ internal static class FsFilesCommands
             onlyRisk,
             list,
         };
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
-            {
-                var form = printing.Form(parsed, session);
-                var name = parsed.GetValue(which)!;
-                if (!parsed.GetValue(onlyRisk))
-                    Reports.Print(
-                        session,
-                        form,
-                        await session.Client.AdministerAsync("fs", "status", [name], null, cancel)
-                    );
-                if (form != Form.Human)
-                    return 0;
-                IEnumerable<KeyValuePair<string, string>> options = parsed.GetValue(list) ? [new("l", "")] : [];
-                try
-                {
-                    PrintRisk(session.Out, await session.Client.AdministerAsync("fs", "risk", [name], options, cancel));
-                }
-                catch (EosException none) when (none.Why == Errno.NotSupported && !parsed.GetValue(onlyRisk))
-                {
-                    session.Out.WriteLine($"# {none.Message}");
-                }
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            var name = parsed.GetValue(which)!;
+            if (!parsed.GetValue(onlyRisk))
+                Reports.Print(
+                    session,
+                    form,
+                    await session.Client.AdministerAsync("fs", "status", [name], null, cancel)
+                );
+            if (form != Form.Human)
                 return 0;
+            IEnumerable<KeyValuePair<string, string>> options = parsed.GetValue(list) ? [new("l", "")] : [];
+            try
+            {
+                PrintRisk(session.Out, await session.Client.AdministerAsync("fs", "risk", [name], options, cancel));
             }
-        );
+            catch (EosException none) when (none.Why == Errno.NotSupported && !parsed.GetValue(onlyRisk))
+            {
+                session.Out.WriteLine($"# {none.Message}");
+            }
+            return 0;
+        });
         return command;
     }
 

@@ -34,36 +34,32 @@ internal static class FsckCommand
     private static Command Statistics(Session session)
     {
         var command = new Command("stat", "Show the fsck settings and the number of replicas in each error category.");
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            var report = await session.Client.AdministerAsync("fsck", "stat", [], null, cancel);
+            var counts = new SortedDictionary<string, ulong>(StringComparer.Ordinal);
+            await foreach (var file in ListErrorsAsync(session, cancel))
             {
-                var form = printing.Form(parsed, session);
-                var report = await session.Client.AdministerAsync("fsck", "stat", [], null, cancel);
-                var counts = new SortedDictionary<string, ulong>(StringComparer.Ordinal);
-                await foreach (var file in ListErrorsAsync(session, cancel))
-                {
-                    foreach (var (_, tag) in FaultsOf(file))
-                        counts[tag] = counts.GetValueOrDefault(tag) + 1;
-                }
-
-                var pairs = counts
-                    .Aggregate(report.Records[0], (record, count) => record.Add(count.Key, count.Value))
-                    .Pairs;
-                ImmutableArray<AdminRecord> records =
-                    form == Form.Json ? [new AdminRecord(pairs)] : [.. pairs.Select(pair => new AdminRecord([pair]))];
-                Reports.Print(
-                    session,
-                    form,
-                    report with
-                    {
-                        Records = records,
-                        Lines = [.. report.Lines, .. counts.Select(count => $"{count.Key, -30} : {count.Value}")],
-                    }
-                );
-                return 0;
+                foreach (var (_, tag) in FaultsOf(file))
+                    counts[tag] = counts.GetValueOrDefault(tag) + 1;
             }
-        );
+
+            var pairs = counts
+                .Aggregate(report.Records[0], (record, count) => record.Add(count.Key, count.Value))
+                .Pairs;
+            ImmutableArray<AdminRecord> records =
+                form == Form.Json ? [new AdminRecord(pairs)] : [.. pairs.Select(pair => new AdminRecord([pair]))];
+            Reports.Print(
+                session,
+                form,
+                report with
+                {
+                    Records = records,
+                    Lines = [.. report.Lines, .. counts.Select(count => $"{count.Key, -30} : {count.Value}")],
+                }
+            );
+            return 0;
+        });
         return command;
     }
 
@@ -79,37 +75,33 @@ internal static class FsckCommand
             AllowMultipleArgumentsPerToken = true,
         };
         var command = new Command("report", "List inconsistencies by category.") { byFilesystem, ids, paths, only };
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            var wanted = parsed.GetValue(only) ?? [];
+            List<(string Tag, string Fs, string Fxid, string Path)> faults = [];
+            await foreach (var file in ListErrorsAsync(session, cancel))
             {
-                var form = printing.Form(parsed, session);
-                var wanted = parsed.GetValue(only) ?? [];
-                List<(string Tag, string Fs, string Fxid, string Path)> faults = [];
-                await foreach (var file in ListErrorsAsync(session, cancel))
-                {
-                    var path = parsed.GetValue(paths) ? file.ValueOf("path") : "";
-                    faults.AddRange(
-                        FaultsOf(file)
-                            .Where(fault => wanted.Length == 0 || wanted.Contains(fault.Tag))
-                            .Select(fault =>
-                                (fault.Tag, parsed.GetValue(byFilesystem) ? fault.Fs : "", file.ValueOf("fxid"), path)
-                            )
-                    );
-                }
-
-                var rows = faults
-                    .Distinct()
-                    .GroupBy(fault => (fault.Tag, fault.Fs), fault => (fault.Fxid, fault.Path))
-                    .OrderBy(row => row.Key);
-                Printing.Rows(
-                    session,
-                    form == Form.Json ? form : Form.Monitoring,
-                    rows.Select(row => RowOf(row.Key.Tag, row.Key.Fs, [.. row], parsed.GetValue(ids)))
+                var path = parsed.GetValue(paths) ? file.ValueOf("path") : "";
+                faults.AddRange(
+                    FaultsOf(file)
+                        .Where(fault => wanted.Length == 0 || wanted.Contains(fault.Tag))
+                        .Select(fault =>
+                            (fault.Tag, parsed.GetValue(byFilesystem) ? fault.Fs : "", file.ValueOf("fxid"), path)
+                        )
                 );
-                return 0;
             }
-        );
+
+            var rows = faults
+                .Distinct()
+                .GroupBy(fault => (fault.Tag, fault.Fs), fault => (fault.Fxid, fault.Path))
+                .OrderBy(row => row.Key);
+            Printing.Rows(
+                session,
+                form == Form.Json ? form : Form.Monitoring,
+                rows.Select(row => RowOf(row.Key.Tag, row.Key.Fs, [.. row], parsed.GetValue(ids)))
+            );
+            return 0;
+        });
         return command;
     }
 

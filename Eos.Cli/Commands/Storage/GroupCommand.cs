@@ -86,33 +86,25 @@ internal static class GroupCommand
         var list = new Command("ls", "List groups.") { arguments, io, filesystems, silent };
         foreach (var option in FsCommand.CompatibilityOptions())
             list.Add(option);
-        var printing = Printing.OptionsOf(list);
-        list.SetAction(
-            async (parsed, cancel) =>
-            {
-                var form = printing.Form(parsed, session);
-                var rows = (await session.Client.GroupsAsync(cancel))
-                    .Rows.Where(g => MatchesFilter(parsed.GetValue(arguments) ?? [], g.Name))
-                    .ToList();
-                if (parsed.GetValue(silent) || Printing.Rows(session, form, rows.Select(Record)))
-                    return 0;
-                session.Out.Write(
-                    parsed.GetValue(io)
-                        ? Table.Draw(
-                            SpaceCommand.ColumnsOfIo("name"),
-                            [.. rows.Select(g => SpaceCommand.Io(g.Name, g.Sums))]
-                        )
-                        : Table.Draw(Columns, [.. rows.Select(Cells)])
-                );
-                if (parsed.GetValue(filesystems))
-                    await FsCommand.PrintAsync(
-                        session,
-                        fs => rows.Any(g => g.Name == fs.Report.Identity.Group),
-                        cancel
-                    );
+        Printing.SetAction(list, session, async (parsed, form, cancel) =>
+        {
+            var rows = (await session.Client.GroupsAsync(cancel))
+                .Rows.Where(g => MatchesFilter(parsed.GetValue(arguments) ?? [], g.Name))
+                .ToList();
+            if (parsed.GetValue(silent) || Printing.Rows(session, form, rows.Select(Record)))
                 return 0;
-            }
-        );
+            session.Out.Write(
+                parsed.GetValue(io)
+                    ? Table.Draw(
+                        SpaceCommand.ColumnsOfIo("name"),
+                        [.. rows.Select(g => SpaceCommand.Io(g.Name, g.Sums))]
+                    )
+                    : Table.Draw(Columns, [.. rows.Select(Cells)])
+            );
+            if (parsed.GetValue(filesystems))
+                await FsCommand.PrintAsync(session, fs => rows.Any(g => g.Name == fs.Report.Identity.Group), cancel);
+            return 0;
+        });
         return list;
     }
 }

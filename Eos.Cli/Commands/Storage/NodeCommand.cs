@@ -177,38 +177,34 @@ internal static class NodeCommand
         var system = new Option<bool>("--sys") { Description = "Show process and host statistics." };
         var faults = new Option<bool>("--fsck") { Description = "Show fsck error counts." };
         var list = new Command("ls", "List nodes.") { arguments, io, system, faults, filesystems, silent, brief };
-        var printing = Printing.OptionsOf(list);
-        list.SetAction(
-            async (parsed, cancel) =>
-            {
-                var form = printing.Form(parsed, session);
-                var rows = (await session.Client.NodesAsync(cancel))
-                    .Rows.Where(n => MatchesFilter(parsed.GetValue(arguments) ?? [], n.Name))
-                    .ToList();
-                if (parsed.GetValue(silent) || Printing.Rows(session, form, rows.Select(Record)))
-                    return 0;
-                var shown = parsed.GetValue(brief) ? rows.Select(n => n with { Name = WithoutDomain(n.Name) }) : rows;
-                session.Out.Write(
-                    parsed.GetValue(io)
-                        ? Table.Draw(
-                            SpaceCommand.ColumnsOfIo("hostport"),
-                            [.. shown.Select(n => SpaceCommand.Io(n.Name, n.Sums))]
-                        )
-                    : parsed.GetValue(system) ? Table.Draw(SystemColumns, [.. shown.Select(SystemCells)])
-                    : Table.Draw(Columns, [.. shown.Select(Cells)])
-                );
-                foreach (var node in rows)
-                    if (node.ClockProblem is { } problem)
-                        session.Out.WriteLine($"warning: {node.Name}: {problem}");
-                if (parsed.GetValue(faults))
-                    await FsCommand.PrintAsync(session, IsShown, cancel, FsTables.Kind.Fsck);
-                if (parsed.GetValue(filesystems))
-                    await FsCommand.PrintAsync(session, IsShown, cancel);
+        Printing.SetAction(list, session, async (parsed, form, cancel) =>
+        {
+            var rows = (await session.Client.NodesAsync(cancel))
+                .Rows.Where(n => MatchesFilter(parsed.GetValue(arguments) ?? [], n.Name))
+                .ToList();
+            if (parsed.GetValue(silent) || Printing.Rows(session, form, rows.Select(Record)))
                 return 0;
+            var shown = parsed.GetValue(brief) ? rows.Select(n => n with { Name = WithoutDomain(n.Name) }) : rows;
+            session.Out.Write(
+                parsed.GetValue(io)
+                    ? Table.Draw(
+                        SpaceCommand.ColumnsOfIo("hostport"),
+                        [.. shown.Select(n => SpaceCommand.Io(n.Name, n.Sums))]
+                    )
+                : parsed.GetValue(system) ? Table.Draw(SystemColumns, [.. shown.Select(SystemCells)])
+                : Table.Draw(Columns, [.. shown.Select(Cells)])
+            );
+            foreach (var node in rows)
+                if (node.ClockProblem is { } problem)
+                    session.Out.WriteLine($"warning: {node.Name}: {problem}");
+            if (parsed.GetValue(faults))
+                await FsCommand.PrintAsync(session, IsShown, cancel, FsTables.Kind.Fsck);
+            if (parsed.GetValue(filesystems))
+                await FsCommand.PrintAsync(session, IsShown, cancel);
+            return 0;
 
-                bool IsShown(FsView fs) => rows.Any(n => n.Name == fs.Report.Identity.Node);
-            }
-        );
+            bool IsShown(FsView fs) => rows.Any(n => n.Name == fs.Report.Identity.Node);
+        });
         return list;
     }
 

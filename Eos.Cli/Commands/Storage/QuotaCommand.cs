@@ -145,26 +145,22 @@ internal static class QuotaCommand
         command.Arguments.Add(path);
         foreach (var flag in flags)
             command.Options.Add(flag);
-        var printing = Printing.OptionsOf(command);
-        command.SetAction(
-            async (parsed, cancel) =>
-            {
-                var form = printing.Form(parsed, session);
-                var options = Reports.OptionsOf(parsed, flags);
-                var report = await session.Client.AdministerAsync(
-                    "quota",
-                    verb,
-                    parsed.GetValue(path) is { } only ? [only] : [],
-                    options,
-                    cancel
-                );
-                if (form != Form.Human)
-                    Reports.Print(session, form, report, isRow: true);
-                else
-                    Draw(session.Out, report);
-                return 0;
-            }
-        );
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            var options = Reports.OptionsOf(parsed, flags);
+            var report = await session.Client.AdministerAsync(
+                "quota",
+                verb,
+                parsed.GetValue(path) is { } only ? [only] : [],
+                options,
+                cancel
+            );
+            if (form != Form.Human)
+                Reports.Print(session, form, report, isRow: true);
+            else
+                Draw(session.Out, report);
+            return 0;
+        });
         return command;
     }
 

@@ -221,30 +221,22 @@ internal static class SpaceCommand
         var list = new Command("ls", "List spaces.") { arguments, io, filesystems, silent };
         foreach (var option in FsCommand.CompatibilityOptions())
             list.Add(option);
-        var printing = Printing.OptionsOf(list);
-        list.SetAction(
-            async (parsed, cancel) =>
-            {
-                var form = printing.Form(parsed, session);
-                var rows = (await session.Client.SpacesAsync(cancel))
-                    .Rows.Where(s => MatchesFilter(parsed.GetValue(arguments) ?? [], s.Name))
-                    .ToList();
-                if (parsed.GetValue(silent) || Printing.Rows(session, form, rows.Select(Record)))
-                    return 0;
-                session.Out.Write(
-                    parsed.GetValue(io)
-                        ? Table.Draw(IoColumns, [.. rows.Select(s => Io(s.Name, s.Sums))])
-                        : Table.Draw(Columns, [.. rows.Select(Cells)])
-                );
-                if (parsed.GetValue(filesystems))
-                    await FsCommand.PrintAsync(
-                        session,
-                        fs => rows.Any(s => s.Name == fs.Report.Identity.Space),
-                        cancel
-                    );
+        Printing.SetAction(list, session, async (parsed, form, cancel) =>
+        {
+            var rows = (await session.Client.SpacesAsync(cancel))
+                .Rows.Where(s => MatchesFilter(parsed.GetValue(arguments) ?? [], s.Name))
+                .ToList();
+            if (parsed.GetValue(silent) || Printing.Rows(session, form, rows.Select(Record)))
                 return 0;
-            }
-        );
+            session.Out.Write(
+                parsed.GetValue(io)
+                    ? Table.Draw(IoColumns, [.. rows.Select(s => Io(s.Name, s.Sums))])
+                    : Table.Draw(Columns, [.. rows.Select(Cells)])
+            );
+            if (parsed.GetValue(filesystems))
+                await FsCommand.PrintAsync(session, fs => rows.Any(s => s.Name == fs.Report.Identity.Space), cancel);
+            return 0;
+        });
         return list;
     }
 
