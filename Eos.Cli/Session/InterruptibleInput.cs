@@ -1,22 +1,13 @@
+using Eos.Kernel;
+
 namespace Eos.Cli;
 
 /// <summary>
 /// Makes reads from standard input cancellable. The underlying read cannot be cancelled, so it is abandoned and stays
 /// pending until the process exits.
 /// </summary>
-internal sealed class InterruptibleInput(Stream inner) : Stream
+internal sealed class InterruptibleInput(Stream inner) : ForwardStream
 {
-    public override bool CanRead => true;
-    public override bool CanSeek => false;
-    public override bool CanWrite => false;
-    public override long Length => throw new NotSupportedException("the length of standard input is not known");
-
-    public override long Position
-    {
-        get => throw new NotSupportedException("standard input has no position");
-        set => throw new NotSupportedException("standard input does not support seeking");
-    }
-
     public override async ValueTask<int> ReadAsync(
         Memory<byte> buffer,
         CancellationToken cancellationToken = default
@@ -28,13 +19,4 @@ internal sealed class InterruptibleInput(Stream inner) : Stream
     public override int Read(byte[] buffer, int offset, int count) => inner.Read(buffer, offset, count);
 
     public override void Flush() { }
-
-    public override long Seek(long offset, SeekOrigin origin) =>
-        throw new NotSupportedException("standard input does not support seeking");
-
-    public override void SetLength(long value) =>
-        throw new NotSupportedException("standard input does not support setting the length");
-
-    public override void Write(byte[] buffer, int offset, int count) =>
-        throw new NotSupportedException("standard input is not writable");
 }

@@ -12,7 +12,7 @@ internal sealed class CheckedStream(
     long length,
     Func<long, Memory<byte>, CancellationToken, ValueTask<int>> read,
     Action close
-) : Stream
+) : ForwardStream
 {
     private ChecksumStream? _sum;
     private long _position;
@@ -27,12 +27,6 @@ internal sealed class CheckedStream(
 
     /// <summary>A callback that runs before the last bytes are returned. It may throw to fail the read.</summary>
     public Func<Task> BeforeEnd { get; init; } = () => Task.CompletedTask;
-
-    public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => false;
 
     public override long Length => length;
 
@@ -66,17 +60,6 @@ internal sealed class CheckedStream(
                 $"{path}: the data does not match the checksum that the server reported"
             );
     }
-
-    public override int Read(byte[] buffer, int offset, int count) =>
-        throw new NotSupportedException("this stream supports only asynchronous reads");
-
-    public override void Flush() => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
     protected override void Dispose(bool disposing)
     {

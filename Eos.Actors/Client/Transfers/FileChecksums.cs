@@ -21,21 +21,11 @@ internal static class FileChecksums
         return sum.FinishValue();
     }
 
-    private sealed class Sink(ChecksumStream sum) : Stream
+    private sealed class Sink(ChecksumStream sum) : ForwardStream
     {
         public override bool CanRead => false;
 
-        public override bool CanSeek => false;
-
         public override bool CanWrite => true;
-
-        public override long Length => throw new NotSupportedException();
-
-        public override long Position
-        {
-            get => throw new NotSupportedException();
-            set => throw new NotSupportedException();
-        }
 
         public override void Write(byte[] buffer, int offset, int count) => sum.Append(buffer.AsSpan(offset, count));
 
@@ -47,11 +37,5 @@ internal static class FileChecksums
         }
 
         public override void Flush() { }
-
-        public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-        public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-        public override void SetLength(long value) => throw new NotSupportedException();
     }
 }

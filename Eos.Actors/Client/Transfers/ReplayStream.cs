@@ -8,7 +8,7 @@ namespace Eos.Client;
 /// that has failed is never read again, because its end would be mistaken for the end of the file.
 /// </summary>
 /// <param name="cancel">The caller's token. A producer that it cancels may end the source without an error.</param>
-internal sealed class ReplayStream(Stream inner, long limit, CancellationToken cancel) : Stream
+internal sealed class ReplayStream(Stream inner, long limit, CancellationToken cancel) : ForwardStream
 {
     private readonly long _begin = inner.CanSeek ? inner.Position : 0;
     private ReplayBuffer? _replayBuffer = inner.CanSeek ? null : new();
@@ -51,16 +51,6 @@ internal sealed class ReplayStream(Stream inner, long limit, CancellationToken c
         LongestWait = TimeSpan.Zero;
     }
 
-    public override bool CanRead => true;
-    public override bool CanSeek => false;
-    public override bool CanWrite => false;
-    public override long Length => throw new NotSupportedException();
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
-
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         if (_replayBuffer is not null && _replayed < _replayBuffer.Length)
@@ -80,17 +70,6 @@ internal sealed class ReplayStream(Stream inner, long limit, CancellationToken c
         _replayed += read;
         return read;
     }
-
-    public override int Read(byte[] buffer, int offset, int count) =>
-        throw new NotSupportedException("synchronous reads are not supported; use ReadAsync");
-
-    public override void Flush() => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
     private EosException WrongSize(string actual) =>
         new(Errno.Invalid, $"{_size} bytes were announced, but the source has {actual}");

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.IO.Pipelines;
 using System.Text;
+using Eos.Kernel;
 
 namespace Eos.Host.Http;
 
@@ -10,7 +11,7 @@ namespace Eos.Host.Http;
 /// empty chunk and trailers. The stream ends only after everything is verified.
 /// </summary>
 /// <param name="signer">Null if the chunks are not signed.</param>
-internal sealed class AwsChunks(PipeReader body, ChunkSigner? signer) : BodyStream
+internal sealed class AwsChunks(PipeReader body, ChunkSigner? signer) : ForwardStream
 {
     private const int MaxLineBytes = 1024,
         MaxTrailerLines = 16;

@@ -56,7 +56,7 @@ internal sealed record PayloadOptions
 /// Computes checksums of a body while it is read. The last bytes are returned only after the length and checksums are
 /// verified, so invalid data is never stored.
 /// </summary>
-internal sealed class Payload(Stream source, PayloadOptions options) : BodyStream
+internal sealed class Payload(Stream source, PayloadOptions options) : ForwardStream
 {
     private readonly Dictionary<ChecksumType, ChecksumStream> _sums = new[]
     {

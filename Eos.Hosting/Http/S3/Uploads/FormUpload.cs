@@ -180,7 +180,7 @@ internal static class FormUpload
     }
 
     /// <summary>Wraps the form's file section and reports a truncated form as a client error.</summary>
-    private sealed class FormFile(Stream section) : BodyStream
+    private sealed class FormFile(Stream section) : ForwardStream
     {
         public override async ValueTask<int> ReadAsync(
             Memory<byte> buffer,

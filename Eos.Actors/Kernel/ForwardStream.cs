@@ -1,7 +1,7 @@
-namespace Eos.Host.Http;
+namespace Eos.Kernel;
 
-/// <summary>The base class of forward-only streams that support only asynchronous reads.</summary>
-internal abstract class BodyStream : Stream
+/// <summary>The base class of streams that cannot seek. By default, a stream is only read, and asynchronously.</summary>
+internal abstract class ForwardStream : Stream
 {
     public override bool CanRead => true;
 
@@ -16,11 +16,6 @@ internal abstract class BodyStream : Stream
         get => throw new NotSupportedException();
         set => throw new NotSupportedException();
     }
-
-    public abstract override ValueTask<int> ReadAsync(
-        Memory<byte> buffer,
-        CancellationToken cancellationToken = default
-    );
 
     public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
