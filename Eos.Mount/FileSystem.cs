@@ -22,14 +22,15 @@ internal sealed class FileSystem
         _top = parts.Top is { } top ? new TopFolderRequests(parts, top) : null;
         _files = new OpenFiles(parts);
         var opens = new FileRequests(parts, _files);
-        var names = new NameRequests(parts, _files, opens);
+        var lookups = new LookupRequests(parts);
+        var names = new NameRequests(parts, _files, opens, lookups);
         var removals = new RemovalRequests(parts, _files);
-        var attributes = new AttributeRequests(parts, _files);
+        var attributes = new AttributeRequests(parts);
         var extended = new ExtendedRequests(parts);
         var directories = new DirectoryRequests(parts);
         _handlers = new()
         {
-            [Opcode.Lookup] = names.LookupAsync,
+            [Opcode.Lookup] = lookups.LookupAsync,
             [Opcode.MakeDirectory] = names.MakeDirectoryAsync,
             [Opcode.MakeNode] = names.MakeNodeAsync,
             [Opcode.MakeSymbolicLink] = names.MakeSymbolicLinkAsync,
@@ -41,7 +42,7 @@ internal sealed class FileSystem
             [Opcode.Rename] = removals.RenameAsync,
             [Opcode.RenameWithFlags] = removals.RenameAsync,
             [Opcode.GetAttributes] = attributes.GetAsync,
-            [Opcode.SetAttributes] = attributes.SetAsync,
+            [Opcode.SetAttributes] = new SetAttributeRequests(parts, _files).SetAsync,
             [Opcode.Access] = attributes.AccessAsync,
             [Opcode.ReadLink] = attributes.ReadLinkAsync,
             [Opcode.StatFilesystem] = attributes.StatFilesystemAsync,

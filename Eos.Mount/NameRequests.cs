@@ -7,42 +7,10 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
 
-/// <summary>Handles the lookup and creation of names. Each change is committed before the response is sent.</summary>
-internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequests opens)
+/// <summary>Handles the creation of names. Each change is committed before the response is sent.</summary>
+internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequests opens, LookupRequests lookups)
 {
-    private readonly HandleRequests _handles = new(mount);
-
     private NodeTable Nodes => mount.Nodes;
-
-    public async Task LookupAsync(FuseRequest request)
-    {
-        var name = request.ReadName();
-        if (name is "." or "..")
-        {
-            var found = await (name == "." ? _handles.FindAsync(request) : _handles.FindParentAsync(request));
-            AnswerEntry(request, found, mount.Options.Cache);
-            return;
-        }
-
-        if (mount.Names.RetryOf(request) is { Opens: not Rights.None } retry)
-        {
-            AnswerEntry(request, await FindAndHoldAsync(request, name, retry), mount.Options.Cache);
-            return;
-        }
-
-        var parent = Nodes[request.Node];
-        if (TryRespondFromCache(request, parent, name))
-            return;
-
-        await mount.Listings.ReadAheadAsync(parent, request.Caller);
-        if (TryRespondFromCache(request, parent, name))
-            return;
-
-        if (await FindAsync(request, name) is { } node)
-            AnswerEntry(request, node, mount.Options.Cache);
-        else
-            request.Fail(Errno.NoEntry);
-    }
 
     public Task MakeDirectoryAsync(FuseRequest request)
     {
@@ -89,7 +57,7 @@ internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequ
         if (file.IsUnnamed)
         {
             await files.UseAsync(file, client, open => LinkUnnamedAsync(request, name, open));
-            AnswerEntry(request, file, TimeSpan.Zero);
+            lookups.AnswerEntry(request, file, TimeSpan.Zero);
             return;
         }
 
@@ -102,7 +70,7 @@ internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequ
                     return new MakeHardLink(source.ApplyTo(head), source.Path, path);
                 }));
         });
-        await AnswerEntryAsync(request, name);
+        lookups.AnswerEntry(request, await lookups.GetNodeAsync(request, name), mount.Options.Cache);
     }
 
     public async Task CreateAsync(FuseRequest request)
@@ -132,7 +100,7 @@ internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequ
         var isNew = made is not null;
         if (made is { Node: var created })
             RecordCreation(created, request, name);
-        var node = made?.Node ?? await GetNodeAsync(request, name);
+        var node = made?.Node ?? await lookups.GetNodeAsync(request, name);
         try
         {
             if (Node.TypeOf(node.Stored) != Modes.FileType)
@@ -233,36 +201,6 @@ internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequ
             WantsStatus = true,
         };
 
-    /// <summary>Answers a lookup from a leased earlier lookup or from a cached directory page, if possible.</summary>
-    private bool TryRespondFromCache(FuseRequest request, Node parent, string name)
-    {
-        if (
-            Nodes.Find(parent, name) is { LastLookup: { } seen } node
-            && (seen.Parent, seen.Name) == (parent, name)
-            && mount.Leases.TtlOf(node, request.Caller) is { } life
-        )
-        {
-            Nodes.CountLookup(node);
-        }
-        else if (mount.Listings.Find(parent, name, request.Caller) is var (entry, asked, rest))
-        {
-            (node, life) = (Nodes.Add(parent, name, entry, asked.Tick), rest);
-            mount.Leases.RecordLookup(node, asked);
-        }
-        else if (mount.Listings.IsMissing(parent, name, request.Caller))
-        {
-            request.Fail(Errno.NoEntry);
-            return true;
-        }
-        else
-        {
-            return false;
-        }
-
-        AnswerEntry(request, node, life);
-        return true;
-    }
-
     private Task MakeLinkAsync(FuseRequest request, string name, string target)
     {
         // Older releases would interpret such a target as a file id.
@@ -274,9 +212,9 @@ internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequ
 
     private async Task MakeAsync(FuseRequest request, string name, Func<Head, string, IRequest> make)
     {
-        var node = (await ChangeAsync(request, name, make))?.Node ?? await GetNodeAsync(request, name);
+        var node = (await ChangeAsync(request, name, make))?.Node ?? await lookups.GetNodeAsync(request, name);
         RecordCreation(node, request, name);
-        AnswerEntry(request, node, mount.Options.Cache);
+        lookups.AnswerEntry(request, node, mount.Options.Cache);
     }
 
     private void RecordCreation(Node node, FuseRequest request, string name)
@@ -307,78 +245,5 @@ internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequ
         var node = Nodes.Add(parent, name, made, Nodes.Tick());
         mount.Leases.RecordOwnChange(node, request.Caller);
         return (node, answer);
-    }
-
-    private async Task AnswerEntryAsync(FuseRequest request, string name) =>
-        AnswerEntry(request, await GetNodeAsync(request, name), mount.Options.Cache);
-
-    private void AnswerEntry(FuseRequest request, Node node, TimeSpan life)
-    {
-        if (!request.Respond(new FuseResponse().Entry(node.Id, node.Attributes, life)))
-            Nodes.Forget(node.Id, 1);
-    }
-
-    private async Task<Node> GetNodeAsync(FuseRequest request, string name) =>
-        await FindAsync(request, name) ?? throw new EosException(Errno.NoEntry, $"{name}: no such file or directory");
-
-    /// <summary>
-    /// Looks up a name for the second and last attempt of an <c>open</c>. A file is held open on the server, so that
-    /// the open succeeds even if the file is replaced once more.
-    /// </summary>
-    private Task<Node> FindAndHoldAsync(FuseRequest request, string name, PathRetry retry) =>
-        Conflicts.RetryAsync(
-            async () =>
-            {
-                var node = await GetNodeAsync(request, name);
-                if (Node.TypeOf(node.Stored) != Modes.FileType || !mount.Leases.HasOpenState)
-                    return node;
-                try
-                {
-                    var (at, inode) = (Address.Of(node), Node.FileInodeOf(node.Stored));
-                    var hasChanges = node.Open?.Changes is not null;
-                    var held = await request.Caller.AskAsync<FileHeld>(
-                        head => new HoldFile(at.ApplyTo(head), at.Path, inode, HoldKind.Open, retry.Opens, hasChanges),
-                        default
-                    );
-                    retry.Held = (node, new(mount.Callers.LoginOf(request.Caller), held.Ticket, held.Rights));
-                }
-                catch (EosException replaced) when (replaced.Why is Errno.Stale or Errno.NoEntry)
-                {
-                    Nodes.Forget(node.Id, 1);
-                    throw new EosException(Errno.Busy, $"{name}: the file keeps being replaced");
-                }
-                catch (EosException)
-                {
-                    // The open reports the error.
-                }
-
-                return node;
-            },
-            error => error.Why == Errno.Busy
-        );
-
-    /// <summary>Looks up a name on the server. Returns null if it does not exist.</summary>
-    private async Task<Node?> FindAsync(FuseRequest request, string name)
-    {
-        var parent = Nodes[request.Node];
-        while (true)
-        {
-            var asked = mount.Leases.Stamp(request.Caller);
-            var known = Nodes.Find(parent, name);
-            if (await mount.Walker.LookUpAsync(parent, name, request) is not { } found)
-            {
-                mount.Listings.RecordMissing(parent, name, asked);
-                return null;
-            }
-
-            // The kernel revalidates names during removals, so an outdated response must not restore a name.
-            if (known is not null && Nodes.Find(parent, name) != known)
-                continue;
-
-            var node = Nodes.Add(parent, name, found.Entry, asked.Tick);
-            mount.Leases.RecordLookup(node, asked);
-            mount.Listings.CountLookup(parent, asked);
-            return node;
-        }
     }
 }

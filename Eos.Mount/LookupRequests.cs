@@ -1,0 +1,146 @@
+using Eos.Api;
+using Eos.Client;
+using Eos.Kernel;
+using static Eos.Api.HoldProtocol;
+using static Eos.Api.MountProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Mount;
+
+/// <summary>Looks names up, in the caches or on the server, and sends their entries to the kernel.</summary>
+internal sealed class LookupRequests(MountContext mount)
+{
+    private readonly HandleRequests _handles = new(mount);
+
+    private NodeTable Nodes => mount.Nodes;
+
+    public async Task LookupAsync(FuseRequest request)
+    {
+        var name = request.ReadName();
+        if (name is "." or "..")
+        {
+            var found = await (name == "." ? _handles.FindAsync(request) : _handles.FindParentAsync(request));
+            AnswerEntry(request, found, mount.Options.Cache);
+            return;
+        }
+
+        if (mount.Names.RetryOf(request) is { Opens: not Rights.None } retry)
+        {
+            AnswerEntry(request, await FindAndHoldAsync(request, name, retry), mount.Options.Cache);
+            return;
+        }
+
+        var parent = Nodes[request.Node];
+        if (TryRespondFromCache(request, parent, name))
+            return;
+
+        await mount.Listings.ReadAheadAsync(parent, request.Caller);
+        if (TryRespondFromCache(request, parent, name))
+            return;
+
+        if (await FindAsync(request, name) is { } node)
+            AnswerEntry(request, node, mount.Options.Cache);
+        else
+            request.Fail(Errno.NoEntry);
+    }
+
+    public void AnswerEntry(FuseRequest request, Node node, TimeSpan life)
+    {
+        if (!request.Respond(new FuseResponse().Entry(node.Id, node.Attributes, life)))
+            Nodes.Forget(node.Id, 1);
+    }
+
+    public async Task<Node> GetNodeAsync(FuseRequest request, string name) =>
+        await FindAsync(request, name) ?? throw new EosException(Errno.NoEntry, $"{name}: no such file or directory");
+
+    /// <summary>Answers a lookup from a leased earlier lookup or from a cached directory page, if possible.</summary>
+    private bool TryRespondFromCache(FuseRequest request, Node parent, string name)
+    {
+        if (
+            Nodes.Find(parent, name) is { LastLookup: { } seen } node
+            && (seen.Parent, seen.Name) == (parent, name)
+            && mount.Leases.TtlOf(node, request.Caller) is { } life
+        )
+        {
+            Nodes.CountLookup(node);
+        }
+        else if (mount.Listings.Find(parent, name, request.Caller) is var (entry, asked, rest))
+        {
+            (node, life) = (Nodes.Add(parent, name, entry, asked.Tick), rest);
+            mount.Leases.RecordLookup(node, asked);
+        }
+        else if (mount.Listings.IsMissing(parent, name, request.Caller))
+        {
+            request.Fail(Errno.NoEntry);
+            return true;
+        }
+        else
+        {
+            return false;
+        }
+
+        AnswerEntry(request, node, life);
+        return true;
+    }
+
+    /// <summary>
+    /// Looks up a name for the second and last attempt of an <c>open</c>. A file is held open on the server, so that
+    /// the open succeeds even if the file is replaced once more.
+    /// </summary>
+    private Task<Node> FindAndHoldAsync(FuseRequest request, string name, PathRetry retry) =>
+        Conflicts.RetryAsync(
+            async () =>
+            {
+                var node = await GetNodeAsync(request, name);
+                if (Node.TypeOf(node.Stored) != Modes.FileType || !mount.Leases.HasOpenState)
+                    return node;
+                try
+                {
+                    var (at, inode) = (Address.Of(node), Node.FileInodeOf(node.Stored));
+                    var hasChanges = node.Open?.Changes is not null;
+                    var held = await request.Caller.AskAsync<FileHeld>(
+                        head => new HoldFile(at.ApplyTo(head), at.Path, inode, HoldKind.Open, retry.Opens, hasChanges),
+                        default
+                    );
+                    retry.Held = (node, new(mount.Callers.LoginOf(request.Caller), held.Ticket, held.Rights));
+                }
+                catch (EosException replaced) when (replaced.Why is Errno.Stale or Errno.NoEntry)
+                {
+                    Nodes.Forget(node.Id, 1);
+                    throw new EosException(Errno.Busy, $"{name}: the file keeps being replaced");
+                }
+                catch (EosException)
+                {
+                    // The open reports the error.
+                }
+
+                return node;
+            },
+            error => error.Why == Errno.Busy
+        );
+
+    /// <summary>Looks up a name on the server. Returns null if it does not exist.</summary>
+    private async Task<Node?> FindAsync(FuseRequest request, string name)
+    {
+        var parent = Nodes[request.Node];
+        while (true)
+        {
+            var asked = mount.Leases.Stamp(request.Caller);
+            var known = Nodes.Find(parent, name);
+            if (await mount.Walker.LookUpAsync(parent, name, request) is not { } found)
+            {
+                mount.Listings.RecordMissing(parent, name, asked);
+                return null;
+            }
+
+            // The kernel revalidates names during removals, so an outdated response must not restore a name.
+            if (known is not null && Nodes.Find(parent, name) != known)
+                continue;
+
+            var node = Nodes.Add(parent, name, found.Entry, asked.Tick);
+            mount.Leases.RecordLookup(node, asked);
+            mount.Listings.CountLookup(parent, asked);
+            return node;
+        }
+    }
+}
