@@ -22,30 +22,21 @@ namespace Eos.Host.Http;
 /// </summary>
 public sealed class HttpDoors : IAsyncDisposable
 {
-    private const int MaxRetainedBlocks = 256;
     private const int MinWorkerThreads = 32;
-    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
     private readonly HttpMeter _meter = new();
     private readonly MetricsPage _metrics = new();
-    private readonly List<WebApplication> _servers = [];
-    private readonly List<RootListener> _listeners = [];
-    private readonly StalledReaders _stalledReaders;
-    private readonly BlockPool _blocks;
-    private PeerPort? _peers;
+    private readonly PortServers _servers;
+    private readonly DataPorts _data;
     private ContentsRelay? _relay;
     private NodeLogins? _logins;
     private AccountLogins? _accounts;
-    private WaitingFiles? _waitingFiles;
-    private HandleMaintainer? _handles;
-    private volatile LocalContents? _local;
-    private volatile LocalFiles.Node? _localFiles;
 
     private HttpDoors(HttpSettings settings, ILoggerProvider? log)
     {
         if (settings.Tls is { } tls)
             Certificate = new(tls, SystemClock.Instance, log?.CreateLogger("tls") ?? NullLogger.Instance);
-        _stalledReaders = new(settings.ClientTimeout, log?.CreateLogger("http") ?? NullLogger.Instance);
-        _blocks = new BlockPool(settings.BlockSize, MaxRetainedBlocks);
+        _servers = new(settings, log);
+        _data = new(settings, _servers, Certificate, _meter, _metrics);
     }
 
     /// <summary>The bound namespace port, or 0 without the mgm role.</summary>
@@ -120,7 +111,12 @@ public sealed class HttpDoors : IAsyncDisposable
                     cancel
                 );
             if (data is not null)
-                endpoints.FstPort = await endpoints.StartDataAsync(settings, data, health, log, root, cancel);
+                (endpoints.FstPort, endpoints.RootFstPort) = await endpoints._data.StartAsync(
+                    data,
+                    health,
+                    root,
+                    cancel
+                );
             return endpoints;
         }
         catch
@@ -131,28 +127,16 @@ public sealed class HttpDoors : IAsyncDisposable
     }
 
     /// <inheritdoc cref="HandleMaintainer.WaitForRecoveryAsync"/>
-    internal Task WaitForRecoveryAsync(CancellationToken cancel) =>
-        _handles?.WaitForRecoveryAsync(cancel) ?? Task.CompletedTask;
+    internal Task WaitForRecoveryAsync(CancellationToken cancel) => _data.WaitForRecoveryAsync(cancel);
 
     /// <summary>Closes long-lived connections, so that their clients move to another node.</summary>
-    internal void BeginStop() => _servers.ForEach(server => server.Lifetime.StopApplication());
+    internal void BeginStop() => _servers.BeginStop();
 
     /// <summary>Closes the ports. Running transfers get a few seconds to finish.</summary>
     public async ValueTask DisposeAsync()
     {
-        using var timeout = new CancellationTokenSource(StopTimeout);
-        await Task.WhenAll([
-            .. _servers.Select(server => server.StopAsync(timeout.Token)),
-            .. _listeners.Select(listener => listener.StopAsync(timeout.Token)),
-        ]);
-        foreach (var server in _servers)
-            await server.DisposeAsync();
-        await _stalledReaders.DisposeAsync();
-        if (_waitingFiles is not null)
-            await _waitingFiles.DisposeAsync();
-        if (_handles is not null)
-            await _handles.DisposeAsync();
-        _peers?.Dispose();
+        await _servers.DisposeAsync();
+        await _data.DisposeAsync();
         _relay?.Dispose();
         _logins?.Dispose();
         _accounts?.Dispose();
@@ -176,9 +160,9 @@ public sealed class HttpDoors : IAsyncDisposable
         var forHttp = logins.ForHttp;
         var callers = new CallerResolver(tickets, logins.Issuers);
         var ports = new NamespacePorts(settings, Certificate, logins.Certificates);
-        var server = new KestrelServers(settings, _stalledReaders, _blocks, log).Build(ports.All);
+        var server = _servers.Build(ports.All);
         var tape = new TapeEndpoint(client, callers, forHttp, _meter);
-        _relay = new ContentsRelay(settings.PeerTimeout + settings.CommitTimeout, () => _local);
+        _relay = new ContentsRelay(settings.PeerTimeout + settings.CommitTimeout, () => _data.Local);
         var contents = new ContentsRequests(_relay, settings.EncryptsContents, settings.ClientTimeout);
         var copies = new ThirdPartyCopies(settings, () => FstPort, SystemClock.Instance);
         var files = new NamespaceEndpoint(client, callers, forHttp, contents, copies, _meter, server.Logger);
@@ -193,7 +177,7 @@ public sealed class HttpDoors : IAsyncDisposable
         {
             var parts = new S3Dependencies(s3, client, callers, settings.EncryptsContents, SystemClock.Instance)
             {
-                Local = () => _local,
+                Local = () => _data.Local,
                 Names = settings.Names,
             };
             server.MapWhen(ports.IsS3, branch => branch.Run(new S3Endpoint(parts, _meter, server.Logger).RunAsync));
@@ -234,15 +218,22 @@ public sealed class HttpDoors : IAsyncDisposable
             }
         );
         if (ports.All.Count > 0) // Without any port, Kestrel would open its default port.
-            await StartAsync(server, cancel);
+            await _servers.StartAsync(server, cancel);
         TlsPort = ports.Secure?.Number ?? 0;
         DavPorts = (ports.Dav?.Number ?? 0, ports.SecureDav?.Number ?? 0);
         S3Ports = (ports.S3?.Number ?? 0, ports.SecureS3?.Number ?? 0);
         if (root is not null)
-            RootPort = Listen(
+            RootPort = _servers.Listen(
                 root.NamespaceEndPoint(settings.Bind),
-                settings,
-                CreateRootNamespacePort(RootLogOf(server), settings, root, logins.ForXRootD!, client, callers, commands)
+                CreateRootNamespacePort(
+                    PortServers.RootLogOf(server),
+                    settings,
+                    root,
+                    logins.ForXRootD!,
+                    client,
+                    callers,
+                    commands
+                )
             );
         return ports.Plain?.Number ?? 0;
 
@@ -273,128 +264,12 @@ public sealed class HttpDoors : IAsyncDisposable
                 settings.Names,
                 pins,
                 commands,
-                new(session, left, () => _localFiles)
+                new(session, left, () => _data.RootFiles)
             ),
             log
         )
         {
             Authentications = logins,
         };
-    }
-
-    private int Listen(DefaultEndPoint place, HttpSettings settings, RootPort port)
-    {
-        var socket = place.Listen(settings.HasPortFallback);
-        var listener = new RootListener(socket, port, settings.Connections, _stalledReaders.WatchAsync);
-        _listeners.Add(listener);
-        return listener.Port;
-    }
-
-    private static ILogger RootLogOf(WebApplication server) =>
-        server.Services.GetRequiredService<ILoggerFactory>().CreateLogger("root");
-
-    private async Task<int> StartDataAsync(
-        HttpSettings settings,
-        DataParts data,
-        Func<Health> health,
-        ILoggerProvider? log,
-        RootSettings? root,
-        CancellationToken cancel
-    )
-    {
-        var tls = settings.EncryptsContents ? new ContentsTls(settings, data.Ring, Certificate) : null;
-        var port = new HttpPort(
-            new DefaultEndPoint(IPAddress.Parse(settings.Bind), settings.FstPort, "eos.http.fst-port"),
-            listen => tls?.AddTo(listen)
-        );
-        var server = new KestrelServers(settings, _stalledReaders, _blocks, log).Build([port]);
-        _peers = new PeerPort(settings.PeerTimeout) { Ring = data.Ring, Local = (data.Find, settings.Transfers) };
-        var parts = data.With(_peers, server.Logger);
-        var files = new DataServer(parts, settings.Transfers);
-        var handleParts = data.ForHandles(parts, settings.Transfers);
-        var handles = _handles = new HandleMaintainer(
-            handleParts,
-            data.Filesystems,
-            root?.ResumeTimeout ?? TimeSpan.Zero
-        );
-        var endpoint = new DataEndpoint(files, handles.Server, settings.BufferSize, data.Clock, _meter, server.Logger);
-        server.Run(http =>
-            http.Request.Path.Value switch
-            {
-                "/health" => HealthPage.WriteAsync(http, health()),
-                "/metrics" => _metrics.WriteAsync(http),
-                ConsoleEndpoint.Path or $"{ConsoleEndpoint.Path}/" when !http.Request.QueryString.HasValue =>
-                    ConsoleEndpoint.RedirectAsync(http, data.Gateway),
-                "/" when StartPage.IsOpenedByBrowser(http.Request) => StartPage.RedirectToConsoleAsync(http),
-                _ when settings.EncryptsContents && !http.Request.IsHttps => HttpFailure.WriteRawErrorAsync(
-                    http,
-                    Errno.AccessDenied,
-                    "this node transfers file contents only over TLS"
-                ),
-                _ => endpoint.RunAsync(http),
-            }
-        );
-        await StartAsync(server, cancel);
-        var transfers = new LocalTransfers(files, handles.Server);
-        _local = new LocalContents(endpoint, transfers, data);
-        data.Carried?.ServeBy(transfers);
-        if (root is not null)
-            RootFstPort = Listen(
-                root.DataEndPoint(settings.Bind),
-                settings,
-                CreateRootDataPort(server, settings, root, data, files, handles)
-            );
-        return port.Number;
-    }
-
-    private RootPort CreateRootDataPort(
-        WebApplication server,
-        HttpSettings settings,
-        RootSettings root,
-        DataParts data,
-        DataServer files,
-        HandleMaintainer handles
-    )
-    {
-        var waiting = _waitingFiles = new WaitingFiles(root.ResumeTimeout);
-        var grants = new CopyGrants();
-        if (!settings.EncryptsContents)
-            _localFiles = new(
-                fs => data.Find(fs) is not null,
-                session => Serve(session, LocalFiles.FirstHandle, Math.Min(root.MaxFiles, LocalFiles.MaxFiles))
-            );
-        return new RootPort(
-            root,
-            isManager: false,
-            settings.ClientTimeout,
-            Certificate is null ? null : () => Certificate.Options,
-            session => Serve(session, firstHandle: 0, root.MaxFiles),
-            RootLogOf(server)
-        )
-        {
-            Stopping = server.Lifetime.ApplicationStopping,
-            Authorities = new SourceAuthorities(settings.Tls?.TrustedForServers ?? ""),
-            RequiresTls = settings.EncryptsContents,
-        };
-
-        DataRequests Serve(RootSession session, int firstHandle, int maxFiles) =>
-            new(
-                session,
-                files,
-                waiting,
-                handles,
-                OpenFileBudget.OfProcess,
-                data.Gateway,
-                grants,
-                maxFiles,
-                settings.PeerTimeout,
-                firstHandle
-            );
-    }
-
-    private Task StartAsync(WebApplication server, CancellationToken cancel)
-    {
-        _servers.Add(server);
-        return server.StartAsync(cancel);
     }
 }

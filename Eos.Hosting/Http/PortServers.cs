@@ -1,0 +1,65 @@
+using System.Net;
+using Eos.Api;
+using Eos.Client;
+using Eos.Host.Authentication;
+using Eos.Host.Callers;
+using Eos.Host.XRootD;
+using Eos.Host.XRootD.Commands;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Transfers;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Eos.Host.Http;
+
+/// <summary>Runs the HTTP servers and <c>root://</c> listeners of a node, and stops them together.</summary>
+internal sealed class PortServers(HttpSettings settings, ILoggerProvider? log) : IAsyncDisposable
+{
+    private const int MaxRetainedBlocks = 256;
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
+    private readonly List<WebApplication> _servers = [];
+    private readonly List<RootListener> _listeners = [];
+    private readonly BlockPool _blocks = new(settings.BlockSize, MaxRetainedBlocks);
+    private readonly StalledReaders _stalledReaders = new(
+        settings.ClientTimeout,
+        log?.CreateLogger("http") ?? NullLogger.Instance
+    );
+
+    public static ILogger RootLogOf(WebApplication server) =>
+        server.Services.GetRequiredService<ILoggerFactory>().CreateLogger("root");
+
+    public WebApplication Build(IReadOnlyList<HttpPort> ports) =>
+        new KestrelServers(settings, _stalledReaders, _blocks, log).Build(ports);
+
+    public Task StartAsync(WebApplication server, CancellationToken cancel)
+    {
+        _servers.Add(server);
+        return server.StartAsync(cancel);
+    }
+
+    public int Listen(DefaultEndPoint place, RootPort port)
+    {
+        var socket = place.Listen(settings.HasPortFallback);
+        var listener = new RootListener(socket, port, settings.Connections, _stalledReaders.WatchAsync);
+        _listeners.Add(listener);
+        return listener.Port;
+    }
+
+    public void BeginStop() => _servers.ForEach(server => server.Lifetime.StopApplication());
+
+    public async ValueTask DisposeAsync()
+    {
+        using var timeout = new CancellationTokenSource(StopTimeout);
+        await Task.WhenAll([
+            .. _servers.Select(server => server.StopAsync(timeout.Token)),
+            .. _listeners.Select(listener => listener.StopAsync(timeout.Token)),
+        ]);
+        foreach (var server in _servers)
+            await server.DisposeAsync();
+        await _stalledReaders.DisposeAsync();
+    }
+}
