@@ -127,6 +127,7 @@ public class DirectoryClient
     protected Caller Caller => _session.Caller;
     protected bool HasIndexes => _session.HasIndexes;
     protected (DirectoryId Keeper, FileEntry File)? Detached => _parser.Detached;
+    private protected DirectorySession Session => _session;
     private protected SharedFiles Shared => SharedFiles.Of(_session);
 
     /// <inheritdoc cref="DirectorySession.Walked"/>

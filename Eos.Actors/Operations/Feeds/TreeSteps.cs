@@ -21,19 +21,10 @@ internal sealed record MarkedPage(ImmutableArray<ChildEntry> Children, Immutable
 /// The steps that the master's services perform in trees, addressed by directory id. They bypass workflows, versioning
 /// and the recycle bin. Each operation runs one step, which throws on failure.
 /// </summary>
-[Deletion(DeletionKind.Exempt, "Moves entries aside, and removes only empty directories.")]
+[Deletion(DeletionKind.Exempt, "Moves entries and adds delete markers, but removes no contents.")]
 internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, OperationFacts facts)
     : Operation(head, Mirror, facts)
 {
-    /// <summary>The attribute with the original path of an entry that a mirror has set aside.</summary>
-    public const string PathKey = "sys.mirror.path";
-
-    /// <summary>The name of a set-aside link in the directory that records its path.</summary>
-    private const string LinkName = "link";
-
-    private const int MaxDuplicates = 16;
-    private static readonly uint RootOnly = Modes.Parse("700");
-
     private static readonly VirtualIdentity Mirror = new(
         Caller.Root with
         {
@@ -59,6 +50,8 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
     public HistoryMeter HistoryMeter(DirectoryId mark) => new(mark, Facts, Context);
 
     public LostFileFinder LostFiles => new(Facts, Context);
+
+    public SetAsideSteps Aside => new(this, Session);
 
     public QuotaAndBinWriter Settings => new(Facts, Context);
 
@@ -148,7 +141,7 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
         var id = new DirectoryId(await Context.NextNumberAsync(IdProtocol.Counter.Directory));
         var inherited = AttributeRules
             .Inherited(above with { Mode = Permission.Inherit }, original.Name)
-            .Remove(PathKey);
+            .Remove(SetAsideSteps.PathKey);
         var seed = MirrorRules.Apply(
             new DirectoryRecord(id, parent, default, 0, Times.At(Facts.Now), inherited),
             original.Properties
@@ -233,92 +226,6 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
         return true;
     }
 
-    /// <summary>Moves an entry aside, under one of the <see cref="ReplacedNames"/>.</summary>
-    /// <param name="isDuplicate">Whether the tree keeps the same contents under the entry's name.</param>
-    public async Task<bool> SetAsideAsync(TreeName from, TreeEntry entry, DirectoryId aside, bool isDuplicate)
-    {
-        var path = await PathOfAsync(new(from.Directory, entry.Name));
-        var key = entry.IsLost ? MirrorKeys.Digest($"lost {entry.Key}") : entry.Key;
-        var name = await NameAsideAsync(
-            key,
-            entry.Name,
-            entry.IsDirectory || entry.IsLost || isDuplicate ? null : path
-        );
-        if (entry is { Link.Length: 0, IsShared: false })
-        {
-            if (entry.IsDirectory)
-                await FindAsync(new(entry.Id));
-            await RecordPathAsync(entry.IsDirectory ? new(new(entry.Id), "") : from, path);
-            return await MoveAsync(from, new(aside, name));
-        }
-
-        // A link has no attributes of its own, so a directory around it records the path.
-        var properties = new FileImport(default(Owner), RootOnly, Facts.Now, NoOptions);
-        var wrapper = await MakeDirectoryAsync(aside, new(name, IsDirectory: true, 0, properties));
-        await RecordPathAsync(new(wrapper, ""), path);
-        return await MoveAsync(from, new(wrapper, LinkName));
-    }
-
-    /// <summary>Creates an empty file aside, which records the properties and the path of an entry.</summary>
-    public async Task<bool> RecordAsideAsync(TreeName of, TreeEntry record, string prefix, DirectoryId aside)
-    {
-        var path = await PathOfAsync(of);
-        var name = await NameAsideAsync(prefix, path[(path.LastIndexOf('/') + 1)..], null);
-        await CopyAsync(aside, record with { Name = name });
-        await RecordPathAsync(new(aside, name), path);
-        return true;
-    }
-
-    /// <summary>Moves aside the earlier versions of a file that leaves its name, if there are any.</summary>
-    public async Task<bool> SetVersionsAsideAsync(TreeName file, string key, DirectoryId aside)
-    {
-        var at = file with { Name = HiddenNames.VersionsOf(file.Name) };
-        if (await AskAsync(Lookup(at.Directory, at.Name)) is not DirectoryProtocol.Found { Entry: ChildEntry versions })
-            return false;
-        Learn(at.Directory, versions);
-        await RecordPathAsync(new(versions.Id, ""), await PathOfAsync(at));
-        return await MoveAsync(at, new(aside, await NameAsideAsync(VersionsKey(key), file.Name, null)));
-    }
-
-    /// <summary>Gives a renamed file its earlier versions back, unless its new name has some.</summary>
-    public async Task<bool> RestoreVersionsAsync(DirectoryId[] asides, string key, TreeName file)
-    {
-        var to = file with { Name = HiddenNames.VersionsOf(file.Name) };
-        if (EosPath.CheckName(to.Name) is not null)
-            return false;
-        foreach (var aside in asides)
-        {
-            if (await FindAsideAsync(aside, VersionsKey(key)) is not { } versions)
-                continue;
-            if (await AskAsync(Lookup(to.Directory, to.Name)) is DirectoryProtocol.Found { Entry: null })
-                return await MoveAsync(new(aside, versions.Name), to);
-        }
-        return false;
-    }
-
-    /// <summary>Restores the latest entry that was set aside with the key.</summary>
-    /// <returns>The entry, or null if none has the key.</returns>
-    public async Task<TreeEntry?> RestoreSetAsideAsync(DirectoryId[] asides, string key, TreeName to)
-    {
-        foreach (var aside in asides)
-        {
-            if (await FindAsideAsync(aside, key) is not { } found)
-                continue;
-            if (await TryMoveAsync(new(aside, found.Name), key, to) is { } entry)
-                return entry;
-            if (
-                found is not ChildEntry wrapper
-                || await TryMoveAsync(new(wrapper.Id, LinkName), key, to) is not { } link
-            )
-                continue;
-            if (await FindAsync(aside) is { } parent)
-                await WithOwnIdAsync(call => RemoveDirectoryAsync(found.Name, parent, wrapper, call));
-            return link;
-        }
-
-        return null;
-    }
-
     /// <summary>Atomically exchanges a staged file with the file that has its final name.</summary>
     public async Task<bool> ExchangeAsync(TreeName staged, string name)
     {
@@ -338,39 +245,8 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
         }
     }
 
-    private static string VersionsKey(string key) => MirrorKeys.Digest($"versions {key}");
-
-    private async Task<string> NameAsideAsync(string key, string name, string? series) =>
-        ReplacedNames.Of(key, Facts.Now.Seconds, await Context.NextNumberAsync(IdProtocol.Counter.File), name, series);
-
-    /// <summary>Records an entry's path, unless its attributes are at their size limit.</summary>
-    private async Task RecordPathAsync(TreeName at, string path)
-    {
-        try
-        {
-            await ChangeAsync(call => new DirectoryProtocol.SetAttributes(
-                at.Directory,
-                call,
-                at.Name,
-                NoOptions.Add(PathKey, path),
-                [],
-                OnlyNew: false
-            ));
-        }
-        catch (EosException full) when (full.Why == Errno.NoSpace)
-        {
-            // The entry's name still tells what it was.
-        }
-    }
-
-    /// <summary>Finds the latest entry set aside with the key, as an older one may lack its hard links.</summary>
-    private async Task<DirectoryEntry?> FindAsideAsync(DirectoryId aside, string key) =>
-        (
-            await AskAsync(new DirectoryProtocol.ReadPage(aside, Facts.NewOp(), key, MaxDuplicates))
-            as DirectoryProtocol.Page
-        )?.Entries.LastOrDefault(one => one.Name.StartsWith(key, StringComparison.Ordinal));
-
-    private async Task<TreeEntry?> TryMoveAsync(TreeName from, string key, TreeName to)
+    /// <summary>Moves an entry if it has the key. Returns it under its new name, or null if it stays.</summary>
+    public async Task<TreeEntry?> TryMoveAsync(TreeName from, string key, TreeName to)
     {
         var described = await Describer.DescribeAsync(Op, [from]);
         if (described.Entries[0].Entry is not { IsLost: false } entry || entry.Key != key)
@@ -378,7 +254,7 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
         return await MoveAsync(from, to) ? entry with { Name = to.Name } : null;
     }
 
-    private async Task ChangeAsync(Func<DirectoryProtocol.Call, DirectoryProtocol.ICommand> command)
+    public async Task ChangeAsync(Func<DirectoryProtocol.Call, DirectoryProtocol.ICommand> command)
     {
         var reply = await ChangeWithOwnIdAsync(command);
         if (reply is DirectoryProtocol.LinkWanted wanted)

@@ -127,14 +127,14 @@ internal sealed record MirrorFiles(
         var aside = IsConflict(job, isWalk) ? Kept.Conflicts : Kept.Replaced;
         Kept.RecordChange();
         if (!entry.IsDirectory && job.Wanted is not { IsDirectory: false })
-            await Dependencies.RunAsync(steps => steps.SetVersionsAsideAsync(job.At, entry.Key, aside), cancel);
-        await Dependencies.RunAsync(steps => steps.SetAsideAsync(at, entry, aside, job.HasSameKey), cancel);
+            await Dependencies.RunAsync(steps => steps.Aside.SetVersionsAsideAsync(job.At, entry.Key, aside), cancel);
+        await Dependencies.RunAsync(steps => steps.Aside.SetAsideAsync(at, entry, aside, job.HasSameKey), cancel);
     }
 
     /// <summary>Restores the set-aside entry with the given key. Returns null if there is none.</summary>
     public async Task<TreeEntry?> RestoreSetAsideAsync(string key, TreeName to, CancellationToken cancel)
     {
-        var entry = await Dependencies.RunAsync(steps => steps.RestoreSetAsideAsync(Kept.Both, key, to), cancel);
+        var entry = await Dependencies.RunAsync(steps => steps.Aside.RestoreSetAsideAsync(Kept.Both, key, to), cancel);
         if (entry is not null)
             Kept.RecordChange();
         return entry;
@@ -233,7 +233,10 @@ internal sealed record MirrorFiles(
         {
             wanted = await KeepUnsentPropertiesAsync(job with { Existing = restored }, cancel);
             await CopyPropertiesAsync(at, restored, wanted, cancel);
-            await Dependencies.RunAsync(steps => steps.RestoreVersionsAsync(Kept.Both, wanted.Key, job.At), cancel);
+            await Dependencies.RunAsync(
+                steps => steps.Aside.RestoreVersionsAsync(Kept.Both, wanted.Key, job.At),
+                cancel
+            );
         }
         else if (wanted.Size == 0)
             await CopyPropertiesAsync(at, null, wanted, cancel);

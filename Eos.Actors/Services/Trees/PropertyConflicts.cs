@@ -79,7 +79,10 @@ internal sealed class PropertyConflicts(TreeDependencies dependencies)
         if (_byKey.GetValueOrDefault(old.Key, []).Exists(record.HasPropertiesOf))
             return;
         _countRead = null;
-        await dependencies.RunAsync(steps => steps.RecordAsideAsync(at, record, PrefixOf(record), conflicts), cancel);
+        await dependencies.RunAsync(
+            steps => steps.Aside.RecordAsideAsync(at, record, PrefixOf(record), conflicts),
+            cancel
+        );
         ImmutableInterlocked.AddOrUpdate(ref _byKey, old.Key, [record], (_, others) => others.Add(record));
     }
 
