@@ -15,7 +15,7 @@ public sealed class EosSerializer(ExtendedActorSystem system) : MessageSerialize
     /// <summary>The serialization bindings of all registered types, part of a node's fallback configuration.</summary>
     public static Config Bindings { get; } =
         ConfigurationFactory.ParseString(
-            WriteBindings(Manifests.All.Select(m => m.Type).Except(AdminMessages.All).Append(typeof(AsProtobuf)))
+            WriteBindings(Manifests.All.Select(m => m.Type).Except(AdminMessages.All))
                 + WriteBindings(AdminMessages.All, "eos-hyperion", typeof(AdminSerializer).FullName!)
         );
 }

@@ -51,7 +51,7 @@ public sealed class NodesBench : IBenchmark
             var without = await MeasureAsync("no such nodes", gateways);
 
             var config = SimulatedDiskNode.Configuration(gateways.Keytab);
-            var list = new GatewayList([.. gateways.Addresses], HasOld: false);
+            var list = new GatewayList([.. gateways.Addresses]);
             for (var number = 1; number <= count; number++)
             {
                 nodes.Add(new SimulatedDiskNode(config, number, disks, list));

@@ -64,13 +64,6 @@ public sealed class KvGroup : IExtension
     /// <summary>Whether <see cref="Session"/> has been accessed.</summary>
     internal bool HasSession => _session.IsValueCreated;
 
-    /// <summary>Returns the storage format that this node writes, or 0 on a node without a roster.</summary>
-    internal Func<int> Format { get; set; } = () => 0;
-
-    /// <summary>Compresses a page or snapshot if the instance's format supports compression.</summary>
-    internal ReadOnlyMemory<byte> Compact(ReadOnlyMemory<byte> bytes) =>
-        Format() >= Levels.CompactMetadata ? Compression.Compress(bytes) : bytes;
-
     /// <summary>Sets the members of the Raft group. Requests wait until this method is called.</summary>
     /// <param name="own">The member on this node and its actor, or null if there is none.</param>
     /// <param name="members">All possible members.</param>

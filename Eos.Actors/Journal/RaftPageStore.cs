@@ -19,7 +19,10 @@ public sealed class RaftPageStore(KvGroup group, JournalSettings settings) : IPa
     public async Task PutAsync(string persistenceId, ImmutableArray<PageRow> pages)
     {
         var fence = await group.FenceOfAsync(persistenceId, settings.Patience).ConfigureAwait(false);
-        ImmutableArray<PageRow> stored = [.. pages.Select(page => page with { Bytes = group.Compact(page.Bytes) })];
+        ImmutableArray<PageRow> stored =
+        [
+            .. pages.Select(page => page with { Bytes = Compression.Compress(page.Bytes) }),
+        ];
         foreach (var wave in Batches(stored).Chunk(settings.ChunksInFlight))
             await Task.WhenAll(
                     wave.Select(some => ExecuteAsync(persistenceId, new PutPages(persistenceId, fence, some)))

@@ -25,26 +25,25 @@ internal readonly record struct LevelRange(int Lowest, int Highest)
 /// <param name="Formats">The supported formats of all stored data: rows, events and replica records.</param>
 internal sealed record Levels(LevelRange Messages, LevelRange Formats)
 {
-    /// <summary>The first format with short index rows and compressed pages and snapshots.</summary>
+    // Formats up to 7 matter only when old log entries are replayed, and to clients of older instances.
+
+    /// <summary>The first format with short index rows.</summary>
     public const int CompactMetadata = 4;
 
-    /// <summary>The first format with checksums on metadata rows and store ids in disk labels.</summary>
+    /// <summary>The first format with checksums of the pages of <c>state.db</c>.</summary>
     public const int VerifiedMetadata = 5;
 
     /// <summary>The first format with users, teams, POSIX permissions and bucket policies.</summary>
     public const int AccountsFormat = 5;
 
-    /// <summary>The first format in which node infos list the names that a certificate does not cover.</summary>
-    public const int TakeoverFormat = 6;
-
-    /// <summary>The first format in which the leader's node info says that a third voter is expected.</summary>
-    public const int GrowthFormat = 7;
-
     /// <summary>The first format in which the first append to an empty journal also claims it.</summary>
     public const int DeferredEventsFormat = 7;
 
-    /// <summary>Each range includes the highest level of the previous release.</summary>
-    public static Levels Current { get; } = Parse("messages 1..3, formats 3..7")!;
+    /// <summary>
+    /// Each range runs from the highest level of the previous release to this build's own. An instance with an older
+    /// format is converted to the lowest one before it serves.
+    /// </summary>
+    public static Levels Current { get; } = Parse("messages 3..3, formats 7..7")!;
 
     public override string ToString() => $"messages {Messages}, formats {Formats}";
 
@@ -69,7 +68,7 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
         var cure =
             format > Formats.Highest
                 ? "start the version that 'eos upgrade finish' was run with"
-                : "upgrade to the intermediate version first, and run 'eos upgrade finish'";
+                : "put the old package back, finish that upgrade with 'eos upgrade finish', and try again";
         return new Refusal(
             Errno.NotSupported,
             $"{what} has format {format}, but this version of Eos supports {Formats}: {cure}"

@@ -22,6 +22,9 @@ internal sealed class PeerTable(
     /// <summary>The version of the protocol between members.</summary>
     public const uint WireVersion = 2;
 
+    /// <summary>The first release with format 7. An older member would apply its entries differently.</summary>
+    private static readonly Version OldestRelease = new(0, 6, 0);
+
     private sealed class Peer
     {
         public IActorRef? Actor;
@@ -112,6 +115,8 @@ internal sealed class PeerTable(
             return $"it belongs to cluster '{hello.Cluster}', but this member belongs to '{own.Cluster}' (eos.qdb.cluster)";
         if (hello.Wire != own.Wire)
             return $"it uses version {hello.Wire} of the member protocol, but this member uses version {own.Wire}: upgrade the older one";
+        if (Version.TryParse(hello.Card.Version, out var release) && release < OldestRelease)
+            return $"it runs release {release}, but members need at least {OldestRelease}: upgrade it";
         if (hello.Fingerprint != own.Fingerprint)
             return "its timing settings differ (eos.raft: timeouts, clock-drift): they must be the same on all members";
         if (hello.Founders.Length > 0 && own.Founders.Length > 0 && hello.Founders != own.Founders)

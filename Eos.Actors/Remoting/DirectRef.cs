@@ -58,8 +58,7 @@ internal sealed class DirectRef : RemoteActorRef
         }
 
         var lane = _lanes.To(_hostPort);
-        var known = AsProtobuf.ForLevel(lane?.Level ?? 0, message, table);
-        Send(lane, new Outgoing(this, known, sender, lane is null ? null : FrameOf(message, sender, table)));
+        Send(lane, new Outgoing(this, message, sender, lane is null ? null : FrameOf(message, sender, table)));
     }
 
     private void Send(Lane? lane, Outgoing outgoing)

@@ -36,10 +36,6 @@ internal sealed class Lane
     private bool _isProbing;
     private int _probesToBreak = 1;
     private long _newestReceivingLink;
-    private volatile int _level;
-
-    /// <summary>The highest message level that all of the lane's connections support.</summary>
-    public int Level => _level;
 
     /// <summary>The connection that Akka.Remote writes to: the outgoing one, or else the first open one.</summary>
     private TlsLink? AkkaLink =>
@@ -48,10 +44,7 @@ internal sealed class Lane
     public void Add(TlsLink link)
     {
         lock (_sendLock)
-        {
             _links.Add(link);
-            _level = _links.Min(known => known.Level);
-        }
     }
 
     /// <returns>Whether any connections remain.</returns>
@@ -60,7 +53,6 @@ internal sealed class Lane
         lock (_sendLock)
         {
             _links.Remove(link);
-            _level = _links.Select(known => known.Level).DefaultIfEmpty().Min();
             if (_links.Count == 0)
                 Release();
             return _links.Count > 0;

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Net.Security;
 using Eos.Kernel;
 
@@ -10,9 +9,6 @@ namespace Eos.Remoting;
 /// </summary>
 internal static class MessageLevels
 {
-    /// <summary>The first level at which administration messages are serialized with Hyperion.</summary>
-    public const int Hyperion = 2;
-
     private const string Prefix = "eos/";
 
     /// <summary>The reason for rejecting a node that offers no level that this build supports.</summary>
@@ -33,13 +29,4 @@ internal static class MessageLevels
     }
 
     public static bool AreAgreed(SslStream stream) => !stream.NegotiatedApplicationProtocol.Protocol.IsEmpty;
-
-    /// <summary>Returns the negotiated level, or 0 if one side is a client.</summary>
-    public static int Of(SslStream stream) =>
-        AreAgreed(stream)
-            ? int.Parse(
-                stream.NegotiatedApplicationProtocol.Protocol.Span[Prefix.Length..],
-                CultureInfo.InvariantCulture
-            )
-            : 0;
 }

@@ -54,13 +54,9 @@ public abstract class MessageSerializer : SerializerWithStringManifest
 
             """;
 
-    public override string Manifest(object o) => GetManifest(AsProtobuf.Unwrap(o)).Name;
+    public override string Manifest(object o) => GetManifest(o).Name;
 
-    public override byte[] ToBinary(object obj)
-    {
-        var message = AsProtobuf.Unwrap(obj);
-        return GetManifest(message).Encode(message);
-    }
+    public override byte[] ToBinary(object obj) => GetManifest(obj).Encode(obj);
 
     public override object FromBinary(byte[] bytes, string manifest) =>
         (

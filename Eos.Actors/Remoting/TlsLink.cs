@@ -64,7 +64,7 @@ internal sealed class TlsLink : AssociationHandle
     {
         _direct = direct;
         _stream = stream;
-        Level = MessageLevels.Of(stream);
+        IsBetweenNodes = MessageLevels.AreAgreed(stream);
         IsOutgoing = !stream.IsServer;
         PeerCertificate = stream.RemoteCertificate is X509Certificate2 shown ? new X509Certificate2(shown) : null;
         _socket = socket;
@@ -75,10 +75,8 @@ internal sealed class TlsLink : AssociationHandle
         _ = RunAsync();
     }
 
-    /// <summary>The negotiated message level, or 0 for a client connection.</summary>
-    public int Level { get; }
-
-    public bool IsBetweenNodes => Level > 0;
+    /// <summary>Whether both sides are nodes. Clients negotiate no message level.</summary>
+    public bool IsBetweenNodes { get; }
 
     /// <summary>A sequence number, which is higher for newer connections.</summary>
     public long SequenceNumber { get; } = Interlocked.Increment(ref _lastSequenceNumber);
@@ -211,7 +209,8 @@ internal sealed class TlsLink : AssociationHandle
                 {
                     if (EarlierVersion.IsVersionProbe(frame))
                     {
-                        Write(NodeProbe.CreateResponse(LocalAddress));
+                        foreach (var response in NodeProbe.CreateResponse(LocalAddress))
+                            Write(response);
                         return;
                     }
                     if (_isEnding)

@@ -26,10 +26,14 @@ internal sealed class FormatFile(string folder)
             );
     }
 
-    /// <exception cref="EosException">ENOTSUP if this build does not support the folder's format.</exception>
+    /// <exception cref="EosException">ENOTSUP if the folder's format is too new for this build.</exception>
     public void Check()
     {
-        if (Read() is > 0 and var format && Levels.Current.Check(format, $"the data folder {folder}") is { } no)
+        var format = Read();
+        if (
+            format > Levels.Current.Formats.Highest
+            && Levels.Current.Check(format, $"the data folder {folder}") is { } no
+        )
             throw new EosException(no.Why, no.Text);
     }
 

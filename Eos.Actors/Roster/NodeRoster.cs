@@ -39,6 +39,11 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
     /// <summary>Returns the current value of <see cref="NodeInfo.UncoveredNames"/>.</summary>
     public Func<string> UncoveredNames { get; init; } = () => "";
 
+    /// <summary>
+    /// Checks whether a converted store may get a new id. A restored one must wait, since its disks may have the id.
+    /// </summary>
+    public Func<bool> MayCreateStoreId { get; set; } = () => false;
+
     /// <summary>The live nodes with uplinks, maintained by this node's gateway if it has one.</summary>
     public LinkedNodes Linked { get; } = new();
 
@@ -52,8 +57,13 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
 
     public bool IsDrained => Last.Drains.ContainsKey(self.Address);
 
-    /// <summary>Waits until this node's info is stored. Call it before storing or signing anything.</summary>
-    /// <exception cref="EosException">ENOTSUP if this build does not support the instance's format.</exception>
+    /// <summary>
+    /// Waits until this node's info is stored. Call it after an older format is converted, and before storing or
+    /// signing anything.
+    /// </summary>
+    /// <exception cref="EosException">
+    /// ENOTSUP if this build does not support the instance's format, or EIO if the data folder can't be marked with it.
+    /// </exception>
     public async Task JoinAsync(CancellationToken cancel)
     {
         while (!await SyncAsync().ConfigureAwait(false))
@@ -96,11 +106,7 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
             return false;
         if (roster.Format == 0)
         {
-            // An instance that already has keys predates formats. Its administrator decides when to upgrade it.
-            var format = roster.SigningKeys is null ? self.Levels.Formats.Highest : self.Levels.Formats.Lowest;
-            var rows = RosterState.WriteFormat(format);
-            if (roster.SigningKeys is null && format >= Levels.VerifiedMetadata)
-                rows = rows.Add(StoreId.Row, StoreId.CreateNew());
+            var rows = RosterState.WriteFormat(self.Levels.Formats.Highest).Add(StoreId.Row, StoreId.CreateNew());
             await WriteAsync(roster.Version, rows).ConfigureAwait(false);
             return false;
         }
@@ -111,10 +117,15 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
         }
         if (self.Levels.Check(roster.Format, "the instance") is { } unknown)
             throw new EosException(unknown.Why, unknown.Text);
+        if (roster.Store is null && MayCreateStoreId())
+            await WriteAsync(roster.Version, RosterState.WriteStoreId(StoreId.CreateUpgraded())).ConfigureAwait(false);
 
         _last = roster;
         (_signing ??= new SigningKeys(signing)).Set(signing);
         Store(roster);
+        if (Format < self.Levels.Formats.Lowest) // An older release would open the folder, and misread new data.
+            throw new EosException(Errno.InputOutput, $"the data folder's format can't be stored: {_problem}");
+
         var info = self with
         {
             Format = Format,
@@ -123,12 +134,12 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
             SecondKeyId = signing.Previous?.Id ?? 0,
             Problem = _problem,
             CertificateExpires = CertificateExpires(),
-            UncoveredNames = roster.Format >= Levels.TakeoverFormat ? UncoveredNames() : "",
+            UncoveredNames = UncoveredNames(),
         };
         if (Member() is { } member)
         {
             var isGrowing = _growth.Observe(member.Membership.Voters.Count) && member.Leadership.Serves;
-            info = info.WithMember(member) with { IsGroupGrowing = isGrowing && roster.Format >= Levels.GrowthFormat };
+            info = info.WithMember(member) with { IsGroupGrowing = isGrowing };
         }
 
         // A member whose disk is full may be unable to store its node info. This node's health reports it anyway.

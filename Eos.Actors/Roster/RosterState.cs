@@ -125,6 +125,8 @@ internal sealed record RosterState(
 
     public static Rows WriteFormat(int format) => NoRows.Add(FormatRow, format.ToString(CultureInfo.InvariantCulture));
 
+    public static Rows WriteStoreId(string id) => NoRows.Add(StoreId.Row, id);
+
     public static Rows Write(KeyRotation rotation, CapabilityKeys signing) =>
         NoRows.Add(RotationRow, rotation.ToString()).Add(CapabilityKeyBook.Key, CapabilityKeyText.Write(signing));
 

@@ -173,9 +173,7 @@ internal sealed class UplinkActor : ReceiveActor, IWithTimers
 
     private void UpdateGateways(GatewayList gateways)
     {
-        if (gateways.HasOld)
-            Restart("a gateway of an earlier version has started, which supports only nodes that are cluster members");
-        else if (!gateways.Places.IsEmpty)
+        if (!gateways.Places.IsEmpty)
             _gateways.SetKnownGateways(gateways.Places);
     }
 

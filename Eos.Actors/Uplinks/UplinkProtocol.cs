@@ -19,9 +19,6 @@ internal static class UplinkProtocol
     public const string UplinkName = "uplink",
         HubName = "uplink-hub";
 
-    /// <summary>The first message level that includes the uplink messages.</summary>
-    public const int Level = 3;
-
     /// <summary>A node's changes between two change numbers. Equal numbers make it a keep-alive.</summary>
     /// <param name="Clock">The node's time when the report was sent.</param>
     public sealed record NodeReport(Incarnation Node, ulong From, ulong To, Instant Clock)

@@ -9,7 +9,7 @@ public sealed class ManifestTable(IEnumerable<Manifest> rows)
     private readonly Dictionary<Type, Manifest> _byType = rows.ToDictionary(m => m.Type);
     private readonly Dictionary<string, Manifest> _byName = rows.ToDictionary(m => m.Name);
 
-    /// <summary>The types that use Hyperion. Their codecs are used only for nodes without Hyperion.</summary>
+    /// <summary>The types that use Hyperion. Their codecs read what a node of 0.6.0 sends as it connects.</summary>
     internal IReadOnlySet<Type> ForHyperion { get; init; } = new HashSet<Type>();
 
     internal bool IsForHyperion(object message) => ForHyperion.Contains(message.GetType());

@@ -56,12 +56,7 @@ internal sealed class EmbeddedStore
             ? StoreId.CreateNew()
             : labelled.FirstOrDefault(store => store is not null) ?? StoreId.CreateUpgraded();
         var id = await StoreCheck.RetryAsync(() => rows.GetOrSetIdAsync(proposed), cancel);
-        return new MetadataStore(
-            rows,
-            () => id,
-            () => Levels.Current.Formats.Highest,
-            upTo => StoreCheck.ReserveFileIdsAsync(root, upTo)
-        );
+        return new MetadataStore(rows, () => id, upTo => StoreCheck.ReserveFileIdsAsync(root, upTo));
     }
 
     private static List<string> DisksOf(DataFolder folder)

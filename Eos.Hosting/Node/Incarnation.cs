@@ -6,6 +6,7 @@ using Eos.Fst;
 using Eos.Host.Callers;
 using Eos.Host.Http;
 using Eos.Host.Resp;
+using Eos.Instance;
 using Eos.Journal;
 using Eos.Kernel;
 using Eos.Raft;
@@ -17,8 +18,8 @@ namespace Eos.Host;
 
 /// <summary>
 /// Manages one run of a node's actor system and ends with it. It starts, in order: the endpoints, which initially
-/// reject requests; the Raft member; the session and cluster, or the uplink; the keys, directories and gateway; and the
-/// filesystems.
+/// reject requests; the Raft member; the conversion of an older format; the session and cluster, or the uplink; the
+/// keys, directories and gateway; and the filesystems.
 /// </summary>
 internal sealed class Incarnation
 {
@@ -87,6 +88,8 @@ internal sealed class Incarnation
             var store = new NodeStore(_system, _folder);
             if (_options.Roles.Contains(EosNode.Qdb))
                 store.CheckMember();
+            var conversion = new FormatConversion(_system, _folder);
+            await conversion.CheckMembersAsync(_ended.Token);
             if (_options.Roles.Contains(EosNode.Fst))
                 LocalJournal.WarmUp(_system);
             await OpenEndpointsAsync();
@@ -98,6 +101,7 @@ internal sealed class Incarnation
                 _ended.Token
             );
             await store.CheckGroupAsync(_ended.Token);
+            await conversion.RunAsync(() => _member, _ended.Token);
             group = await NodeEntry.EnterAsync(_system, _options, group, _ended.Token);
             _uplink = group.Uplink;
             SetStartupStep("starting");
@@ -117,7 +121,11 @@ internal sealed class Incarnation
             NodeAdmin.Listen(_system, _roster.Self.Address, admin.Task);
             Runtime.StartActors(group, TicketKeys.Of(_roster.Signing));
             if (_options.Roles.Contains(EosNode.Mgm))
+            {
                 DrainedStop.WaitForPendingRequests(_system, Runtime.PortClient, () => _roster.IsDrained);
+                _roster.MayCreateStoreId = () =>
+                    DeletionGate.Of(_system).PauseAt(SystemClock.Instance.Now).Allows(DeletionKind.Cleanup);
+            }
             if (_options.Roles.Contains(EosNode.Fst))
                 await StartDisksAsync(await store.OpenAsync(_roster, Runtime.Root, _ended.Token));
             await Runtime.WaitUntilServingAsync(_ended.Token);

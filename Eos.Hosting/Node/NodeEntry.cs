@@ -16,7 +16,6 @@ internal static class NodeEntry
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>Connects the node. A disk-only node joins the cluster if a gateway lacks uplink support.</summary>
     public static async Task<EosGroup> EnterAsync(
         ActorSystem system,
         HostOptions options,
@@ -24,8 +23,8 @@ internal static class NodeEntry
         CancellationToken ended
     )
     {
-        if (options.Roles.All(role => role == EosNode.Fst) && await LinkAsync(system, ended) is { } uplink)
-            return group with { Uplink = uplink };
+        if (options.Roles.All(role => role == EosNode.Fst))
+            return group with { Uplink = await LinkAsync(system, ended) };
 
         var formed = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
         var settings = FormationSettings.From(SectionOf(system, "eos.formation"), SectionOf(system, "eos.namespace"));
@@ -45,8 +44,7 @@ internal static class NodeEntry
             await timer.WaitForNextTickAsync(ended);
     }
 
-    /// <returns>The uplink, or null if a gateway is too old to support uplinks.</returns>
-    private static async Task<Uplink?> LinkAsync(ActorSystem system, CancellationToken ended)
+    private static async Task<Uplink> LinkAsync(ActorSystem system, CancellationToken ended)
     {
         var settings = UplinkSettingsOf(system);
         var look = new ClusterLook(KvGroup.Get(system).Client);
@@ -54,13 +52,6 @@ internal static class NodeEntry
         GatewayList gateways;
         while ((gateways = await GatewayList.ReadAsync(look)).Places.IsEmpty)
             await timer.WaitForNextTickAsync(ended);
-        if (gateways.HasOld)
-        {
-            system.Log.Info(
-                "a gateway runs an earlier version: this node is a member of the cluster until it restarts"
-            );
-            return null;
-        }
 
         var parts = new UplinkDependencies(
             Master.Incarnation.FromAddress(Cluster.Get(system).SelfUniqueAddress),

@@ -54,7 +54,6 @@ internal static class NodeMembership
             UncoveredNames = () => string.Join(", ", endpoints.Certificate?.UncoveredNames ?? []),
         };
         await roster.JoinAsync(ended);
-        KvGroup.Get(system).Format = () => roster.Format;
         _ = BackgroundLoop.RunAsync(
             "the roster poll",
             () => roster.PollAsync(settings.KeysInterval, ended),

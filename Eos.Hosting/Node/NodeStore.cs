@@ -72,12 +72,7 @@ internal sealed class NodeStore
 
     /// <summary>Opens the store for the node's filesystems. Call after the node has joined the roster.</summary>
     public async Task<MetadataStore> OpenAsync(NodeRoster roster, EosClient root, CancellationToken cancel) =>
-        new(
-            _rows,
-            () => roster.Last.Store,
-            () => roster.Last.Format,
-            upTo => StoreCheck.ReserveFileIdsAsync(root, upTo)
-        )
+        new(_rows, () => roster.Last.Store, upTo => StoreCheck.ReserveFileIdsAsync(root, upTo))
         {
             Position = await StoreCheck.RetryAsync(ReadPositionAsync, cancel),
         };

@@ -42,7 +42,7 @@ public sealed class IndexReaderTests : ActorTest
         Sys.ActorOf(HubActor.Props(hub), UplinkProtocol.HubName);
 
         var place = DirectLanes.HostPortOf(((ExtendedActorSystem)Sys).Provider.DefaultAddress);
-        var gateways = new GatewayList([place], HasOld: false);
+        var gateways = new GatewayList([place]);
         var node = new UplinkDependencies(
             new Incarnation(place, 1),
             settings,

@@ -38,6 +38,7 @@ public sealed class KeyRingTests : IAsyncDisposable
         var found = await probe.ProbeAsync($"{address.Host}:{address.Port}", CancellationToken.None);
 
         Assert.Equal((connects, !connects), (found.Name is not null, found.IsRefused));
+        Assert.Equal(connects ? Kernel.Levels.Current : null, found.Levels);
     }
 
     [Fact]

@@ -5,11 +5,11 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Sends requests to a real node from actor systems that have only one of the Eos serializers.</summary>
+/// <summary>Sends requests to a real node from actor systems that encode them in different ways.</summary>
 public sealed class AdminEncodingTests
 {
     [Fact]
-    public async Task A_node_replies_with_Hyperion_or_with_protobuf_if_the_caller_protocol_level_is_too_low()
+    public async Task A_node_reads_an_admin_request_in_Hyperion_and_in_the_protobuf_of_the_last_release()
     {
         await using var node = await EosProcess.StartedAsync();
         await using var peers = new Peers();
@@ -18,7 +18,10 @@ public sealed class AdminEncodingTests
             akka.actor.serializers.only = "Eos.AdminSerializer, Eos.Actors"
             akka.actor.serialization-bindings { "Eos.Logs.LogProtocol+AskLevel, Eos.Actors" = only }
             """;
-        var protobuf = $"akka.remote.dot-netty.tcp.client = on\n{MessageSerializer.Bind(LogWire.Manifests)}";
+        var protobuf = $"""
+            akka.actor.serializers.replies = "Eos.AdminSerializer, Eos.Actors"
+            {MessageSerializer.Bind(LogWire.Manifests)}
+            """;
 
         foreach (var serializer in new[] { hyperion, protobuf })
         {

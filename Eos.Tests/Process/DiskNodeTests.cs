@@ -63,27 +63,6 @@ public sealed class DiskNodeTests(ITestOutputHelper output) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_disk_only_node_joins_the_cluster_while_a_gateway_does_not_support_uplinks()
-    {
-        using var programs = new TemporaryFolder();
-        var (_, disk, old) = (Add("qdb,mgm"), Add("fst"), Add("mgm"));
-        var earlier = Levels.Current with { Messages = new LevelRange(1, UplinkProtocol.Level - 1) };
-        old.Program = NextBuild.Create(programs, earlier);
-        await Task.WhenAll(StartAsync(First), StartAsync(disk));
-        Assert.Equal("uplink", await HealthAsync(disk, "cluster"));
-
-        await StartAsync(old);
-        await Eventually.Is(() => HealthAsync(disk, "session"), session => session == "holds", "it is a member");
-        await SeeOnlineAsync([First, old], 1);
-
-        await old.StopAsync();
-        await disk.StopAsync();
-        await StartAsync(disk);
-        Assert.Equal("uplink", await HealthAsync(disk, "cluster"));
-        await SeeOnlineAsync([First], 1);
-    }
-
-    [Fact]
     public async Task Stripes_on_a_disk_only_node_are_repaired_and_survive_a_restart_of_its_only_gateway()
     {
         var (_, disk) = (Add("qdb,mgm"), Add("fst"));
@@ -121,7 +100,7 @@ public sealed class DiskNodeTests(ITestOutputHelper output) : IAsyncLifetime
     private async Task TrafficDoesNotGrowAsync(EosProcess disk, EosProcess[] gateways)
     {
         var config = SimulatedDiskNode.Configuration(First.Keytab);
-        var list = new GatewayList([.. gateways.Select(gateway => gateway.Status.Remoting)], HasOld: false);
+        var list = new GatewayList([.. gateways.Select(gateway => gateway.Status.Remoting)]);
         List<SimulatedDiskNode> others = [];
         foreach (var count in (int[])[3, 12])
         {

@@ -160,7 +160,7 @@ public sealed class UplinkTests
         static NodeRowPartitioner SharesOf(IEnumerable<string> keys) =>
             new(
                 new ClusterPicture(1, keys.ToImmutableSortedDictionary(key => key, _ => "1"), [], null),
-                new GatewayList(["a:1"], HasOld: false)
+                new GatewayList(["a:1"])
             );
     }
 

@@ -21,10 +21,7 @@ internal sealed class DiskAdmission(FolderDisk disk, DiskLane lane, MetadataStor
     private volatile string? _labelStoreId;
 
     /// <summary>Whether the label lacks the current store id, for example after an upgrade.</summary>
-    public bool IsOutdated =>
-        store.Format() >= Levels.VerifiedMetadata
-        && (_labelStoreId is null || _labelStoreId != store.Id())
-        && _labelUpdate is not { IsCompleted: false };
+    public bool IsOutdated => store.Id() is { } id && _labelStoreId != id && _labelUpdate is not { IsCompleted: false };
 
     /// <summary>Checks and attaches the disk. Returns <see cref="Attached"/> or <see cref="Unchanged"/>.</summary>
     /// <param name="attach">Attaches the disk and returns <see cref="Attached"/>.</param>
@@ -72,7 +69,7 @@ internal sealed class DiskAdmission(FolderDisk disk, DiskLane lane, MetadataStor
         }
     }
 
-    /// <summary>Checks the disk. Returns the store id for its label, or null if the format has none.</summary>
+    /// <summary>Checks the disk. Returns the store id for its label, or null if there is none yet.</summary>
     private async Task<string?> CheckAsync(FsIdentity identity)
     {
         var (number, uuid) = await lane.RunAsync(disk.ReadLabel);
@@ -88,8 +85,8 @@ internal sealed class DiskAdmission(FolderDisk disk, DiskLane lane, MetadataStor
             );
 
         // A store that was restored from before its upgrade recovers its id from the disk labels.
-        if (id is null && (label is not null || store.Format() >= Levels.VerifiedMetadata))
-            id = await store.Rows.GetOrSetIdAsync(label?.Store ?? StoreId.CreateUpgraded());
+        if (id is null && label is not null)
+            id = await store.Rows.GetOrSetIdAsync(label.Store);
         if (id is not null && label is null && !StoreId.IsUpgraded(id) && _registeredStoreId != id)
         {
             await store.Rows.RegisterAsync(identity.Id, identity.Uuid);

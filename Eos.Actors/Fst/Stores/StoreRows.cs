@@ -64,14 +64,8 @@ internal sealed class StoreRows(IInstanceBook book)
 
 /// <summary>The parts of the metadata store that a node's filesystems use.</summary>
 /// <param name="Id">Returns the last known store id, or null if the store has none.</param>
-/// <param name="Format">Returns the format of the instance.</param>
 /// <param name="ReserveFileIds">Reserves all file ids up to the given one.</param>
-internal sealed record MetadataStore(
-    StoreRows Rows,
-    Func<string?> Id,
-    Func<int> Format,
-    Func<ulong, Task> ReserveFileIds
-)
+internal sealed record MetadataStore(StoreRows Rows, Func<string?> Id, Func<ulong, Task> ReserveFileIds)
 {
     /// <summary>The position that is written to disk labels, so that the next start detects a rollback.</summary>
     public StorePosition Position { get; init; }

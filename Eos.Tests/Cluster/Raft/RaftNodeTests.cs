@@ -192,17 +192,19 @@ public class RaftNodeTests
     }
 
     [Fact]
-    public async Task A_member_with_another_cluster_id_or_other_timeouts_is_not_accepted_as_a_peer()
+    public async Task A_member_with_another_cluster_id_other_timeouts_or_an_old_release_is_not_accepted_as_a_peer()
     {
         await using var group = await TestGroup.Start(1);
         var leader = await group.Leader();
         var stranger = group.AddOutsider("eos.qdb.cluster = other");
         var hasty = group.AddOutsider("eos.raft.timeouts = relaxed");
-        await stranger.Start();
-        await hasty.Start();
-        await Eventually.Is(leader.Describe, s => s.Health.Strangers >= 2, "both are noticed");
+        var old = group.AddOutsider("");
+        old.Release = "0.5.0";
+        await Task.WhenAll(stranger.Start(), hasty.Start(), old.Start());
+        await Eventually.Is(leader.Describe, s => s.Health.Strangers >= 3, "all are noticed");
         Assert.Equal("done", await leader.Change(new ChangeMember(RaftProtocol.Change.AddObserver, stranger.Id)));
         Assert.Equal("done", await leader.Change(new ChangeMember(RaftProtocol.Change.AddObserver, hasty.Id)));
+        Assert.Equal("done", await leader.Change(new ChangeMember(RaftProtocol.Change.AddObserver, old.Id)));
         Assert.Equal(
             "membership update blocked, observer is not up-to-date",
             await leader.Change(new ChangeMember(RaftProtocol.Change.Promote, stranger.Id))
@@ -211,6 +213,7 @@ public class RaftNodeTests
         await group.Write("a=1");
         Assert.Equal(0ul, (await stranger.Describe()).Log.Applied.Value);
         Assert.Equal(0ul, (await hasty.Describe()).Log.Applied.Value);
+        Assert.Equal(0ul, (await old.Describe()).Log.Applied.Value);
     }
 
     [Fact]

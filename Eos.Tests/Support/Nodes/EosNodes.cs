@@ -9,7 +9,7 @@ namespace Eos.Tests.Support;
 internal sealed class EosNodes : IAsyncDisposable
 {
     private readonly EosProcess[] _nodes;
-    private readonly int[] _ports;
+    private int[] _ports;
 
     /// <summary>Fixed across restarts, because <c>root://</c> clients reconnect to the same port.</summary>
     private readonly int[] _rootPorts;
@@ -94,6 +94,10 @@ internal sealed class EosNodes : IAsyncDisposable
             nodes.Links.Join(port);
         return StartAllAsync(nodes);
     }
+
+    /// <summary>Creates nodes with the given remoting ports, and does not start them.</summary>
+    public static EosNodes OnPorts(int[] ports, int gateways) =>
+        new(ports.Length, _ => [], []) { _ports = ports, _gateways = gateways };
 
     private static async Task<EosNodes> StartAllAsync(EosNodes nodes)
     {

@@ -30,6 +30,8 @@ internal sealed class TestMember(int port, string folder, string hocon)
 
     public ulong DigestEvery { get; set; } = 1_000_000;
 
+    public string Release { get; set; } = "1.2.3";
+
     public async Task Start()
     {
         var config = Loopback.At(port, hocon);
@@ -44,7 +46,7 @@ internal sealed class TestMember(int port, string folder, string hocon)
                 Folder,
                 owner => Machine = new TestMachine(Disk, owner, KeepEvery, DigestEvery),
                 settings,
-                new PeerCard(new MemberEndpoints($"redis-of-{port}", ""), "1.2.3"),
+                new PeerCard(new MemberEndpoints($"redis-of-{port}", ""), Release),
                 BootClock.Instance,
                 Interlocked.Increment(ref _seed)
             );

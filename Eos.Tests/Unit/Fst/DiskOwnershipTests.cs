@@ -59,20 +59,21 @@ public sealed class DiskOwnershipTests : IDisposable
     [Fact]
     public async Task A_disk_of_an_older_format_gets_the_store_id_on_upgrade_and_keeps_it_across_a_restore()
     {
-        var earlier = new Store { Format = Levels.VerifiedMetadata - 1 };
+        var earlier = new Store();
         var admission = earlier.AdmissionOf(Disk);
         Assert.Null(await AttachAsync(admission));
         Assert.Equal([".eosfsid", ".eosfsuuid"], _folder.Files());
         Assert.False(admission.IsOutdated);
         Assert.Equal(Errno.NoDevice, (await AttachAsync(_store))?.Why);
 
-        earlier.Format = Levels.VerifiedMetadata;
+        Assert.Null(await earlier.Rows.ReadAsync(StoreId.Row)); // Another disk may have the id of a restored store.
+
+        var id = earlier.Id = StoreId.CreateUpgraded();
         Assert.True(admission.IsOutdated);
         Assert.IsType<DiskAdmission.Unchanged>(await admission.UpdateLabelAsync(Identity));
-        var id = await earlier.Rows.ReadAsync(StoreId.Row);
         Assert.Equal(id, StoreLabel.Read(Disk)!.Store);
 
-        var restored = new Store { Format = Levels.VerifiedMetadata - 1 };
+        var restored = new Store();
         Assert.Null(await AttachAsync(restored));
         Assert.Equal(id, await restored.Rows.ReadAsync(StoreId.Row));
     }
@@ -158,13 +159,11 @@ public sealed class DiskOwnershipTests : IDisposable
     {
         public StoreRows Rows { get; } = new(new MemoryConfigurationStore());
 
-        public string? Id { get; init; }
-
-        public int Format { get; set; } = Levels.VerifiedMetadata;
+        public string? Id { get; set; }
 
         public DiskAdmission AdmissionOf(FolderDisk disk)
         {
-            var store = new MetadataStore(Rows, () => Id, () => Format, _ => Task.CompletedTask);
+            var store = new MetadataStore(Rows, () => Id, _ => Task.CompletedTask);
             return new DiskAdmission(
                 disk,
                 new DiskScheduler(new()).For(IoClass.Client),

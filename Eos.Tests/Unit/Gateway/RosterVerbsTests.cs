@@ -81,7 +81,7 @@ public sealed class RosterVerbsTests
         Assert.Equal(1, Without(Roster(Info(1, Later), Info(2)), 2).MessageLevel);
 
     [Theory]
-    [InlineData(2, "upgrade to the intermediate version")]
+    [InlineData(2, "put the old package back")]
     [InlineData(6, "start the version that 'eos upgrade finish' was run with")]
     public void A_format_that_is_too_old_or_too_new_is_rejected_with_advice(int format, string cure) =>
         Assert.Contains(cure, Later.Check(format, "it")!.Text);

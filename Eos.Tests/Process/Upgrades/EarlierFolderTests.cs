@@ -1,19 +1,19 @@
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Net;
+using System.Security.Cryptography;
 using System.Text;
 using Amazon.Runtime;
 using Eos.Kernel;
 using Eos.Tests.Support;
+using Eos.Tests.Support.Chaos;
 
 namespace Eos.Tests.Processes;
 
 /// <summary>Checks that a node starts on a data folder written by an earlier version.</summary>
 public sealed class EarlierFolderTests
 {
-    private const string Folder = "Eos.Tests/Golden/node-of-format-";
-
-    private static readonly string Numbers = string.Concat(Enumerable.Range(1, 100_000).Select(n => $"{n}\n"));
+    internal static readonly string Numbers = string.Concat(Enumerable.Range(1, 100_000).Select(n => $"{n}\n"));
 
     private static readonly string[] Commands =
     [
@@ -35,12 +35,23 @@ public sealed class EarlierFolderTests
         "deque-len q",
     ];
 
+    /// <summary>The first digits of the SHA-256 hashes of files that were updated, appended to or striped.</summary>
+    private static readonly (string Path, string Hash)[] HashesOfFormat7 =
+    [
+        ("home/user1/db", "fd49977cbb13d1fe"),
+        ("home/user1/log", "8fe11854f3f2fd9f"),
+        ("lab/rs/f", "b2bc7d3f8b652d2e"),
+        (".snap/monday/home/user1/db", "e3366edc707b5443"),
+        (".snap/tuesday/home/user1/db", "c4767e5be167b942"),
+        (".snap/tuesday/home/user1/log", "f18371386fc39e0f"),
+    ];
+
     /// <summary>Each folder was produced by running the next release on the previous folder.</summary>
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(4)]
-    public async Task An_older_folder_keeps_its_files_attributes_quota_and_keys_and_uses_packs_after_the_upgrade(
+    public async Task An_older_folder_keeps_its_files_attributes_quota_and_keys_and_uses_packs_after_the_conversion(
         int format
     )
     {
@@ -57,7 +68,7 @@ public sealed class EarlierFolderTests
         using var redis = await RespClient.ConnectAsync(int.Parse(node.Status.Values["redis"].Split(':')[^1]));
         foreach (var question in Keys)
             seen.Append($"> {question}\n{await redis.AskAsync(question)}\n");
-        RepositoryFile.MustEqual($"{Folder}1.txt", seen.ToString());
+        RepositoryFile.MustEqual("Eos.Tests/Golden/node-of-format-1.txt", seen.ToString());
         if (format >= 2)
         {
             Assert.Equal(
@@ -73,10 +84,8 @@ public sealed class EarlierFolderTests
             Errno.AccessDenied,
             "tokens are disabled"
         );
-        await StoresSmallFilesAsync(node, line, "before", hasPacks: format == 4);
-        Assert.Equal($"{Math.Max(format, 3)}\n", await File.ReadAllTextAsync(Path.Combine(node.Data, "format")));
-        await FinishUpgradeAsync(node, line);
-        await StoresSmallFilesAsync(node, line, "after", hasPacks: true);
+        Assert.Equal("7\n", FormatOf(node));
+        await StoresSmallFileInPackAsync(node, line);
         await node.KillAsync();
         using var state = SqliteFile.Open(Path.Combine(node.Data, "qdb/main/state.db"), create: false, TimeSpan.Zero);
         Assert.Equal(3, state.Number("PRAGMA user_version"));
@@ -99,14 +108,14 @@ public sealed class EarlierFolderTests
         await HasVersionedBucketWithPolicyAsync(node);
 
         await using var line = new CommandLineInProcess([node.Status.Remoting], node.Keytab);
-        await StoresSmallFilesAsync(node, line, "new", hasPacks: true);
+        await StoresSmallFileInPackAsync(node, line);
         await line.SettlesWithoutDifferencesAsync();
-        Assert.Equal("5\n", await File.ReadAllTextAsync(Path.Combine(node.Data, "format")));
+        Assert.Equal("7\n", FormatOf(node));
     }
 
     /// <summary>Release 0.5.0 created this instance and was then killed. The credentials are only examples.</summary>
     [Fact]
-    public async Task A_folder_of_format_6_keeps_its_snapshots_shares_and_bucket_through_the_upgrade()
+    public async Task A_folder_of_format_6_keeps_its_snapshots_shares_and_bucket_through_the_conversion()
     {
         await using var node = new EosProcess();
         await StartOnFolderAsync(node, 6, "--set", "eos.fst.filesystems=3");
@@ -114,13 +123,103 @@ public sealed class EarlierFolderTests
         using var owner = new S3User(node.Status.S3, new BasicAWSCredentials("EXAMPLEKEY", "example-only-secret"));
 
         await HasSnapshotsAndSharesAsync(line, owner);
-        Assert.Equal("6\n", await File.ReadAllTextAsync(Path.Combine(node.Data, "format")));
-        await S3User.RefusedAsync("NotImplemented", owner.BlockAsync("site", new() { BlockPublicAcls = true }));
-
-        await FinishUpgradeAsync(node, line);
+        Assert.Equal("7\n", FormatOf(node));
         await owner.BlockAsync("site", new() { BlockPublicAcls = true });
-        await HasSnapshotsAndSharesAsync(line, owner);
-        await StoresSmallFilesAsync(node, line, "new", hasPacks: true);
+        await StoresSmallFileInPackAsync(node, line);
+    }
+
+    /// <summary>Release 0.6.0 created this instance and was then killed. The credentials are only examples.</summary>
+    [Fact]
+    public async Task A_folder_of_format_7_keeps_its_updates_snapshots_shares_and_multipart_object()
+    {
+        await using var node = new EosProcess();
+        await StartOnFolderAsync(node, 7, "--set", "eos.fst.filesystems=3");
+        using var owner = new S3User(node.Status.S3, new BasicAWSCredentials("EXAMPLEKEY", "example-only-secret"));
+
+        foreach (var (path, hash) in HashesOfFormat7)
+        {
+            await MustAsync(node, $"cp /eos/dev/{path} {node.Scratch(hash)}");
+            var bytes = await File.ReadAllBytesAsync(node.Scratch(hash));
+            Assert.StartsWith(hash, Convert.ToHexStringLower(SHA256.HashData(bytes)));
+        }
+        Assert.Equal(Numbers, await MustAsync(node, "-r user2 user2 cat /eos/dev/home/user1/shared/a"));
+        Assert.Equal(Numbers, await MustAsync(node, "-r user3 user3 cat /eos/dev/home/user1/note"));
+        (await node.CliAsync("-r", "user2", "user2", "cat", "/eos/dev/home/user1/note")).MustBe(Errno.AccessDenied, "");
+
+        using var parts = await owner.GetObjectAsync("site", "parts");
+        var md5 = Convert.ToHexStringLower(await MD5.HashDataAsync(parts.ResponseStream));
+        Assert.Equal(("\"abbf30bee4531e1c0ed9405a0003b7ee-3\"", "f6432d7ab7d59a632ef08b641f1723d0"), (parts.ETag, md5));
+        var block = await owner.GetPublicAccessBlockAsync(new() { BucketName = "site" });
+        Assert.True(block.PublicAccessBlockConfiguration.BlockPublicPolicy);
+        Assert.DoesNotContain("converted the instance", node.Log);
+    }
+
+    [Fact]
+    public async Task A_conversion_continues_after_crashes_and_stops_at_format_7_although_the_build_knows_format_8()
+    {
+        using var programs = new TemporaryFolder();
+        await using var node = new EosProcess { Program = NextBuild.Create(programs) };
+
+        // The node stops after it has converted the store, because it can't mark its folder.
+        var obstacle = Directory.CreateDirectory(Path.Combine(node.Data, "format" + StableStorage.NewSuffix));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => StartOnFolderAsync(node, 4));
+        await Eventually.True(
+            () => node.Log.Contains("the data folder's format can't be stored"),
+            "it names the cause"
+        );
+        Assert.Contains("converted the instance to format 7", node.Log);
+        Assert.Equal("4\n", FormatOf(node));
+        obstacle.Delete();
+
+        var interrupted = StartAgainAsync(node);
+        await Eventually.True(() => FormatOf(node) != "4\n", "the folder is marked");
+        await node.KillAsync();
+        await Task.WhenAny(interrupted);
+
+        await StartAgainAsync(node);
+        await using var line = new CommandLineInProcess([node.Status.Remoting], node.Keytab);
+        await HasFilesOfFormat4Async(line);
+        await StoresSmallFileInPackAsync(node, line);
+        Assert.Contains("state=ready format=7 ", await MustAsync(node, "upgrade status -m"));
+    }
+
+    [Fact]
+    public async Task A_restored_backup_of_format_4_is_converted_and_takes_its_store_id_from_disks_that_return_later()
+    {
+        await using var node = new EosProcess();
+        await UnpackAsync("node-of-format-4", node.Scratch("backup"));
+        await StartOnFolderAsync(node, 4);
+        await Eventually.True(() => File.Exists(Path.Combine(node.Data, "fst/1/.eosstore")), "the disk has a store id");
+        await node.KillAsync();
+        Directory.Delete(Path.Combine(node.Data, "qdb"), recursive: true);
+        string[] cluster = ["--set", "eos.qdb.cluster=restored"];
+        string[] restore = ["restore", "--from", node.Scratch("backup/qdb/main"), "--data", node.Data];
+        (await Child.RunAsync(node.Program, [.. restore, "--member", node.Status.Remoting, .. cluster])).MustBe(
+            Errno.None,
+            "restored the group"
+        );
+
+        await StartAgainAsync(node, [.. cluster, "--roles", "qdb,mgm"]);
+        Assert.Contains(" format=7 ", await MustAsync(node, "upgrade status -m"));
+        await Eventually.Is(
+            () => node.CliAsync("health"),
+            health => health.Output.Contains("a restore"),
+            "it is paused"
+        );
+        await node.StopAsync();
+
+        await StartAgainAsync(node, cluster);
+        await using var line = new CommandLineInProcess([node.Status.Remoting], node.Keytab);
+        await HasFilesOfFormat4Async(line);
+    }
+
+    /// <summary>Extracts an archive of the golden folder.</summary>
+    internal static async Task UnpackAsync(string name, string to)
+    {
+        Directory.CreateDirectory(to);
+        await using var packed = File.OpenRead(RepositoryFile.Path($"Eos.Tests/Golden/{name}.tar.br"));
+        await using var tar = new BrotliStream(packed, CompressionMode.Decompress);
+        await TarFile.ExtractToDirectoryAsync(tar, to, overwriteFiles: false);
     }
 
     private static async Task HasSnapshotsAndSharesAsync(CommandLineInProcess line, S3User owner)
@@ -143,11 +242,7 @@ public sealed class EarlierFolderTests
         }
     }
 
-    private static async Task FinishUpgradeAsync(EosProcess node, CommandLineInProcess line)
-    {
-        Assert.Equal(0, (await line.RunAsync(["upgrade", "finish"])).Code);
-        await Eventually.True(() => File.ReadAllText(Path.Combine(node.Data, "format")) == "7\n", "it has format 7");
-    }
+    private static string FormatOf(EosProcess node) => File.ReadAllText(Path.Combine(node.Data, "format"));
 
     private static async Task HasAccountsAsync(EosProcess node)
     {
@@ -228,35 +323,24 @@ public sealed class EarlierFolderTests
         Assert.Equal("first version\n", await CatAsync($".sys.v#.letter/{version}"));
     }
 
-    private static async Task StoresSmallFilesAsync(
-        EosProcess node,
-        CommandLineInProcess line,
-        string name,
-        bool hasPacks
-    )
+    private static async Task StoresSmallFileInPackAsync(EosProcess node, CommandLineInProcess line)
     {
-        await File.WriteAllTextAsync(node.Scratch(name), name);
-        Assert.Equal(0, (await line.RunAsync(["cp", node.Scratch(name), $"/eos/dev/{name}"])).Code);
-        Assert.Equal(name, (await line.RunAsync(["cat", $"/eos/dev/{name}"])).Output);
-        Assert.Equal(
-            hasPacks,
-            Directory.GetDirectories(node.Data, ".eospacks", SearchOption.AllDirectories).Length > 0
-        );
+        await File.WriteAllTextAsync(node.Scratch("new"), "new");
+        Assert.Equal(0, (await line.RunAsync(["cp", node.Scratch("new"), "/eos/dev/new"])).Code);
+        Assert.Equal("new", (await line.RunAsync(["cat", "/eos/dev/new"])).Output);
+        Assert.NotEmpty(Directory.GetDirectories(node.Data, ".eospacks", SearchOption.AllDirectories));
     }
 
     private static async Task StartOnFolderAsync(EosProcess node, int format, params string[] options)
     {
-        await UnpackAsync(format, node.Data);
-        // part of the Raft member's id
-        var port = (await File.ReadAllTextAsync(Path.Combine(node.Data, "remoting.port"))).Trim();
-        await node.StartAsync(["--set", $"akka.remote.dot-netty.tcp.port={port}", .. options]);
+        await UnpackAsync($"node-of-format-{format}", node.Data);
+        await StartAgainAsync(node, options);
     }
 
-    private static async Task UnpackAsync(int format, string to)
+    private static Task StartAgainAsync(EosProcess node, params string[] options)
     {
-        Directory.CreateDirectory(to);
-        await using var packed = File.OpenRead(RepositoryFile.Path($"{Folder}{format}.tar.br"));
-        await using var tar = new BrotliStream(packed, CompressionMode.Decompress);
-        await TarFile.ExtractToDirectoryAsync(tar, to, overwriteFiles: false);
+        // The port is part of the Raft member's id.
+        var port = File.ReadAllText(Path.Combine(node.Data, "remoting.port")).Trim();
+        return node.StartAsync(["--set", $"akka.remote.dot-netty.tcp.port={port}", .. options]);
     }
 }
