@@ -14,10 +14,11 @@ internal sealed class InlineWorld
 
     private InlineWorld(ulong seed, bool hasPacks, int nodes)
     {
-        Servers = new SimServers(new SimRandom(seed), nodes)
-        {
-            ItemBytes = hasPacks ? Client.UploadPlan.MaxInlineBytes : 0,
-        };
+        Servers = new SimServers(
+            new SimRandom(seed),
+            nodes,
+            itemBytes: hasPacks ? Client.UploadPlan.MaxInlineBytes : 0
+        );
         Eos.Must(h => new MakeDirectory(h, Folder, false, 0x1ff));
         Set(Folder, "sys.forced.layout", "replica");
         Set(Folder, "sys.forced.nstripes", "2");

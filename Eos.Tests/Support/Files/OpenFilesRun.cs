@@ -31,10 +31,14 @@ internal sealed class OpenFilesRun
     private OpenFilesRun(ulong seed, Func<object, object> tamper)
     {
         Chances = new SimRandom(seed);
-        World = new SimServers(Chances, SimNode.GroupSize * (seed % 4 == 0 ? 2 : 1), hasServices: seed % 2 == 0)
+        World = new SimServers(
+            Chances,
+            SimNode.GroupSize * (seed % 4 == 0 ? 2 : 1),
+            hasServices: seed % 2 == 0,
+            itemBytes: seed % 3 == 0 ? 0 : Capability.SmallBytes
+        )
         {
             Tamper = tamper,
-            ItemBytes = seed % 3 == 0 ? 0 : Capability.SmallBytes,
         };
         Model = new FileModel(World, Folders.ToDictionary(MakeFolder));
         _nemesis = new FileNemesis(World, Model);

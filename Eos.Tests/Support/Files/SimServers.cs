@@ -21,9 +21,10 @@ internal sealed class SimServers
     private int _sessions;
     private TaskCompletionSource? _busyJob;
 
-    public SimServers(SimRandom chances, int nodes, bool hasServices = false)
+    public SimServers(SimRandom chances, int nodes, bool hasServices = false, int itemBytes = 0)
     {
         HasServices = hasServices;
+        ItemBytes = itemBytes;
         Chances = chances;
         Loop = new SimLoop(Eos, chances);
         Eos.View = global::Eos.Views.ViewState.Empty;
@@ -49,7 +50,7 @@ internal sealed class SimServers
     public bool HasServices { get; }
 
     /// <summary>The max size in bytes of a replica or stripe that is stored in a pack.</summary>
-    public int ItemBytes { get; init; }
+    public int ItemBytes { get; }
 
     /// <summary>Modifies jobs' orders and messages to directories, in order to disable a safeguard.</summary>
     public Func<object, object> Tamper { get; init; } = message => message;

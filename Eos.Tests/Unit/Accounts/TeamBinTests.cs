@@ -32,7 +32,7 @@ public sealed class TeamBinTests
         Assert.Equal(Errno.NotPermitted, _lab.Fails(Ann, $"recycle restore {key}"));
         Assert.Equal(Errno.NoEntry, _lab.Fails(Ann, $"recycle purge --key={key}"));
         _lab.Run(Ann, "recycle purge");
-
+        _lab.Sort();
         Assert.Equal([$"{Lab}/d"], _lab.Listed(Bob, "--team=lab"));
         _lab.Run(Bob, $"recycle restore {key}");
         Assert.True(_lab.Reads(Bob, $"{Lab}/d/work"));
@@ -283,7 +283,6 @@ public sealed class TeamBinTests
         Seeds.ForAll(10, random =>
         {
             var lab = new LabInMemory();
-            var isOld = true;
             HashSet<uint> members = [Ann, Bob];
             var deleted = new SortedDictionary<string, string>(StringComparer.Ordinal);
             for (var step = 0; step < 40; step++)
@@ -294,7 +293,13 @@ public sealed class TeamBinTests
                 {
                     case < 3 when members.Contains(user):
                         lab.Put(user, path, random.Next(2) == 0 ? "600" : null);
-                        deleted[path] = lab.Remove(members.ElementAt(random.Next(members.Count)), path, isOld);
+                        deleted[path] = lab.Remove(
+                            members.ElementAt(random.Next(members.Count)),
+                            path,
+                            toOwnersBin: step < 15
+                        );
+                        if (step < 15)
+                            lab.Sort();
                         break;
                     case 3:
                         lab.Run(Root, $"team {(members.Contains(user) ? "leave" : "join")} lab {user}");
@@ -309,8 +314,7 @@ public sealed class TeamBinTests
                         if (members.Contains(user))
                             deleted.Remove(restored);
                         break;
-                    case 6 when step > 15:
-                        isOld = false;
+                    case 6:
                         lab.Sort();
                         break;
                 }

@@ -51,7 +51,9 @@ public sealed class MountTests
         TimeSpan Interval(ScanKind kind) => kind == ScanKind.Replicas ? week : TimeSpan.Zero;
         var running = ScanPlan.Parse("nonsense\n").BeginDue(begun, Interval).Advance(ScanKind.Replicas, new FileId(77));
 
-        Assert.Equal("Replicas 1700000000000000000 77\n", running.Write());
+        const string position = "Replicas 1700000000000000000 77\n";
+        Assert.Equal($"{position}progress Replicas 0 0\n", running.Write());
+        Assert.Equal(running.Passes, ScanPlan.Parse(position).Passes); // Format 6 stored no progress.
         Assert.Equal(running.Passes, ScanPlan.Parse(running.Write()).BeginDue(begun + 2 * week, Interval).Passes);
         var ended = ScanPlan.Parse(running.Advance(ScanKind.Replicas, null).Write());
         Assert.False(ended.BeginDue(begun + week * 0.99, Interval).IsRunning(ScanKind.Replicas));
