@@ -22,11 +22,11 @@ lacks() {
 # uncache: waits until mounts have dropped the names and attributes that they cache for a second.
 uncache() { sleep 1.1; }
 
-# backoff [MIN_MS]: sleeps between two polls, for a third of the earlier pauses but at most 2 s.
+# backoff [MIN_MS]: sleeps between two polls, for an eighth of the earlier pauses but at most 1 s.
 # It adds the pause to the variable waited_ms, which the caller sets to 0 before its loop.
 backoff() {
-  local ms=$((${waited_ms:=0} / 3)) min=${1:-100}
-  ms=$((ms < min ? min : ms > 2000 ? 2000 : ms))
+  local ms=$((${waited_ms:=0} / 8)) min=${1:-100}
+  ms=$((ms < min ? min : ms > 1000 ? 1000 : ms))
   waited_ms=$((waited_ms + ms))
   sleep "${ms}e-3"
 }

@@ -212,11 +212,13 @@ public sealed class HelmChartTests : IAsyncLifetime
             diskPods:
               count: {{diskPods}}
             settings:
-              eos.raft.timeouts: relaxed
-              eos.journal.session.duration: 15s
+              eos.raft.presets.default: { election-timeout-min: 3s, election-timeout-max: 4s }
+              eos.journal.session.duration: 8s
+              eos.services: { tick: 250ms, interval: 1s }
+              eos.fst.report-interval: 1s
               eos.formation.isolation: 40s
               eos.master.lease: 30s
-              akka.cluster.failure-detector.acceptable-heartbeat-pause: 12s
+              akka.cluster.failure-detector.acceptable-heartbeat-pause: 6s
               eos: { gateway: { max-file-size: 50000000000 } }
             END
             helm template eos repository/deploy/helm/eos -f values.yaml >manifests

@@ -71,7 +71,7 @@ class Pod:
         while self.spawn(startup["exec"]["command"]).wait(startup["timeoutSeconds"]) != 0:
             if process.poll() is not None:
                 return
-            time.sleep(startup["periodSeconds"])
+            time.sleep(1)  # Like the readiness probe below, this runs more often than the chart asks, to save time.
         url = f"http://{self.address}:{readiness['httpGet']['port']}{readiness['httpGet']['path']}"
         failures = 0
         while process.poll() is None:

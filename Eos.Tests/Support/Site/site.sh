@@ -51,11 +51,13 @@ for name in host1 host2 host3 box; do
   on $name sh -ec "hostname $name; ip link set lo up; ip link set eth0 up; ip addr add 10.9.0.$number/24 dev eth0
     mount --bind $name/hosts /etc/hosts; mount --bind $name/lib /var/lib; mount --bind $name/srv /srv; mount -t tmpfs run /run"
   cat repository/deploy/eos.conf - >$name/eos.conf <<CONF
-eos.raft.timeouts = relaxed
-eos.journal.session.duration = 15s
+eos.raft.presets.default { election-timeout-min = 3s, election-timeout-max = 4s }
+eos.journal.session.duration = 8s
 eos.formation.isolation = 40s
 eos.master.lease = 30s
-akka.cluster.failure-detector.acceptable-heartbeat-pause = 12s
+akka.cluster.failure-detector.acceptable-heartbeat-pause = 6s
+eos.services { tick = 250ms, interval = 1s }
+eos.fst.report-interval = 1s
 eos.http.trusted-proxies = ["10.9.0.253"]
 eos.oidc { issuer = "http://localhost:9400", client-id = eos, client-secret = secret }
 CONF
@@ -68,7 +70,7 @@ has() { [[ $2 = *"$1"* ]] || { echo "line ${BASH_LINENO[0]}: '$2' lacks '$1'" >&
 refused() { local said; ! said=$("${@:2}" 2>&1) && [[ $said = *"$1"* ]]; }
 fails() { local said; ! said=$("${@:2}" 2>&1) && [[ $said = *"$1"* ]] || { echo "line ${BASH_LINENO[0]}: '$said' is no error '$1'" >&2; exit 1; }; }
 . /mnt/repository/Eos.Tests/Support/checks.sh
-soon() { local end=$((SECONDS + 150)) waited_ms=0; while [ $SECONDS -lt $end ]; do ! "$@" >/dev/null 2>&1 || return 0; backoff 500; done; "$@"; }
+soon() { local end=$((SECONDS + 150)) waited_ms=0; while [ $SECONDS -lt $end ]; do ! "$@" >/dev/null 2>&1 || return 0; backoff 250; done; "$@"; }
 admin() { on host1 eos "$@"; }
 web() { curl -sS --fail-with-body --cacert /mnt/ca.pem "$@"; }
 s3() { (set -a; . "/mnt/home/$1/s3.env"; AWS_DEFAULT_REGION=us-east-1 AWS_EC2_METADATA_DISABLED=true aws --ca-bundle "${CA:-/mnt/ca.pem}" --endpoint-url "${S3:-https://host2:8445}" "${@:2}"); }
