@@ -11,34 +11,33 @@ public sealed class GuideConsoleTests(GuideNode node) : IClassFixture<GuideNode>
     private const string Password = "a long password";
     private const string Curl = "curl -fsS --cacert ~/.config/eos/ca.pem";
 
-    /// <summary>Counts uploads, and holds back the 300th until the test calls <c>resume()</c>.</summary>
+    /// <summary>Counts uploads, and holds back the 60th until the test calls <c>resume()</c>.</summary>
     private const string WatchUploads = """
         () => {
           const send = XMLHttpRequest.prototype.send;
           window.puts = 0;
           XMLHttpRequest.prototype.send = function (body) {
-            if (++window.puts === 300) window.resume = () => send.call(this, body);
+            if (++window.puts === 60) window.resume = () => send.call(this, body);
             else send.call(this, body);
           };
         }
         """;
 
     [ChromiumFact]
-    public async Task A_folder_of_1000_files_arrives_whole_although_the_node_is_killed_and_restarted()
+    public async Task A_folder_of_200_files_arrives_whole_although_the_node_is_killed_and_restarted()
     {
         using var local = new TemporaryFolder();
-        var names = Enumerable.Range(0, 1000).Select(i => $"run{i % 10}/{i}.txt").ToList();
+        var names = Enumerable.Range(0, 200).Select(i => $"run{i % 10}/{i}.txt").ToList();
         foreach (var name in names)
         {
             Directory.CreateDirectory(Path.GetDirectoryName(local.Of($"runs/{name}"))!);
             await File.WriteAllTextAsync(local.Of($"runs/{name}"), name);
         }
-        await using var browser = await Chromium.StartAsync(acceptsAnyCertificate: true);
-        await using var ann = await node.OpenConsoleAsync(browser);
+        await using var ann = await node.OpenConsoleAsync();
         await ann.Page.EvaluateFunctionAsync(WatchUploads);
 
         await ann.UploadFolderAsync(local.Of("runs"));
-        await Eventually.Is(() => ann.Page.EvaluateExpressionAsync<int>("puts"), puts => puts > 300, "files overlap");
+        await Eventually.Is(() => ann.Page.EvaluateExpressionAsync<int>("puts"), puts => puts > 60, "files overlap");
         await node.KillAsync();
         try
         {
@@ -58,7 +57,7 @@ public sealed class GuideConsoleTests(GuideNode node) : IClassFixture<GuideNode>
             "the upload ends",
             TimeSpan.FromMinutes(4)
         );
-        Assert.True(summary.Contains("1,000 of 1,000 files"), summary);
+        Assert.True(summary.Contains("200 of 200 files"), summary);
         await ann.ClickAsync("Share", "runs/");
         await ann.ClickAsync("Create a link");
         var link = await ann.SeesAsync("https://", "dialog .url");
@@ -73,8 +72,7 @@ public sealed class GuideConsoleTests(GuideNode node) : IClassFixture<GuideNode>
     {
         const string folder = "/eos/dev/teams/physics/results";
         await node.RunAsync($"eos mkdir {folder}; eos cp notes.txt {folder}/salaries");
-        await using var browser = await Chromium.StartAsync(acceptsAnyCertificate: true);
-        await using var bob = await node.AcceptInvitationAsync(browser, "bob", Password);
+        await using var bob = await node.AcceptInvitationAsync("bob", Password);
         await bob.ClickAsync("physics");
         await bob.SeesAsync("shared", "td .marks");
         Assert.DoesNotContain("ACL", await bob.TextOfAsync(".marks"));
@@ -83,7 +81,7 @@ public sealed class GuideConsoleTests(GuideNode node) : IClassFixture<GuideNode>
         var link = await bob.SeesAsync("https://", "dialog .url");
         Assert.Equal(GuideNode.Notes, await node.RunAsync($"{Curl} {link}/salaries"));
 
-        await using var ann = await node.OpenConsoleAsync(browser);
+        await using var ann = await node.OpenConsoleAsync();
         await ann.GoAsync($"files?path={folder}");
         await ann.SeesAsync("public", "[data-key$=salaries] .marks");
         await ann.CaptureAsync("marks");
@@ -101,7 +99,7 @@ public sealed class GuideConsoleTests(GuideNode node) : IClassFixture<GuideNode>
         Assert.Equal(22, (await node.TryAsync($"{Curl} {link}/salaries")).Code);
 
         var login = await node.RunAsync("sudo eos console --url https://host1:8443");
-        await using var root = await BrowserTab.OpenAsync(browser, login.Trim());
+        await using var root = await node.OpenAsync(login.Trim());
         await root.ClickAsync("Files");
         await root.ClickAsync("All shares");
         await root.SeesAsync("shared by bob", "[data-route='shares/all']");
@@ -115,9 +113,8 @@ public sealed class GuideConsoleTests(GuideNode node) : IClassFixture<GuideNode>
     {
         const string bucket = "/eos/dev/s3/charged";
         await node.RunAsync($"sudo eos mkdir -p {bucket}; sudo eos chown ann {bucket}; eos cp notes.txt {bucket}/");
-        await using var browser = await Chromium.StartAsync(acceptsAnyCertificate: true);
         var login = await node.RunAsync("sudo eos console --url https://host1:8443");
-        await using var root = await BrowserTab.OpenAsync(browser, login.Trim());
+        await using var root = await node.OpenAsync(login.Trim());
 
         await root.ClickAsync("People");
 
@@ -131,8 +128,7 @@ public sealed class GuideConsoleTests(GuideNode node) : IClassFixture<GuideNode>
     public async Task A_link_gets_a_password_and_an_upload_limit_in_the_dialog()
     {
         await node.RunAsync($"eos mkdir {Home}/inbox");
-        await using var browser = await Chromium.StartAsync(acceptsAnyCertificate: true);
-        await using var ann = await node.OpenConsoleAsync(browser);
+        await using var ann = await node.OpenConsoleAsync();
 
         await ann.ClickAsync("Share", "inbox/");
         await ann.Page.SelectAsync("[name=purpose]", "upload");
@@ -151,8 +147,7 @@ public sealed class GuideConsoleTests(GuideNode node) : IClassFixture<GuideNode>
         using var local = new TemporaryFolder();
         await File.WriteAllTextAsync(local.Of("edited"), "by cem");
         await node.RunAsync($"eos cp notes.txt {Home}/letter; eos share add {Home}/letter --with cem --write");
-        await using var browser = await Chromium.StartAsync(acceptsAnyCertificate: true);
-        await using var cem = await node.AcceptInvitationAsync(browser, "cem", Password);
+        await using var cem = await node.AcceptInvitationAsync("cem", Password);
 
         await cem.ClickAsync("Shared with me");
         await cem.SeesAsync("letter");

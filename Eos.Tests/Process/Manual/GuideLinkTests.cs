@@ -74,8 +74,7 @@ public sealed class GuideLinkTests(GuideNode node) : IClassFixture<GuideNode>
         const string name = "<img src=x> #1%.txt";
         var link = await CreateAsync("photos", $"--upload 1M --password <<< '{Password}'");
         var local = (await node.RunAsync($"cp notes.txt '{name}'; cp notes.txt .hidden; pwd")).Trim();
-        await using var browser = await Chromium.StartAsync(acceptsAnyCertificate: true);
-        await using var tab = await BrowserTab.OpenAsync(browser, link);
+        await using var tab = await node.OpenAsync(link);
         Assert.DoesNotContain("photos", await tab.SeesAsync("needs a password"));
 
         foreach (var (typed, shown) in new[] { ("guess", "The password is wrong"), (Password, "Send files to ann") })

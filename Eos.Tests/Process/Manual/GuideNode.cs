@@ -22,6 +22,7 @@ public sealed partial class GuideNode : IAsyncLifetime
     private readonly Machine _machine = new("host1");
 
     private readonly Dictionary<string, string> _placeholders = [];
+    private readonly Lazy<Task<IBrowser>> _browser = new(() => Chromium.StartAsync(acceptsAnyCertificate: true));
 
     internal string Log => _machine.Log;
 
@@ -41,6 +42,8 @@ public sealed partial class GuideNode : IAsyncLifetime
 
     public async Task DisposeAsync()
     {
+        if (_browser is { IsValueCreated: true, Value.IsCompletedSuccessfully: true })
+            await (await _browser.Value).DisposeAsync();
         await TryAsync("fusermount3 -uz ~/eos");
         await _machine.DisposeAsync();
     }
@@ -71,10 +74,13 @@ public sealed partial class GuideNode : IAsyncLifetime
     internal Task LogInAsync(string user, string password) =>
         RunAsync($"link=$(sudo eos user invite {user}); {As(user, $"echo '{password}' | eos login \"$link\"")}");
 
+    /// <summary>Opens a tab with its own cookies in the shared browser.</summary>
+    internal async Task<BrowserTab> OpenAsync(string url) => await BrowserTab.OpenAsync(await _browser.Value, url);
+
     /// <summary>Accepts a new invitation of a user in a browser tab, which then shows the user's home.</summary>
-    internal async Task<BrowserTab> AcceptInvitationAsync(IBrowser browser, string user, string password)
+    internal async Task<BrowserTab> AcceptInvitationAsync(string user, string password)
     {
-        var tab = await BrowserTab.OpenAsync(browser, (await RunAsync($"sudo eos user invite {user}")).Trim());
+        var tab = await OpenAsync((await RunAsync($"sudo eos user invite {user}")).Trim());
         await tab.SeesAsync($"Accept the invitation for {user}");
         await tab.Page.TypeAsync("[name=password]", password);
         await tab.Page.TypeAsync("[name=repeated]", $"{password}\n");
@@ -83,9 +89,9 @@ public sealed partial class GuideNode : IAsyncLifetime
     }
 
     /// <summary>Logs Ann in at the bare address of the node, as the guide does.</summary>
-    internal async Task<BrowserTab> OpenConsoleAsync(IBrowser browser)
+    internal async Task<BrowserTab> OpenConsoleAsync()
     {
-        var tab = await BrowserTab.OpenAsync(browser, $"https://{_placeholders["host1:8443"]}");
+        var tab = await OpenAsync($"https://{_placeholders["host1:8443"]}");
         await tab.SeesAsync("Log in with password");
         await tab.Page.TypeAsync("[name=user]", "ann");
         await tab.Page.TypeAsync("[name=password]", "the password of Ann\n");

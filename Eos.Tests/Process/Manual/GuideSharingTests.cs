@@ -2,7 +2,6 @@ using System.IO.Compression;
 using System.Text.RegularExpressions;
 using Eos.Kernel;
 using Eos.Tests.Support;
-using PuppeteerSharp;
 
 namespace Eos.Tests.Processes;
 
@@ -66,10 +65,9 @@ public sealed class GuideSharingTests(GuideNode node) : IClassFixture<GuideNode>
     {
         await node.RunAsync($"eos mkdir -p {Home}/paper/figures; echo draft | eos cp - {Home}/paper/draft.txt");
         await node.RunAsync($"eos cp notes.txt {Home}/paper/page; eos mv {Home}/paper/page '{Home}/paper/{Hostile}'");
-        await using var browser = await Chromium.StartAsync(acceptsAnyCertificate: true);
-        await using var ann = await node.OpenConsoleAsync(browser);
-        await using var bob = await node.AcceptInvitationAsync(browser, "bob", Password);
-        await using var cem = await node.AcceptInvitationAsync(browser, "cem", Password);
+        await using var ann = await node.OpenConsoleAsync();
+        await using var bob = await node.AcceptInvitationAsync("bob", Password);
+        await using var cem = await node.AcceptInvitationAsync("cem", Password);
         Assert.Matches("^Home\nphysics\nShared with me\n", await ann.TextOfAsync(".places a"));
         Assert.Matches("^Home\nShared with me\n", await cem.TextOfAsync(".places a"));
         await ann.SeesAsync("left", "aside .usage");
@@ -101,7 +99,7 @@ public sealed class GuideSharingTests(GuideNode node) : IClassFixture<GuideNode>
         await bob.ChooseAsync("Rename", "draft.txt");
         await bob.Page.Keyboard.TypeAsync("final\n");
         await bob.SeesAsync("final.txt", "td a");
-        await BrowseAsOutsiderAsync(browser, link);
+        await BrowseAsOutsiderAsync(link);
 
         await ann.ClickAsync("Shared by me");
         await ann.SeesAsync("Anyone with the link", "[data-route=shares]");
@@ -109,7 +107,7 @@ public sealed class GuideSharingTests(GuideNode node) : IClassFixture<GuideNode>
         await ann.ClickAsync("Remove", "Anyone with the link");
         await cem.GoAsync($"files?path={Home}/paper/figures");
         await cem.SeesAsync("permission", ".problem");
-        await using var outsider = await BrowserTab.OpenAsync(browser, link);
+        await using var outsider = await node.OpenAsync(link);
         await Eventually.Is(async () => (await outsider.Page.ReloadAsync()).Ok, isServed => !isServed, "the link ends");
         await outsider.SeesAsync("Not available");
         Assert.Empty(new[] { ann, bob, cem, outsider }.SelectMany(tab => tab.Faults));
@@ -119,8 +117,7 @@ public sealed class GuideSharingTests(GuideNode node) : IClassFixture<GuideNode>
     public async Task The_settings_on_the_account_page_work_and_a_bucket_is_public_only_with_anonymous_access()
     {
         await node.RunAsync($"eos cp notes.txt {Home}/settings");
-        await using var browser = await Chromium.StartAsync(acceptsAnyCertificate: true);
-        await using var ann = await node.OpenConsoleAsync(browser);
+        await using var ann = await node.OpenConsoleAsync();
         await ann.ClickAsync("Account");
 
         var login = (await ann.SeesAsync("eos login", "[aria-label=Mount] pre")).Split('\n')[0];
@@ -182,9 +179,9 @@ public sealed class GuideSharingTests(GuideNode node) : IClassFixture<GuideNode>
         await node.RunAsync($"eos share rm {Home}/beside --link; eos rm {Home}/project/outside");
     }
 
-    private async Task BrowseAsOutsiderAsync(IBrowser browser, string link)
+    private async Task BrowseAsOutsiderAsync(string link)
     {
-        await using var outsider = await BrowserTab.OpenAsync(browser, link);
+        await using var outsider = await node.OpenAsync(link);
         var page = await outsider.SeesAsync("Shared by ann");
         Assert.Contains(Hostile, page);
         Assert.DoesNotContain(Home, await outsider.Page.GetContentAsync());

@@ -5,7 +5,16 @@ const { mkdtempSync } = require("node:fs");
 const { setTimeout: pause } = require("node:timers/promises");
 
 const flags = "headless no-sandbox disable-gpu no-proxy-server ignore-certificate-errors remote-debugging-pipe".split(" ");
-const args = [...flags.map((flag) => `--${flag}`), `--user-data-dir=${mkdtempSync("/mnt/browser-")}`, "about:blank"];
+// These parts of the browser take more time to start than the page under test.
+const unused = "extensions background-networking component-update component-extensions-with-background-pages sync";
+const args = [
+    ...flags.map((flag) => `--${flag}`),
+    ...unused.split(" ").map((part) => `--disable-${part}`),
+    "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup",
+    "--no-first-run",
+    `--user-data-dir=${mkdtempSync("/mnt/browser-")}`,
+    "about:blank",
+];
 const [, , , requests, answers] = spawn("chromium", args, { stdio: ["ignore", "ignore", "ignore", "pipe", "pipe"] }).stdio;
 const pending = new Map();
 let session;
@@ -45,7 +54,7 @@ async function perform(step) {
     const [verb, argument] = step.split(/:(.*)/s);
     if (verb === "open") return call("Page.navigate", { url: argument });
     if (verb === "run") return execSync(argument);
-    for (const end = Date.now() + 120_000; !(await evaluate(IN_PAGE[verb].toString().replace(/^(\w+)\(/, "function ("), argument)); await pause(200))
+    for (const end = Date.now() + 120_000; !(await evaluate(IN_PAGE[verb].toString().replace(/^(\w+)\(/, "function ("), argument)); await pause(100))
         if (Date.now() > end) {
             const page = await call("Runtime.evaluate", { expression: "location + document.body.innerText" });
             throw new Error(`${step} has failed on ${page.result.value}`);
