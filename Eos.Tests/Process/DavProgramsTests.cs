@@ -81,9 +81,9 @@ public sealed class DavProgramsTests : IDisposable
     [FuseFact("/usr/sbin/mount.davfs", "curl")]
     public async Task Appends_and_a_rename_on_a_davfs2_mount_reach_the_server()
     {
-        await using var nodes = await EosNodes.StartedAsync(3);
+        await using var node = await EosProcess.StartedAsync();
 
-        await RunAsync(Mount, nodes[0].Status.Dav, RepositoryFile.Path("Eos.Tests/Support/checks.sh"));
+        await RunAsync(Mount, node.Status.Dav, RepositoryFile.Path("Eos.Tests/Support/checks.sh"));
     }
 
     private static string ExamplesOfTheManual() =>

@@ -12,7 +12,8 @@ public sealed class GfalFactAttribute : FactAttribute
 }
 
 /// <summary>Tests the gfal2 tools, which FTS and Rucio build on, against one node over <c>root://</c>.</summary>
-public sealed class GfalTests(OneNode one) : IClassFixture<OneNode>, IDisposable
+[Collection(XRootDCollection.Name)]
+public sealed class GfalTests(OneNode one) : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
 

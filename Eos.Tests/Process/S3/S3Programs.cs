@@ -13,10 +13,6 @@ public class S3Programs : IAsyncLifetime
         remote="--s3-provider Other --s3-env-auth --s3-endpoint $U"
         r() { env -u AWS_CA_BUNDLE rclone --ca-cert ca.pem $remote --retries 1 "$@"; }
         s5() { SSL_CERT_FILE=ca.pem s5cmd "$@"; }
-        put_aws() { aws s3 cp --recursive --quiet in s3://$B/aws; }
-        put_s3cmd() { s3cmd -q put -r in/ s3://$B/s3cmd/; }
-        put_s5cmd() { s5 cp in/ s3://$B/s5cmd/; }
-        put_rclone() { r copy in :s3:$B/rclone; }
         same() { diff -r in out/$1; }
         mkdir out
         """;
@@ -52,19 +48,19 @@ public class S3Programs : IAsyncLifetime
         assert 'SignatureDoesNotMatch' in get('py/small', 600, lambda url: url.replace('small', 'smell'))
         """;
 
-    /// <summary>The script per client. Each uploads files; all but the first also download another's files.</summary>
-    private static readonly Dictionary<string, string> Scripts = new()
-    {
-        ["aws"] = "put_aws; aws s3 cp --recursive --quiet s3://$B/aws out/0; same 0",
-        ["s3cmd"] = "put_aws; s3cmd -q sync s3://$B/aws/ out/1/; same 1; put_s3cmd",
-        ["s5cmd"] = "put_s3cmd; s5 cp \"s3://$B/s3cmd/*\" out/2/; same 2; put_s5cmd",
-        ["rclone"] = """
-            put_s5cmd; r copy :s3:$B/s5cmd out/3; same 3
-            put_rclone; r check in :s3:$B/rclone; put_aws; r check in :s3:$B/aws
-            """,
-        ["javascript"] = "put_rclone; aws-node sdk.js $B; cmp in/large out/js",
-        ["boto3"] = "put_rclone; aws-node sdk.js $B; boto3-python sdk.py $B; cmp in/large out/py",
-    };
+    /// <summary>Each client uploads files, and downloads those of the client before it.</summary>
+    private const string Clients = """
+        aws s3 mb s3://$B
+        aws s3 cp --recursive --quiet in s3://$B/aws; aws s3 cp --recursive --quiet s3://$B/aws out/0; same 0
+        s3cmd -q sync s3://$B/aws/ out/1/; same 1; s3cmd -q put -r in/ s3://$B/s3cmd/
+        s5 cp "s3://$B/s3cmd/*" out/2/; same 2; s5 cp in/ s3://$B/s5cmd/
+        r copy :s3:$B/s5cmd out/3; same 3; r copy in :s3:$B/rclone; r check in :s3:$B/rclone; r check in :s3:$B/aws
+        aws-node sdk.js $B; cmp in/large out/js
+        boto3-python sdk.py $B; cmp in/large out/py
+        aws s3 rb --force s3://$B > /dev/null
+        """;
+
+    private static readonly TimeSpan ScriptTimeout = TimeSpan.FromMinutes(5);
 
     private readonly TemporaryFolder _folder = new();
     private EosNodes? _nodes;
@@ -82,8 +78,6 @@ public class S3Programs : IAsyncLifetime
             "aws-node",
             "curl"
         );
-
-    public static TheoryData<string> Clients => [.. Scripts.Keys];
 
     internal static byte[] LargeFile() => HttpFiles.Bytes(1, 20_000_000);
 
@@ -111,12 +105,12 @@ public class S3Programs : IAsyncLifetime
         _folder.Dispose();
     }
 
-    /// <summary>Runs a client's script against the first node, in its own bucket.</summary>
-    internal Task RunClientAsync(string client, bool useHttps) =>
+    /// <summary>Runs all clients against the first node.</summary>
+    internal Task RunClientsAsync(bool useHttps) =>
         RunAsync(
-            $"{Functions}\naws s3 mb s3://$B\n{Scripts[client]}\naws s3 rb --force s3://$B > /dev/null",
+            $"{Functions}\n{Clients}",
             useHttps ? $"https://{Nodes[0].Status.Values["s3s"]}" : $"http://{Nodes[0].Status.S3}",
-            $"of-{client}",
+            "clients",
             useHttps ? "True" : "False"
         );
 
@@ -142,7 +136,8 @@ public class S3Programs : IAsyncLifetime
         var outcome = await Child.RunAsync(
             "/bin/bash",
             ["-exc", $"cd '{folder.Path}'\n{script}", "script", .. args],
-            environment
+            environment,
+            timeout: ScriptTimeout
         );
         outcome.MustBe(Errno.None, "");
     }

@@ -7,27 +7,18 @@ public sealed class S3FactAttribute : FactAttribute
     public S3FactAttribute() => Skip = S3Programs.Missing;
 }
 
-/// <inheritdoc cref="S3FactAttribute"/>
-public sealed class S3TheoryAttribute : TheoryAttribute
-{
-    public S3TheoryAttribute() => Skip = S3Programs.Missing;
-}
-
 /// <summary>Tests real S3 clients with default settings over HTTPS on three nodes.</summary>
 public sealed class S3ProgramsTests(S3Programs programs) : IClassFixture<S3Programs>
 {
-    [S3Theory]
-    [MemberData(nameof(S3Programs.Clients), MemberType = typeof(S3Programs))]
-    public Task A_client_works_over_HTTPS(string client) => programs.RunClientAsync(client, useHttps: true);
+    [S3Fact]
+    public Task Every_client_works_over_HTTPS() => programs.RunClientsAsync(useHttps: true);
 }
 
 /// <summary>Tests real S3 clients with default settings over HTTP while one of three nodes is down.</summary>
 public sealed class S3ProgramsAfterKillTests(S3ProgramsAfterKill programs) : IClassFixture<S3ProgramsAfterKill>
 {
-    [S3Theory]
-    [MemberData(nameof(S3Programs.Clients), MemberType = typeof(S3Programs))]
-    public Task A_client_works_over_HTTP_after_a_node_is_killed(string client) =>
-        programs.RunClientAsync(client, useHttps: false);
+    [S3Fact]
+    public Task Every_client_works_over_HTTP_after_a_node_is_killed() => programs.RunClientsAsync(useHttps: false);
 
     [S3Fact]
     public async Task Multipart_uploads_survive_the_loss_of_the_node_that_received_them()

@@ -8,7 +8,8 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Processes;
 
 /// <summary>Tests that namespace operations over <c>root://</c> behave as on an XRootD server.</summary>
-public sealed class XRootDNameTests(OneNode one) : IClassFixture<OneNode>, IDisposable
+[Collection(XRootDCollection.Name)]
+public sealed class XRootDNameTests(OneNode one) : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
     private readonly XRootDTools _tools = new(one.Node.Status.Values["root"]);

@@ -128,8 +128,8 @@ public sealed class XRootDNodesTests(ThreeRootNodes three) : IClassFixture<Three
         // The client tries once in each window, and must keep trying for as long as a node may take to start.
         var retrying = new XRootDTools(
             Nodes[0].Status.Values["root"],
-            ("XRD_CONNECTIONWINDOW", "15"),
-            ("XRD_CONNECTIONRETRY", "8")
+            ("XRD_CONNECTIONWINDOW", "4"),
+            ("XRD_CONNECTIONRETRY", "30")
         );
         var writing = retrying.TryCopyAsync(
             "-C",

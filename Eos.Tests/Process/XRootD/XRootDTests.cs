@@ -4,7 +4,8 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Processes;
 
 /// <summary>Tests the XRootD client tools against one node.</summary>
-public sealed class XRootDTests(OneNode one) : IClassFixture<OneNode>, IDisposable
+[Collection(XRootDCollection.Name)]
+public sealed class XRootDTests(OneNode one) : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
     private readonly XRootDTools _tools = new(one.Node.Status.Values["root"]);

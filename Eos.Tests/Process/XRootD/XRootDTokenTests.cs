@@ -4,7 +4,8 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Processes;
 
 /// <summary>Tests that a token in the URL query gives the XRootD tools access to a private directory.</summary>
-public sealed class XRootDTokenTests(OneNode one) : IClassFixture<OneNode>, IAsyncLifetime
+[Collection(XRootDCollection.Name)]
+public sealed class XRootDTokenTests(OneNode one) : IAsyncLifetime
 {
     private const string Closed = "/eos/dev/closed";
 
