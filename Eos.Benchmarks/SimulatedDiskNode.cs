@@ -78,7 +78,7 @@ internal sealed class SimulatedDiskNode : IAsyncDisposable
             )
             .WithFallback(Keytab.ReadForClient(keytab))
             .WithFallback(Settings.Embedded("client.conf"))
-            .WithFallback(Remoting.MessageSerializer.Bind(UplinkWire.Manifests));
+            .WithFallback(Remoting.MessageSerializer.Bind(UplinkProtocol.Manifests));
 
     /// <summary>Creates an actor system whose <see cref="KvGroup"/> connects to the given members.</summary>
     public static ActorSystem CreateStoreClient(string keytab, IEnumerable<string> members)

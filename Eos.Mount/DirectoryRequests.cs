@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Mount;
 
 /// <summary>Handles directory listings. An open listing buffers only about one page of entries.</summary>
-internal sealed class DirectoryRequests(MountContext mount)
+internal sealed partial class DirectoryRequests(MountContext mount)
 {
     /// <summary>The size of <c>fuse_dirent</c> without the name, in bytes.</summary>
     public const int DirentSize = 24;
@@ -206,23 +206,12 @@ internal sealed class DirectoryRequests(MountContext mount)
     private sealed record Row(Entry Entry, RequestStamp? Stamp);
 
     /// <summary>The journal record of a listing: the names in its last response and their starting offset.</summary>
-    private sealed record Progress(Login Login, ulong First, ImmutableArray<string> Names)
-    {
-        public static readonly Shape<Progress> Codec = new(
-            "mount-listing",
-            (v, w) =>
-            {
-                w.Part(1, Login.Codec, v.Login);
-                w.UInt(2, v.First);
-                w.Text(3, string.Join('/', v.Names));
-            },
-            r => new Progress(
-                r.Part(1, Login.Codec),
-                r.UInt(2),
-                [.. r.Text(3).Split('/', StringSplitOptions.RemoveEmptyEntries)]
-            )
-        );
-    }
+    [Wire("mount-listing")]
+    private sealed partial record Progress(
+        [Field(1)] Login Login,
+        [Field(2)] ulong First,
+        [Field(3, As = nameof(KernelShapes.Names))] ImmutableArray<string> Names
+    ) { }
 
     private sealed class OpenListing(EosClient client)
     {

@@ -2,14 +2,13 @@ using System.Security.Cryptography;
 using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
-using Eos.Wire;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
 
 /// <summary>Runs a worker, which creates or takes over a mount and serves it until it stops or is replaced.</summary>
 /// <param name="logins">The clients for per-process credentials, or null if those are not used.</param>
-internal sealed class MountSession(
+internal sealed partial class MountSession(
     MountOptions options,
     EosClient client,
     ProcessLoginClients? logins,
@@ -22,24 +21,6 @@ internal sealed class MountSession(
 
     /// <summary>How long an outgoing worker waits for its requests. The next worker handles the rest.</summary>
     private static readonly TimeSpan HandoverTimeout = TimeSpan.FromSeconds(2);
-
-    private static readonly Shape<MountRow> MountCodec = new(
-        "mount",
-        (v, w) =>
-        {
-            w.UInt(1, v.Id);
-            w.Flag(2, v.IsTrusted);
-            w.Value(3, RecordShapes.Owner, v.Ids.Stored);
-            w.Value(4, RecordShapes.Owner, v.Ids.Local);
-            w.Flag(5, v.MapsDirectFiles);
-        },
-        r => new MountRow(
-            r.UInt(1),
-            r.Flag(2),
-            new LocalIds(r.Part(3, RecordShapes.Owner), r.Part(4, RecordShapes.Owner)),
-            r.Flag(5)
-        )
-    );
 
     private readonly MountScheduler _scheduler = new();
     private readonly TaskCompletionSource _stopRequested = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -58,7 +39,11 @@ internal sealed class MountSession(
             supervisor.Send(MessageKind.Journal, file)
         );
         var parts = inherited.TryGetValue(MessageKind.Device, out var device)
-            ? Assemble(journal.Inherited(Table.Mount, MountCodec)[0], new FuseChannel(device), NodeRow.Inherit(journal))
+            ? Assemble(
+                journal.Inherited(Table.Mount, MountRow.Codec)[0],
+                new FuseChannel(device),
+                NodeRow.Inherit(journal)
+            )
             : await MountAsync(journal, Assemble);
         var system = new FileSystem(parts);
         if (device is not null)
@@ -103,7 +88,7 @@ internal sealed class MountSession(
         channel.Initialize();
         var mount = new MountRow(id, distrust is null, ids, channel.MapsDirectFiles);
         var parts = assemble(mount, channel, new NodeTable(top with { Entry = ids.ToLocal(top.Entry) }));
-        journal.Put(Table.Mount, 0, MountCodec, mount);
+        journal.Put(Table.Mount, 0, MountRow.Codec, mount);
         parts.Leases.HasOpenState = hasOpenState;
         parts.Save();
         supervisor.Send(MessageKind.Device, device);
@@ -256,5 +241,11 @@ internal sealed class MountSession(
     }
 
     /// <summary>The journal record of what was determined when the file system was mounted.</summary>
-    private sealed record MountRow(ulong Id, bool IsTrusted, LocalIds Ids, bool MapsDirectFiles);
+    [Wire("mount")]
+    private sealed partial record MountRow(
+        [Field(1)] ulong Id,
+        [Field(2)] bool IsTrusted,
+        [Field(3, 4)] LocalIds Ids,
+        [Field(5)] bool MapsDirectFiles
+    );
 }

@@ -8,7 +8,7 @@ namespace Eos.Admin;
 /// retries, and each replies. The master asks the nodes to compact one at a time.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public static class UpkeepProtocol
+public static partial class UpkeepProtocol
 {
     /// <summary>The actor's name under <c>/user</c> on every node.</summary>
     public const string Name = "upkeep";
@@ -18,33 +18,47 @@ public static class UpkeepProtocol
     /// reply is <see cref="Status"/>.
     /// </summary>
     /// <param name="Interval">The time between runs, or zero for one run.</param>
-    public sealed record Set(bool On, TimeSpan Delay, TimeSpan Interval);
+    [Message("upkeep.set")]
+    public sealed partial record Set([Field(1)] bool On, [Field(2)] TimeSpan Delay, [Field(3)] TimeSpan Interval);
 
     /// <summary>Requests the compaction <see cref="Status"/>.</summary>
-    public sealed record Ask;
+    [Message("upkeep.ask")]
+    public sealed partial record Ask;
 
     /// <param name="Text">The result of <see cref="CompactionState.Text"/>.</param>
-    public sealed record Status(string Node, bool IsMaster, string Text) : INodeReply;
+    [Message("upkeep.status")]
+    public sealed partial record Status(string Node, [Field(2)] bool IsMaster, [Field(3)] string Text) : INodeReply;
 
     /// <summary>Compacts the files of this node's Raft member. The reply is <see cref="Compacted"/>.</summary>
-    public sealed record Compact;
+    [Message("upkeep.compact")]
+    public sealed partial record Compact;
 
     /// <summary>
     /// The sizes before and after a compaction, in bytes. <c>Trouble</c> is the error, or empty on success.
     /// </summary>
-    public sealed record Compacted(string Node, ulong Before, ulong After, string Trouble) : INodeReply;
+    [Message("upkeep.compacted")]
+    public sealed partial record Compacted(
+        string Node,
+        [Field(2)] ulong Before,
+        [Field(3)] ulong After,
+        [Field(4)] string Trouble
+    ) : INodeReply;
 
     /// <summary>Unloads directories and removes them from gateway caches. The reply is <see cref="Done"/>.</summary>
     /// <param name="Directory">The directory, or 0 for all.</param>
-    public sealed record Forget(DirectoryId Directory) : IToGateway;
+    [Message("upkeep.forget")]
+    public sealed partial record Forget([Field(1)] DirectoryId Directory) : IToGateway;
 
     /// <summary>Sets the max number of directories that a gateway caches. The reply is <see cref="Done"/>.</summary>
-    public sealed record Remember(uint Most) : IToGateway;
+    [Message("upkeep.remember")]
+    public sealed partial record Remember([Field(1)] uint Most) : IToGateway;
 
     /// <summary>Makes gateways reload their machines' users and groups. The reply is <see cref="Done"/>.</summary>
-    public sealed record ReadUsers : IToGateway;
+    [Message("upkeep.read-users")]
+    public sealed partial record ReadUsers : IToGateway;
 
-    public sealed record Done(string Node) : INodeReply;
+    [Message("upkeep.done")]
+    public sealed partial record Done(string Node) : INodeReply;
 
     /// <summary>A message that is forwarded to the receiving node's gateway.</summary>
     public interface IToGateway;

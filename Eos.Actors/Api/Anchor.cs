@@ -1,4 +1,4 @@
-using Eos.Wire;
+using Eos.Kernel;
 
 namespace Eos.Api;
 
@@ -7,16 +7,5 @@ namespace Eos.Api;
 /// </summary>
 /// <param name="Path">The normalized path at which the client last found the entry.</param>
 /// <param name="Number">The id of a directory, or the <see cref="FileRecord.Inode"/> of a file.</param>
-internal sealed record Anchor(string Path, ulong Number, bool IsFile)
-{
-    public static readonly Shape<Anchor> Codec = new(
-        "anchor",
-        (v, w) =>
-        {
-            w.Text(1, v.Path);
-            w.UInt(2, v.Number);
-            w.Flag(3, v.IsFile);
-        },
-        r => new Anchor(r.Text(1), r.UInt(2), r.Flag(3))
-    );
-}
+[Wire("anchor")]
+internal sealed partial record Anchor([Field(1)] string Path, [Field(2)] ulong Number, [Field(3)] bool IsFile) { }

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Eos.Kernel;
-using Eos.Wire;
 
 namespace Eos.Api;
 
@@ -11,37 +10,21 @@ namespace Eos.Api;
 /// The <c>user.*</c> attributes, the full POSIX ACL and the S3 object metadata. The corresponding attributes of a
 /// replaced file are removed.
 /// </param>
-internal sealed record FileImport(
-    Owner? Owner,
-    uint Mode,
-    Instant Modified,
-    ImmutableSortedDictionary<string, string> Attributes
+[Wire("file-import")]
+internal sealed partial record FileImport(
+    [Field(1)] Owner? Owner,
+    [Field(2)] uint Mode,
+    [Field(3)] Instant Modified,
+    [Field(4)] ImmutableSortedDictionary<string, string> Attributes
 )
 {
     /// <summary>The original's key if a mirror copies the file, which allows all mirrored attributes.</summary>
+    [Field(5)]
     public string MirrorKey { get; init; } = "";
 
     /// <summary>The id of the mirror's target directory, in case its path now leads to another one.</summary>
+    [Field(6)]
     public DirectoryId Directory { get; init; }
-
-    public static readonly Shape<FileImport> Codec = new(
-        "file-import",
-        (v, w) =>
-        {
-            if (v.Owner is { } owner)
-                w.Value(1, RecordShapes.Owner, owner);
-            w.UInt(2, v.Mode);
-            w.At(3, v.Modified);
-            w.Map(4, v.Attributes);
-            w.Text(5, v.MirrorKey);
-            w.UInt(6, v.Directory.Value);
-        },
-        r => new FileImport(r.OptionalValue(1, RecordShapes.Owner), r.UInt32(2), r.At(3), r.Map(4))
-        {
-            MirrorKey = r.Text(5),
-            Directory = new(r.UInt(6)),
-        }
-    );
 
     /// <summary>Checks whether a directory's permissions would expose the file more than its own do.</summary>
     public static bool NeedsOwnMode(uint mode, IReadOnlyDictionary<string, string> attributes) =>

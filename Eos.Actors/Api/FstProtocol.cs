@@ -65,23 +65,28 @@ public static partial class FstProtocol
     /// incarnation, supersedes it.
     /// </summary>
     /// <param name="Incarnation">The start time of the FST in nanoseconds, which grows with each start.</param>
-    public sealed record FsReport(
-        FsIdentity Identity,
-        ConfigStatus Status,
-        FsHealth Health,
-        FsUsage Usage,
-        FsLoad Load,
-        ulong Incarnation,
-        ulong Sequence,
-        Instant At
+    [Message("fst.report")]
+    [Wire("fst.report")]
+    public sealed partial record FsReport(
+        [Field(1)] FsIdentity Identity,
+        [Field(2, Signed = true)] ConfigStatus Status,
+        [Field(3)] FsHealth Health,
+        [Field(4)] FsUsage Usage,
+        [Field(5)] FsLoad Load,
+        [Field(6)] ulong Incarnation,
+        [Field(7)] ulong Sequence,
+        [Field(8)] Instant At
     )
     {
+        [Field(9)]
         public FsSystem System { get; init; } = FsSystem.None;
 
         /// <summary>Some of the files whose replicas are missing and that the filesystem could not repair.</summary>
+        [Field(10)]
         internal ImmutableArray<FileId> Missing { get; init; } = [];
 
         /// <summary>Some of the files whose replicas are damaged and that the filesystem could not repair.</summary>
+        [Field(11)]
         internal ImmutableArray<FileId> Broken { get; init; } = [];
     }
 
@@ -89,16 +94,17 @@ public static partial class FstProtocol
     /// <param name="Virtual">The virtual memory size in bytes, including reserved memory.</param>
     /// <param name="Started">The start time of the process.</param>
     /// <param name="Uptime">The uptime of the machine.</param>
-    public sealed record FsSystem(
-        ulong Virtual,
-        ulong Resident,
-        uint Threads,
-        uint Sockets,
-        string Version,
-        string Engine,
-        string Kernel,
-        Instant Started,
-        TimeSpan Uptime
+    [Wire("fs-system")]
+    public sealed partial record FsSystem(
+        [Field(1)] ulong Virtual,
+        [Field(2)] ulong Resident,
+        [Field(3)] uint Threads,
+        [Field(4)] uint Sockets,
+        [Field(5)] string Version,
+        [Field(6)] string Engine,
+        [Field(7)] string Kernel,
+        [Field(8)] Instant Started,
+        [Field(9)] TimeSpan Uptime
     )
     {
         public static readonly FsSystem None = new(0, 0, 0, 0, "", "", "", Instant.Epoch, TimeSpan.Zero);
@@ -108,66 +114,84 @@ public static partial class FstProtocol
     /// <param name="Host">The host name at which clients reach the data port.</param>
     /// <param name="Port">The HTTP data port.</param>
     /// <param name="Group">The group name, in the form `space.index`.</param>
-    public sealed record FsIdentity(
-        FsId Id,
-        string Uuid,
-        string Host,
-        int Port,
-        string Path,
-        string Space,
-        string Group,
-        string Geotag
+    [Wire("fs-identity")]
+    public sealed partial record FsIdentity(
+        [Field(1)] FsId Id,
+        [Field(2)] string Uuid,
+        [Field(3)] string Host,
+        [Field(4)] int Port,
+        [Field(5)] string Path,
+        [Field(6)] string Space,
+        [Field(7)] string Group,
+        [Field(8)] string Geotag
     )
     {
         /// <summary>The data port for <c>root://</c>, or 0 if there is none.</summary>
+        [Field(9)]
         public int RootPort { get; init; }
 
         /// <summary>Whether the data port transfers file contents only over TLS.</summary>
+        [Field(10)]
         internal bool IsEncrypted { get; init; }
 
         /// <summary>The name of the filesystem's node: the host and port of its data port.</summary>
         public string Node => $"{Host}:{Port.ToString(CultureInfo.InvariantCulture)}";
     }
 
-    public sealed record FsHealth(BootStatus Boot, Errno Error, string Text)
+    [Wire("fs-health")]
+    public sealed partial record FsHealth(
+        [Field(1, Signed = true)] BootStatus Boot,
+        [Field(2)] Errno Error,
+        [Field(3)] string Text
+    )
     {
         /// <summary>Whether the filesystem has been ordered to sweep for files left by earlier runs.</summary>
+        [Field(4)]
         public bool Swept { get; init; }
 
         /// <summary>Whether the disk may have lost copies and is being compared with the namespace.</summary>
+        [Field(5)]
         internal bool IsComparing { get; init; }
 
         /// <summary>Whether the sweep for files left by earlier runs has not finished yet.</summary>
+        [Field(6)]
         internal bool IsSweeping { get; init; }
 
+        [Field(7)]
         internal Suspicion Suspicion { get; init; }
 
         internal bool IsSuspect => Suspicion != Suspicion.None;
     }
 
     /// <summary>The space and inode usage as the OS reports it, and the number of replicas on the FST.</summary>
-    public sealed record FsUsage(
-        ulong Capacity,
-        ulong Free,
-        ulong Headroom,
-        ulong Inodes,
-        ulong InodesFree,
-        ulong Replicas
+    [Wire("fs-usage")]
+    public sealed partial record FsUsage(
+        [Field(1)] ulong Capacity,
+        [Field(2)] ulong Free,
+        [Field(3)] ulong Headroom,
+        [Field(4)] ulong Inodes,
+        [Field(5)] ulong InodesFree,
+        [Field(6)] ulong Replicas
     )
     {
         /// <summary>The replica faults found since the server started.</summary>
+        [Field(7, 8, 9)]
         public FsFaults Faults { get; init; }
 
         /// <summary>The number of replicas that lack block checksums because an older release stored them.</summary>
+        [Field(10)]
         public ulong Unsummed { get; init; }
 
         /// <summary>The number of used bytes in packs that belong to no file.</summary>
+        [Field(11)]
         internal ulong Dead { get; init; }
 
         /// <summary>The number of files that the running scan has checked, or null between passes.</summary>
+        [Field(12)]
         internal ulong? Scanned { get; init; }
 
         /// <summary>When the last complete scan ended, or null if none has.</summary>
+        [Field(13)]
         internal Instant? LastFullScan { get; init; }
 
         public ulong Used => Capacity - Math.Min(Free, Capacity);
@@ -181,28 +205,42 @@ public static partial class FstProtocol
     }
 
     /// <summary>The disk load (0 to 1), the rates in MB/s since the last report, and the open streams.</summary>
-    public sealed record FsLoad(double Disk, double ReadRate, double WriteRate, uint OpenForRead, uint OpenForWrite)
+    [Wire("fs-load")]
+    public sealed partial record FsLoad(
+        [Field(1)] double Disk,
+        [Field(2)] double ReadRate,
+        [Field(3)] double WriteRate,
+        [Field(4)] uint OpenForRead,
+        [Field(5)] uint OpenForWrite
+    )
     {
         public static readonly FsLoad Idle = new(0, 0, 0, 0, 0);
 
         /// <summary>The start time of the oldest open stream, or null if there is none.</summary>
+        [Field(6)]
         internal Instant? OldestTransfer { get; init; }
 
         /// <summary>The number of calls that the device has failed since the server started.</summary>
+        [Field(7)]
         internal ulong Errors { get; init; }
 
         /// <summary>The mean duration of the calls since the last report, without their time in the queue.</summary>
+        [Field(8)]
         internal TimeSpan Latency { get; init; }
 
         /// <summary>The mean number of concurrent calls since the last report.</summary>
+        [Field(9)]
         internal uint Running { get; init; }
 
+        [Field(10)]
         internal uint Queued { get; init; }
 
         /// <summary>The age of the oldest running call.</summary>
+        [Field(11)]
         internal TimeSpan OldestCall { get; init; }
 
         /// <summary>The duration of the last slow probe, or zero if there was none recently.</summary>
+        [Field(12)]
         internal TimeSpan SlowProbe { get; init; }
     }
 

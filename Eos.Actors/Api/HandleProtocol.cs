@@ -1,13 +1,11 @@
 using System.Collections.Immutable;
-using Eos.Gateway;
 using Eos.Kernel;
-using Eos.Wire;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Api;
 
-/// <summary>Defines and serializes the gateway requests about open files.</summary>
-internal static class HandleProtocol
+/// <summary>Defines the gateway requests about open files.</summary>
+internal static partial class HandleProtocol
 {
     /// <summary>A request that a data server sends on behalf of the client that has a file open.</summary>
     public interface IForHolder : IRequest
@@ -22,16 +20,25 @@ internal static class HandleProtocol
     /// </summary>
     /// <param name="Modified">The modification time of the changes to commit, or null to only read.</param>
     /// <param name="NewSize">The size of the new file to upload if the id does not exist, or null.</param>
-    public sealed record Reopen(Head Head, string Capability, FileId File, Instant? Modified, ulong? NewSize)
-        : IForHolder
+    [Message("gw.reopen")]
+    public sealed partial record Reopen(
+        Head Head,
+        [Field(2)] string Capability,
+        [Field(3)] FileId File,
+        [Field(4)] Instant? Modified,
+        [Field(5)] ulong? NewSize
+    ) : IForHolder
     {
         /// <summary>When the client disconnected, or null. Later writes by others then cause EEXIST.</summary>
+        [Field(6)]
         public Instant? GoneSince { get; init; }
 
         /// <summary>Whether a whole-file upload uses the open's filesystems, reusing the draft's space.</summary>
+        [Field(7)]
         public bool IsInPlace { get; init; }
 
         /// <inheritdoc cref="OpenUpdate.FirstOffset"/>
+        [Field(70)]
         public ulong FirstOffset { get; init; }
 
         string IRequest.Command => "Reopen";
@@ -43,7 +50,10 @@ internal static class HandleProtocol
     /// Reports that a file is still open. The directory extends a transfer's open, or records which filesystem has a
     /// draft's acknowledged length. Returns <see cref="Done"/>, or EPERM if the client may no longer commit.
     /// </summary>
-    public sealed record Renew(Head Head, string Capability, FileId File) : IForHolder, ILook
+    [Message("gw.renew")]
+    public sealed partial record Renew(Head Head, [Field(2)] string Capability, [Field(3)] FileId File)
+        : IForHolder,
+            ILook
     {
         string IRequest.Command => "RenewOpen";
 
@@ -57,9 +67,11 @@ internal static class HandleProtocol
         string Capability { get; }
     }
 
-    public sealed record UpdateHeld(Head Head, string Capability) : IByHolder
+    [Message("gw.update-held")]
+    public sealed partial record UpdateHeld(Head Head, [Field(2)] string Capability) : IByHolder
     {
         /// <inheritdoc cref="OpenUpdate.FirstOffset"/>
+        [Field(70)]
         public ulong FirstOffset { get; init; }
 
         string IRequest.Command => "OpenUpdate";
@@ -68,86 +80,15 @@ internal static class HandleProtocol
     }
 
     /// <param name="Excluded">The replicas to avoid.</param>
-    public sealed record ReadHeld(Head Head, string Capability, ImmutableArray<FsId> Excluded) : IByHolder, ILook
+    [Message("gw.read-held")]
+    public sealed partial record ReadHeld(
+        Head Head,
+        [Field(2)] string Capability,
+        [Field(3)] ImmutableArray<FsId> Excluded
+    ) : IByHolder, ILook
     {
         string IRequest.Command => "OpenRead";
 
         ImmutableArray<(string Key, string Text)> IRequest.Subject => [];
     }
-
-    public static IEnumerable<Manifest> Manifests =>
-        [
-            GatewayWire.Request<Reopen>(
-                "gw.reopen",
-                (m, w) =>
-                {
-                    w.Text(2, m.Capability);
-                    w.UInt(3, m.File.Value);
-                    w.Optional(4, (ulong?)m.Modified?.Nanoseconds);
-                    w.Optional(5, m.NewSize);
-                    w.Optional(6, (ulong?)m.GoneSince?.Nanoseconds);
-                    w.Flag(7, m.IsInPlace);
-                    w.UInt(70, m.FirstOffset);
-                },
-                r => new Reopen(
-                    GatewayWire.HeadOf(r),
-                    r.Text(2),
-                    new FileId(r.UInt(3)),
-                    r.Optional(4) is { } at ? new Instant((long)at) : null,
-                    r.Optional(5)
-                )
-                {
-                    GoneSince = r.Optional(6) is { } since ? new Instant((long)since) : null,
-                    IsInPlace = r.Flag(7),
-                    FirstOffset = r.UInt(70),
-                }
-            ),
-            GatewayWire.Request<Renew>(
-                "gw.renew",
-                (m, w) =>
-                {
-                    w.Text(2, m.Capability);
-                    w.UInt(3, m.File.Value);
-                },
-                r => new Renew(GatewayWire.HeadOf(r), r.Text(2), new FileId(r.UInt(3)))
-            ),
-            GatewayWire.Request<OpenUpdate>(
-                "gw.open-update",
-                (m, w) =>
-                {
-                    w.Text(2, m.Path);
-                    w.UInt(3, (ulong)m.Opening);
-                    w.Optional(30, (ulong?)m.Modified?.Nanoseconds);
-                    w.Flag(40, m.IsAppend);
-                    w.Flag(41, m.MaySync);
-                    w.UInt(70, m.FirstOffset);
-                },
-                r => new OpenUpdate(GatewayWire.HeadOf(r), r.Text(2))
-                {
-                    Opening = (Opening)r.UInt(3),
-                    Modified = MountProtocol.TimeOf(r, 30),
-                    IsAppend = r.Flag(40),
-                    MaySync = r.Flag(41),
-                    FirstOffset = r.UInt(70),
-                }
-            ),
-            GatewayWire.Request<UpdateHeld>(
-                "gw.update-held",
-                (m, w) =>
-                {
-                    w.Text(2, m.Capability);
-                    w.UInt(70, m.FirstOffset);
-                },
-                r => new UpdateHeld(GatewayWire.HeadOf(r), r.Text(2)) { FirstOffset = r.UInt(70) }
-            ),
-            GatewayWire.Request<ReadHeld>(
-                "gw.read-held",
-                (m, w) =>
-                {
-                    w.Text(2, m.Capability);
-                    w.Filesystems(3, m.Excluded);
-                },
-                r => new ReadHeld(GatewayWire.HeadOf(r), r.Text(2), r.Filesystems(3))
-            ),
-        ];
 }

@@ -24,7 +24,7 @@ namespace Eos.Fst;
 /// Deletion orders are persisted before anything is deleted, and kept until the directory has recorded the deletion.
 /// </para>
 /// </summary>
-public static class FilesystemProtocol
+public static partial class FilesystemProtocol
 {
     // Messages from data endpoints.
 
@@ -249,17 +249,22 @@ public static class FilesystemProtocol
 
     /// <summary>The mount was labeled. From now on, a mount without that label is not this filesystem.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record Labelled(FsId Fs, string Uuid) : IEvent;
+    [Message("fs.e.labelled")]
+    public sealed partial record Labelled([Field(1)] FsId Fs, [Field(2)] string Uuid) : IEvent;
 
     /// <summary>A master with this fencing token requested a sweep.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record MasterObeyed(ulong Token) : IEvent;
+    [Message("fs.e.master-obeyed")]
+    public sealed partial record MasterObeyed([Field(1)] ulong Token) : IEvent;
 
     /// <summary>A directory requested the deletion of these replicas.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record DropsOrdered(DirectoryId Directory, ImmutableArray<FileId> Files) : IEvent;
+    [Message("fs.e.drops-ordered")]
+    public sealed partial record DropsOrdered([Field(1)] DirectoryId Directory, [Field(2)] ImmutableArray<FileId> Files)
+        : IEvent;
 
     /// <summary>These replicas were deleted, and the directory has acknowledged it.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record DropsEnded(ImmutableArray<FileId> Files) : IEvent;
+    [Message("fs.e.drops-ended")]
+    public sealed partial record DropsEnded([Field(1)] ImmutableArray<FileId> Files) : IEvent;
 }

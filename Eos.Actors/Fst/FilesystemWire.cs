@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.ComponentModel;
 using Eos.Kernel;
 using Eos.Wire;
-using static Eos.Fst.FilesystemProtocol;
 
 namespace Eos.Fst;
 
@@ -22,34 +21,7 @@ public static class FilesystemWire
 
     public static IEnumerable<Manifest> Manifests =>
         [
-            Manifest.Create<Labelled>(
-                "fs.e.labelled",
-                (e, w) =>
-                {
-                    w.UInt(1, e.Fs.Value);
-                    w.Text(2, e.Uuid);
-                },
-                r => new Labelled(new FsId(r.UInt32(1)), r.Text(2))
-            ),
-            Manifest.Create<MasterObeyed>(
-                "fs.e.master-obeyed",
-                (e, w) => w.UInt(1, e.Token),
-                r => new MasterObeyed(r.UInt(1))
-            ),
-            Manifest.Create<DropsOrdered>(
-                "fs.e.drops-ordered",
-                (e, w) =>
-                {
-                    w.UInt(1, e.Directory.Value);
-                    w.Files(2, e.Files);
-                },
-                r => new DropsOrdered(new DirectoryId(r.UInt(1)), r.Files(2))
-            ),
-            Manifest.Create<DropsEnded>(
-                "fs.e.drops-ended",
-                (e, w) => w.Files(1, e.Files),
-                r => new DropsEnded(r.Files(1))
-            ),
+            .. FilesystemProtocol.Manifests,
             Manifest.Create<FilesystemMemory>(
                 "fs.snapshot",
                 (m, w) =>

@@ -26,30 +26,40 @@ public static partial class FstProtocol
 
     /// <summary>Commits a complete upload. Accepted once, and only for the name's current open.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record CommitFile(
+    [Message("fst.commit")]
+    public sealed partial record CommitFile(
         DirectoryId Directory,
-        OpId Op,
-        OpenId Open,
-        FileId File,
-        ulong Size,
-        Checksum Checksum,
-        ImmutableArray<FsId> Locations,
-        Instant Modified
+        [Field(2)] OpId Op,
+        [Field(3)] OpenId Open,
+        [Field(4)] FileId File,
+        [Field(5)] ulong Size,
+        [Field(6)] Checksum Checksum,
+        [Field(7)] ImmutableArray<FsId> Locations,
+        [Field(8)] Instant Modified
     ) : IForDirectory
     {
         /// <summary>Whether this is an in-place update, which keeps the file's id.</summary>
+        [Field(9)]
         public bool IsUpdate { get; init; }
 
         /// <summary>For an update, the client's next open, which changes the data that this open wrote.</summary>
+        [Field(10)]
         public OpenId? Next { get; init; }
 
         /// <summary>The directory's receipt for an open that it had not stored yet. Empty for a stored open.</summary>
+        [Field(11)]
         internal string Receipt { get; init; } = "";
     }
 
     /// <summary>Aborts the open of a failed upload. The directory entry stays unchanged.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record AbandonOpen(DirectoryId Directory, OpId Op, OpenId Open, FileId File) : IForDirectory;
+    [Message("fst.abandon")]
+    public sealed partial record AbandonOpen(
+        DirectoryId Directory,
+        [Field(2)] OpId Op,
+        [Field(3)] OpenId Open,
+        [Field(4)] FileId File
+    ) : IForDirectory;
 
     /// <summary>
     /// Adds or confirms the filesystem as a location after it has restored a replica. Accepted only for the file's
@@ -58,21 +68,24 @@ public static partial class FstProtocol
     /// <param name="Name">The file's last known name, for a fast lookup.</param>
     /// <param name="Replaces">A lost location to remove from the file.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record AttachReplica(
+    [Message("fst.attach")]
+    public sealed partial record AttachReplica(
         DirectoryId Directory,
-        OpId Op,
-        Held Replica,
-        FsId Fs,
-        ulong Size,
-        Checksum Checksum,
-        string Name,
-        FsId? Replaces
+        [Field(2)] OpId Op,
+        [Field(3)] Held Replica,
+        [Field(4)] FsId Fs,
+        [Field(5)] ulong Size,
+        [Field(6)] Checksum Checksum,
+        [Field(7)] string Name,
+        [Field(8)] FsId? Replaces
     ) : IForDirectory
     {
         /// <summary>For background work: EAGAIN if the locations changed, EBUSY during an update.</summary>
+        [Field(9)]
         internal PlaceCondition? Condition { get; init; }
 
         /// <summary>The file's last known count of replica deletions. Null if sent by an older release.</summary>
+        [Field(10)]
         internal ulong? Drops { get; init; }
     }
 
@@ -83,70 +96,96 @@ public static partial class FstProtocol
     /// <param name="Size">The new size, or null to keep it.</param>
     /// <param name="Checksum">The new checksum, or null to keep it.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record CorrectFile(
+    [Message("fst.correct")]
+    public sealed partial record CorrectFile(
         DirectoryId Directory,
-        OpId Op,
-        Held Replica,
-        FsId Fs,
-        string Name,
-        ulong? Size,
-        Checksum? Checksum
+        [Field(2)] OpId Op,
+        [Field(3)] Held Replica,
+        [Field(4)] FsId Fs,
+        [Field(5)] string Name,
+        [Field(6)] ulong? Size,
+        [Field(7)] Checksum? Checksum
     ) : IForDirectory;
 
     /// <summary>Reports that these replicas were deleted, so that the directory can stop tracking them.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record ReplicaDropped(DirectoryId Directory, OpId Op, FsId Fs, ImmutableArray<FileId> Files)
-        : IForDirectory;
+    [Message("fst.dropped")]
+    public sealed partial record ReplicaDropped(
+        DirectoryId Directory,
+        [Field(2)] OpId Op,
+        [Field(3)] FsId Fs,
+        [Field(4)] ImmutableArray<FileId> Files
+    ) : IForDirectory;
 
     // Queries to a directory.
 
     /// <summary>Queries whether to keep these replicas, at most 1,000. <see cref="Asked"/> is the query's id.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record WhoOwns(DirectoryId Directory, OpId Asked, FsId Fs, ImmutableArray<Held> Replicas)
-        : IForDirectory
+    [Message("fst.who-owns")]
+    public sealed partial record WhoOwns(
+        DirectoryId Directory,
+        [Field(2)] OpId Asked,
+        [Field(3)] FsId Fs,
+        [Field(4)] ImmutableArray<Held> Replicas
+    ) : IForDirectory
     {
         /// <summary>
         /// Whether the single replica will be overwritten if unknown, which voids its attach requests in flight.
         /// </summary>
+        [Field(6)]
         internal bool IsBeforeOverwrite { get; init; }
     }
 
     /// <summary>Identifies a replica found on disk, complete or not.</summary>
-    public readonly record struct Held(FileId File, OpenId Open)
+    [Wire("held")]
+    public readonly partial record struct Held([Field(1)] FileId File, [Field(2)] OpenId Open)
     {
         /// <summary>
         /// Whether this is an update or a layout conversion, which is valid only if the directory accepted it.
         /// </summary>
+        [Field(3)]
         public bool IsUpdate { get; init; }
     }
 
     // Responses from a directory.
 
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record Committed(OpId Op, FileId File);
+    [Message("fst.committed")]
+    public sealed partial record Committed([Field(1)] OpId Op, [Field(2)] FileId File);
 
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record CommitRefused(OpId Op, Errno Why, string Text);
+    [Message("fst.commit-refused")]
+    public sealed partial record CommitRefused([Field(1)] OpId Op, [Field(2)] Errno Why, [Field(3)] string Text);
 
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record CommitUnknown(OpId Op)
+    [Message("fst.commit-unknown")]
+    public sealed partial record CommitUnknown([Field(1)] OpId Op)
     {
         /// <summary>For an attach request, the deletion count to retry with if the data still exists.</summary>
+        [Field(2)]
         internal ulong? Drops { get; init; }
     }
 
     /// <summary>The response to <see cref="AbandonOpen"/> and <see cref="ReplicaDropped"/>.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record Noted(OpId Op);
+    [Message("fst.noted")]
+    public sealed partial record Noted([Field(1)] OpId Op);
 
     /// <summary>The response to <see cref="WhoOwns"/>, with verdicts in the order of the query.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record Owned(OpId Asked, DirectoryId Directory, ImmutableArray<Ownership> Verdicts)
+    [Message("fst.owned")]
+    public sealed partial record Owned(
+        [Field(1)] OpId Asked,
+        [Field(2)] DirectoryId Directory,
+        [Field(3)] ImmutableArray<Ownership> Verdicts
+    )
     {
         /// <summary>Whether the directory may be outdated, so that a sweep must retry instead of deleting.</summary>
+        [Field(4)]
         internal bool IsDeletionPaused { get; init; }
 
         /// <summary>Whether the metadata was restored, so that an unknown upload may have been acknowledged.</summary>
+        [Field(5)]
         internal bool IsAfterRestore { get; init; }
     }
 
@@ -181,21 +220,26 @@ public static partial class FstProtocol
     [EditorBrowsable(EditorBrowsableState.Never)]
     public interface IOrder
     {
+        [Field(1)]
         FsId Fs { get; }
     }
 
     /// <summary>Starts the sweep, once per run. <paramref name="Token"/> is the master's fencing token.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record OrderSweep(FsId Fs, ulong Token) : IOrder;
+    [Message("fst.sweep")]
+    public sealed partial record OrderSweep(FsId Fs, [Field(2)] ulong Token) : IOrder;
 
     /// <summary>Checks the mount and its label again.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record OrderBoot(FsId Fs) : IOrder
+    [Message("fst.boot")]
+    public sealed partial record OrderBoot(FsId Fs) : IOrder
     {
         /// <summary>Whether to also check all files on the disk, as at startup.</summary>
+        [Field(2)]
         public bool Sweeps { get; init; }
 
         /// <summary>Whether the disk was replaced, so that an empty mount receives the filesystem's label.</summary>
+        [Field(3)]
         internal bool Relabels { get; init; }
     }
 
@@ -204,9 +248,12 @@ public static partial class FstProtocol
     /// is responsible for retries.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record RestoreReplica(FsId Fs, string Capability, FsId? Replaces) : IOrder
+    [Message("fst.restore")]
+    public sealed partial record RestoreReplica(FsId Fs, [Field(2)] string Capability, [Field(3)] FsId? Replaces)
+        : IOrder
     {
         /// <summary>The zero-based index among the missing stripes, when several are requested at once.</summary>
+        [Field(4)]
         public uint Ordinal { get; init; }
     }
 
@@ -215,23 +262,32 @@ public static partial class FstProtocol
     /// capability. The sender is responsible for retries.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record ConvertFile(FsId Fs, string Source, string Target) : IOrder;
+    [Message("fst.convert")]
+    public sealed partial record ConvertFile(FsId Fs, [Field(2)] string Source, [Field(3)] string Target) : IOrder;
 
     /// <summary>
     /// Verifies a replica against the read capability, and repairs a bad one from the other locations.
     /// </summary>
     /// <param name="Whole">True to read all data; false to check only that it exists.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record VerifyReplica(FsId Fs, string Capability, bool Whole) : IOrder
+    [Message("fst.verify")]
+    public sealed partial record VerifyReplica(FsId Fs, [Field(2)] string Capability, [Field(3)] bool Whole) : IOrder
     {
         /// <summary>The metadata to correct from the data found. If any is set, nothing is repaired.</summary>
+        [Field(4)]
         public Correction Corrects { get; init; }
 
         /// <summary>The max read rate in bytes per second, or 0 for unlimited.</summary>
+        [Field(5)]
         public ulong Rate { get; init; }
     }
 
     /// <summary>Deletes replicas and replies <see cref="ReplicaDropped"/>. Unknown files count as deleted.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record DropReplicas(FsId Fs, DirectoryId Directory, ImmutableArray<FileId> Files) : IOrder;
+    [Message("fst.drop")]
+    public sealed partial record DropReplicas(
+        FsId Fs,
+        [Field(2)] DirectoryId Directory,
+        [Field(3)] ImmutableArray<FileId> Files
+    ) : IOrder;
 }

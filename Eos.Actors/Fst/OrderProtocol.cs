@@ -61,44 +61,61 @@ internal enum CopyFault
 /// does not start the work again.
 /// </summary>
 /// <param name="Capability">A read capability that lists all sources of the file.</param>
-internal sealed record ReplicaOrder(FsId Fs, OpId Id, OrderKind Kind, FileId File, string Capability)
-    : FstProtocol.IOrder
+[Message("fst.order")]
+internal sealed partial record ReplicaOrder(
+    FsId Fs,
+    [Field(2)] OpId Id,
+    [Field(3)] OrderKind Kind,
+    [Field(4)] FileId File,
+    [Field(5)] string Capability
+) : FstProtocol.IOrder
 {
     /// <summary>The master's fencing token; older tokens are rejected. 0 if sent by an admin command.</summary>
+    [Field(6)]
     public ulong Token { get; init; }
 
     /// <summary>The work is canceled if the command is not repeated within this time. Zero means never.</summary>
+    [Field(7)]
     public TimeSpan Lease { get; init; }
 
     /// <summary>For a copy, the location that it replaces.</summary>
+    [Field(8)]
     public FsId? Replaces { get; init; }
 
     /// <summary>The zero-based index among the missing stripes, when several are requested at once.</summary>
+    [Field(9)]
     public uint Ordinal { get; init; }
 
     /// <summary>For a copy, the condition under which the directory accepts it.</summary>
+    [Field(10)]
     public PlaceCondition? Condition { get; init; }
 
     /// <summary>The write capability of a conversion, or one line per stripe for a rebuild.</summary>
+    [Field(11)]
     public string Target { get; init; } = "";
 
     /// <summary>For a list, the max number of records.</summary>
+    [Field(14)]
     public uint Limit { get; init; }
 
     /// <summary>For a check or verification, whether the filesystem starts to repair a bad copy.</summary>
+    [Field(15)]
     public bool IsRepair { get; init; }
 
     /// <summary>For a verification, the max read rate in bytes per second, or 0 for unlimited.</summary>
+    [Field(16)]
     public ulong Rate { get; init; }
 
     /// <summary>For a verification, the metadata to correct from the data found.</summary>
+    [Field(17)]
     public FstProtocol.Correction Corrects { get; init; }
 }
 
 /// <summary>The condition under which a directory lets background work change a file's locations.</summary>
 /// <param name="Places">The exact locations that the file must still have, so that no job applies twice.</param>
 /// <param name="YieldFor">An update that started less than this long ago takes priority.</param>
-internal sealed record PlaceCondition(ImmutableArray<FsId> Places, TimeSpan YieldFor)
+[Wire("place-condition")]
+internal sealed partial record PlaceCondition([Field(1)] ImmutableArray<FsId> Places, [Field(2)] TimeSpan YieldFor)
 {
     public bool Equals(PlaceCondition? other) =>
         other is not null && YieldFor == other.YieldFor && Places.SequenceEqual(other.Places);
@@ -108,26 +125,40 @@ internal sealed record PlaceCondition(ImmutableArray<FsId> Places, TimeSpan Yiel
 
 /// <summary>The response to a <see cref="ReplicaOrder"/>.</summary>
 /// <param name="Why">The errno, or <c>None</c> on success. Finding a bad copy is not an error.</param>
-internal sealed record OrderResult(FsId Fs, OpId Id, FileId File, Errno Why, string Text)
+[Message("fst.order-result")]
+internal sealed partial record OrderResult(
+    [Field(1)] FsId Fs,
+    [Field(2)] OpId Id,
+    [Field(3)] FileId File,
+    [Field(4)] Errno Why,
+    [Field(5)] string Text
+)
 {
     /// <summary>Whether this only acknowledges the command, and the result is still to come.</summary>
+    [Field(6)]
     public bool IsPending { get; init; }
 
+    [Field(7)]
     public CopyFault Fault { get; init; }
 
     /// <summary>The index of the stripe found, or null for a replica or missing data.</summary>
+    [Field(8)]
     public int? Stripe { get; init; }
 
     /// <summary>The length of the data found, in bytes.</summary>
+    [Field(9)]
     public ulong Length { get; init; }
 
     /// <summary>The bytes of the length that are holes, for which a copy needs no space. 0 from older nodes.</summary>
+    [Field(14)]
     public ulong HoleBytes { get; init; }
 
     /// <summary>For a list, the records, without block checksums.</summary>
+    [Field(12, As = nameof(ReplicaRecordWire.Codec))]
     public ImmutableArray<ReplicaRecord> Listed { get; init; } = [];
 
     /// <summary>For a list, the total replica count, including those being written. 0 from older nodes.</summary>
+    [Field(13)]
     public ulong Replicas { get; init; }
 
     public bool IsDone => Why == Errno.None && !IsPending;

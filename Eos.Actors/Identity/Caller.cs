@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
 using Eos.Kernel;
+using Eos.Wire;
 
 namespace Eos.Identity;
 
@@ -9,7 +10,8 @@ namespace Eos.Identity;
 /// request.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Caller(uint Uid, uint Gid)
+[Wire("caller")]
+public sealed partial record Caller([Field(1)] uint Uid, [Field(2)] uint Gid)
 {
     /// <summary>The uid of the administrator. Members of <see cref="AdminGroup"/> are administrators too.</summary>
     public const uint AdminUser = 3;
@@ -21,60 +23,78 @@ public sealed record Caller(uint Uid, uint Gid)
     public static readonly Caller Root = new(0, 0);
 
     /// <summary>The supplementary groups, in addition to <see cref="Gid"/>.</summary>
+    [Field(4)]
     public ImmutableArray<uint> Gids { get; init; } = [];
 
     /// <summary>Whether the caller may act as other users. Never true for the bearer of a token.</summary>
+    [Field(5)]
     public bool IsSudoer { get; init; }
 
     /// <summary>The group names that <c>egroup:</c> rules are matched with.</summary>
+    [Field(6, As = nameof(CallerWire.NameShape))]
     public ImmutableArray<string> Groups { get; init; } = [];
 
     /// <summary>The key that <c>k:</c> rules are matched with, or empty if there is none.</summary>
+    [Field(7)]
     public string Key { get; init; } = "";
 
     /// <summary>The application name that the caller reports.</summary>
+    [Field(8)]
     public string App { get; init; } = "";
 
     /// <summary>The authentication method and name, such as <c>sss:ann</c>, or empty if unauthenticated.</summary>
+    [Field(10)]
     public string Auth { get; init; } = "";
 
     /// <summary>
     /// The permission attributes set on spaces. They are the same for all callers, and are sent along because
     /// directories have no access to the configuration.
     /// </summary>
+    [Field(13)]
     public ImmutableArray<SpaceRule> SpaceRules { get; init; } = [];
 
     /// <summary>The attributes of linked directories, sent along because directories do not query each other.</summary>
+    [Field(14)]
     public ImmutableArray<LinkedAttribute> Links { get; init; } = [];
 
     /// <summary>The rights from a token, which replace all other rights, or null if there is no token.</summary>
+    [Field(9)]
     public TokenGrant? Token { get; init; }
 
     /// <summary>The request time in Unix seconds, without which a directory of format 5 ignores locks.</summary>
+    [Field(15, Signed = false)]
     internal long AsksAt { get; init; }
 
     /// <summary>Whether <see cref="AsksAt"/> is unreliable. Only directories of format 5 read it.</summary>
+    [Field(20)]
     internal bool IsExpiryPaused { get; init; }
 
     /// <summary>The space-separated ids of the WebDAV locks that the request presents.</summary>
+    [Field(16)]
     internal string LockIds { get; init; } = "";
 
     /// <summary>Whether the caller's protocol cannot give a file a mode, as with WebDAV.</summary>
+    [Field(28)]
     internal bool HasNoModes { get; init; }
 
     /// <summary>The caller's rights in the version directory that the request targets, or null if none.</summary>
+    [Field(21)]
     internal VersionAccess? Versions { get; init; }
 
     /// <summary>The file reached by a hard link in a directory that the caller cannot access, or null.</summary>
+    [Field(23, 24, As = nameof(LinkedField))]
     internal LinkedFile? Linked { get; init; }
 
     /// <summary>Whether the rights come from a bucket grant or policy, which excludes owner-only files.</summary>
+    [Field(22)]
     internal bool IsLent { get; init; }
 
     /// <summary>The S3 grant by which another user has this caller's permissions, or null.</summary>
+    [Field(25, 26, As = nameof(GrantField))]
     internal S3Grant? Grant { get; init; }
 
     /// <summary>The shares that apply in the directories that the request has resolved.</summary>
+    [Field(27)]
     internal ImmutableArray<ShareScope> Shares { get; init; } = [];
 
     /// <summary>Whether the caller is root. Like all roles, it does not apply to a token bearer or grantee.</summary>
@@ -104,6 +124,24 @@ public sealed record Caller(uint Uid, uint Gid)
             SpaceRules = SpaceRules,
             Links = Links,
         };
+
+    private static void LinkedField(FieldWriter w, int home, int file, LinkedFile? value)
+    {
+        w.UInt(home, value?.Home.Value ?? 0);
+        w.UInt(file, value?.File.Value ?? 0);
+    }
+
+    private static LinkedFile? LinkedField(FieldReader r, int home, int file) =>
+        r.UInt(file) == 0 ? null : new(new(r.UInt(home)), new(r.UInt(file)));
+
+    private static void GrantField(FieldWriter w, int grantee, int readOnly, S3Grant? value)
+    {
+        w.Optional(grantee, value?.Grantee);
+        w.Flag(readOnly, value?.IsReadOnly ?? false);
+    }
+
+    private static S3Grant? GrantField(FieldReader r, int grantee, int readOnly) =>
+        r.Optional(grantee) is { } uid ? new(checked((uint)uid), r.Flag(readOnly)) : null;
 }
 
 /// <summary>The permission that a bucket policy or an S3 ACL gives a user for one request.</summary>
@@ -113,7 +151,12 @@ internal sealed record S3Grant(uint Grantee, bool IsReadOnly);
 internal sealed record LinkedFile(DirectoryId Home, FileId File);
 
 /// <summary>Carries a file's permissions to its version directory, which does not store them.</summary>
-internal sealed record VersionAccess(DirectoryId Directory, bool MayRead, bool MayRemove);
+[Wire("version-access")]
+internal sealed partial record VersionAccess(
+    [Field(1)] DirectoryId Directory,
+    [Field(2)] bool MayRead,
+    [Field(3)] bool MayRemove
+);
 
 /// <summary>The rights that a token grants, and the paths that they apply to.</summary>
 /// <param name="Permission">The flags of one ACL rule, such as <c>rwx</c>.</param>
@@ -123,15 +166,22 @@ internal sealed record VersionAccess(DirectoryId Directory, bool MayRead, bool M
 /// </param>
 /// <param name="Tree">Whether everything below the paths is included.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TokenGrant(string Permission, ImmutableArray<string> Paths, bool Tree)
+[Wire("token-grant")]
+public sealed partial record TokenGrant(
+    [Field(1)] string Permission,
+    [Field(2, As = nameof(CallerWire.NameShape))] ImmutableArray<string> Paths,
+    [Field(3)] bool Tree
+)
 {
     /// <summary>The issuing user, whose own rights limit the token, or null if root issued it.</summary>
+    [Field(4)]
     public TokenIssuer? Issuer { get; init; }
 
     /// <summary>
     /// The user for whose directory root issued the token, or null. This user can move other users' directories there,
     /// so in those the token is limited to this user's rights.
     /// </summary>
+    [Field(5)]
     internal TokenIssuer? DirectoryOwner { get; init; }
 
     /// <summary>Returns the user whose rights limit the token in a directory of <c>owner</c>, or null.</summary>
@@ -146,4 +196,10 @@ public sealed record TokenGrant(string Permission, ImmutableArray<string> Paths,
 
 /// <summary>The user who issued a token, with the same group information as a <see cref="Caller"/>.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TokenIssuer(uint Uid, uint Gid, ImmutableArray<uint> Gids, ImmutableArray<string> Groups);
+[Wire("token-issuer")]
+public sealed partial record TokenIssuer(
+    [Field(1)] uint Uid,
+    [Field(2)] uint Gid,
+    [Field(3)] ImmutableArray<uint> Gids,
+    [Field(4, As = nameof(CallerWire.NameShape))] ImmutableArray<string> Groups
+);

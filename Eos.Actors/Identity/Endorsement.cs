@@ -4,7 +4,8 @@ namespace Eos.Identity;
 
 /// <summary>A caller's attributes that a third party has signed and an endpoint has verified.</summary>
 /// <param name="Groups">The VOMS attributes or the token's groups, one per line, in their original order.</param>
-internal sealed record Endorsement(string Groups)
+[Wire("endorsement")]
+internal sealed partial record Endorsement([Field(1)] string Groups)
 {
     /// <summary>The scopes of the WLCG token profile and of SciTokens.</summary>
     private static readonly Dictionary<string, Activities> Known = new()
@@ -23,12 +24,15 @@ internal sealed record Endorsement(string Groups)
     private const Activities Modifying = Creating | Activities.Delete | Activities.UpdateMetadata;
 
     /// <summary>The URL of the token's issuer, or empty if the groups come from VOMS.</summary>
+    [Field(2)]
     public string Issuer { get; init; } = "";
 
     /// <summary>The base directory for the paths in the issuer's scopes.</summary>
+    [Field(3)]
     public string Directory { get; init; } = "";
 
     /// <summary>The token's <c>scope</c> claim, a space-separated list.</summary>
+    [Field(4)]
     public string Scope { get; init; } = "";
 
     private IEnumerable<string> GroupNames => Groups.Split('\n', StringSplitOptions.RemoveEmptyEntries);

@@ -1,4 +1,6 @@
 using System.ComponentModel;
+using Eos.Kernel;
+using Eos.Wire;
 
 namespace Eos.Identity;
 
@@ -6,4 +8,14 @@ namespace Eos.Identity;
 /// <param name="Link">The path of the linked directory, as written in the link.</param>
 /// <param name="Key">The attribute name. An empty key only marks the link as resolved.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LinkedAttribute(string Link, string Key, string Value);
+[Wire("linked-attribute")]
+public sealed partial record LinkedAttribute(
+    [Field(1)] string Link,
+    [Field(2)] string Key,
+    [Field(3, As = nameof(LinkedAttribute.ValueField))] string Value
+)
+{
+    private static void ValueField(FieldWriter w, int field, string value) => w.Text(field, value);
+
+    private static string ValueField(FieldReader r, int field) => r.SharedText(field);
+}

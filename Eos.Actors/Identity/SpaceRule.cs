@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Eos.Kernel;
 
 namespace Eos.Identity;
 
@@ -8,4 +9,5 @@ namespace Eos.Identity;
 /// </summary>
 /// <param name="Space">The space, or empty for directories that name no space.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SpaceRule(string Space, string Key, string Value);
+[Wire("space-rule")]
+public sealed partial record SpaceRule([Field(1)] string Space, [Field(2)] string Key, [Field(3)] string Value);

@@ -15,9 +15,18 @@ namespace Eos.Identity;
 /// <param name="Host">The caller's host.</param>
 /// <param name="Expires">The time from which the ticket is invalid.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Ticket(Proof Proof, uint Uid, uint Gid, string Name, string Host, Instant Expires)
+[Wire("ticket")]
+public sealed partial record Ticket(
+    [Field(1)] Proof Proof,
+    [Field(2)] uint Uid,
+    [Field(3)] uint Gid,
+    [Field(4)] string Name,
+    [Field(5)] string Host,
+    [Field(6)] Instant Expires
+)
 {
     /// <summary>The attributes asserted by VOMS or a token issuer, or null if there are none.</summary>
+    [Field(7)]
     internal Endorsement? Endorsement { get; init; }
 }
 
@@ -52,41 +61,6 @@ public static class SignedTicket
     /// <summary>Caches the derived keys, because every request with a ticket needs one.</summary>
     private static readonly System.Runtime.CompilerServices.ConditionalWeakTable<CapabilityKey, byte[]> Secrets = [];
 
-    private static readonly Shape<Endorsement> EndorsementCodec = new(
-        "endorsement",
-        (v, w) =>
-        {
-            w.Text(1, v.Groups);
-            w.Text(2, v.Issuer);
-            w.Text(3, v.Directory);
-            w.Text(4, v.Scope);
-        },
-        r => new Endorsement(r.Text(1))
-        {
-            Issuer = r.Text(2),
-            Directory = r.Text(3),
-            Scope = r.Text(4),
-        }
-    );
-
-    private static readonly Shape<Ticket> BodyCodec = new(
-        "ticket",
-        (v, w) =>
-        {
-            w.UInt(1, (ulong)v.Proof);
-            w.UInt(2, v.Uid);
-            w.UInt(3, v.Gid);
-            w.Text(4, v.Name);
-            w.Text(5, v.Host);
-            w.At(6, v.Expires);
-            w.Part(7, EndorsementCodec, v.Endorsement);
-        },
-        r => new Ticket((Proof)r.UInt(1), r.UInt32(2), r.UInt32(3), r.Text(4), r.Text(5), r.At(6))
-        {
-            Endorsement = r.OptionalPart(7, EndorsementCodec),
-        }
-    );
-
     private static readonly Shape<(ReadOnlyMemory<byte> Body, ReadOnlyMemory<byte> Mac)> EnvelopeCodec = new(
         "signed-ticket",
         (v, w) =>
@@ -103,7 +77,7 @@ public static class SignedTicket
 
     public static string Sign(Ticket ticket, ReadOnlySpan<byte> key)
     {
-        var body = BodyCodec.Encode(ticket);
+        var body = Ticket.Codec.Encode(ticket);
         return Base64Url.EncodeToString(EnvelopeCodec.Encode((body, Hmac.Sha256(key, body))));
     }
 
@@ -116,7 +90,7 @@ public static class SignedTicket
             var (body, mac) = EnvelopeCodec.Decode(Base64Url.DecodeFromChars(text));
             if (!CryptographicOperations.FixedTimeEquals(Hmac.Sha256(key, body.Span), mac.Span))
                 return Reject(Errno.NotPermitted, "the ticket has a bad signature");
-            var ticket = BodyCodec.Decode(body);
+            var ticket = Ticket.Codec.Decode(body);
             return ticket.Expires <= now ? Reject(Errno.KeyExpired, Expired) : new TicketCheck(ticket, null);
         }
         catch (InvalidDataException)

@@ -11,7 +11,7 @@ namespace Eos.Instance;
 /// other of changes, and also poll because notifications may be lost.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public static class InstanceProtocol
+public static partial class InstanceProtocol
 {
     /// <summary>The name of the <c>InstanceActor</c> on each node.</summary>
     public const string Name = "instance";
@@ -69,5 +69,6 @@ public static class InstanceProtocol
     // Messages between nodes.
 
     /// <summary>Notifies other nodes of a new configuration version, so that they read it.</summary>
-    public sealed record Wake(ulong Version);
+    [Message("instance.wake")]
+    public sealed partial record Wake([Field(1)] ulong Version);
 }

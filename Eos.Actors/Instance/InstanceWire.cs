@@ -7,12 +7,5 @@ namespace Eos.Instance;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class InstanceWire
 {
-    public static IEnumerable<Manifest> Manifests =>
-        [
-            Manifest.Create<InstanceProtocol.Wake>(
-                "instance.wake",
-                (m, w) => w.UInt(1, m.Version),
-                r => new InstanceProtocol.Wake(r.UInt(1))
-            ),
-        ];
+    public static IEnumerable<Manifest> Manifests => InstanceProtocol.Manifests;
 }

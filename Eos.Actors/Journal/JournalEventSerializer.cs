@@ -39,7 +39,7 @@ internal sealed class JournalEventSerializer(ExtendedActorSystem system, long ma
 
     public Persistent Read(string id, JournalEvent e)
     {
-        var stored = JournalWire.Stored.Decode(e.Bytes);
+        var stored = StoredEvent.Codec.Decode(e.Bytes);
         var payload = system.Serialization.Deserialize(
             stored.Payload.ToArray(),
             stored.SerializerId,
@@ -59,7 +59,7 @@ internal sealed class JournalEventSerializer(ExtendedActorSystem system, long ma
     {
         var payload = e.Payload is Indexed indexed ? indexed.Event : e.Payload;
         var serializer = system.Serialization.FindSerializerFor(payload);
-        return JournalWire.Stored.Encode(
+        return StoredEvent.Codec.Encode(
             new StoredEvent(
                 serializer.ToBinary(payload),
                 serializer.Identifier,

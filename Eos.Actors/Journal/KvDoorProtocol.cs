@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
+using Eos.Kernel;
 
 namespace Eos.Journal;
 
@@ -9,23 +10,39 @@ namespace Eos.Journal;
 /// entry keeps its sequence number.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public static class KvDoorProtocol
+public static partial class KvDoorProtocol
 {
     /// <summary>A batch of requests, in order.</summary>
-    public sealed record Requests(ImmutableArray<Item> Entries, ImmutableArray<Item> Questions);
+    [Message("kv.requests")]
+    public sealed partial record Requests(
+        [Field(1)] ImmutableArray<Item> Entries,
+        [Field(2)] ImmutableArray<Item> Questions
+    );
 
     /// <summary>A batch of responses, sent to the sender of the requests.</summary>
-    public sealed record Answers(ImmutableArray<Fate> Entries, ImmutableArray<Fate> Questions);
+    [Message("kv.answers")]
+    public sealed partial record Answers(
+        [Field(1)] ImmutableArray<Fate> Entries,
+        [Field(2)] ImmutableArray<Fate> Questions
+    );
 
     /// <param name="Number">The client's sequence number, which the response echoes.</param>
     /// <param name="Bytes">The entry or query, encoded for the state machine.</param>
-    public sealed record Item(ulong Number, ReadOnlyMemory<byte> Bytes);
+    [Wire("kv-request")]
+    public sealed partial record Item([Field(1)] ulong Number, [Field(2)] ReadOnlyMemory<byte> Bytes);
 
     /// <param name="Answer">The encoded response, for <see cref="FateKind.Done"/>.</param>
     /// <param name="Leader">
     /// For <see cref="FateKind.Refused"/>, the member to try next, or empty if it is unknown.
     /// </param>
-    public sealed record Fate(ulong Number, FateKind Kind, ReadOnlyMemory<byte> Answer, string Leader, string Why);
+    [Wire("kv-fate")]
+    public sealed partial record Fate(
+        [Field(1)] ulong Number,
+        [Field(2, Is32Bit = true)] FateKind Kind,
+        [Field(3)] ReadOnlyMemory<byte> Answer,
+        [Field(4)] string Leader,
+        [Field(5)] string Why
+    );
 
     /// <summary>Specifies the outcome of a request.</summary>
     public enum FateKind

@@ -6,5 +6,6 @@ namespace Eos.Kernel;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IForDirectory
 {
+    [Field(1)]
     DirectoryId Directory { get; }
 }

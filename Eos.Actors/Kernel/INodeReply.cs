@@ -7,5 +7,6 @@ namespace Eos.Kernel;
 public interface INodeReply
 {
     /// <summary>The responding node, as <c>host:port</c>.</summary>
+    [Field(1)]
     string Node { get; }
 }

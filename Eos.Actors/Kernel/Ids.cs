@@ -43,7 +43,8 @@ public readonly record struct FsId(uint Value) : IComparable<FsId>
 /// <summary>
 /// Identifies one operation of one client, so that a retry gets the same response as the first attempt.
 /// </summary>
-public readonly record struct OpId(Guid Client, ulong Number)
+[Wire("op")]
+public readonly partial record struct OpId([Field(1)] Guid Client, [Field(2)] ulong Number)
 {
     /// <summary>Formats the id as <c>client/number</c>, with 32 hexadecimal digits and a decimal number.</summary>
     public override string ToString() => $"{Client:n}/{Number.ToString(CultureInfo.InvariantCulture)}";
@@ -65,7 +66,8 @@ public readonly record struct OpId(Guid Client, ulong Number)
 /// <summary>
 /// Identifies one open of a file for writing by the operation that requested it, so that a retry finds the same open.
 /// </summary>
-public readonly record struct OpenId(OpId Op)
+[Wire("open")]
+public readonly partial record struct OpenId([Field(1, 2)] OpId Op)
 {
     public override string ToString() => Op.ToString();
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
+using Eos.Kernel;
 using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Kv;
@@ -9,7 +10,7 @@ namespace Eos.Kv;
 /// entry, its index or its log time.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public static class KvProtocol
+public static partial class KvProtocol
 {
     /// <summary>Represents a log entry that the key-value state machine applies.</summary>
     public interface IEntry;
@@ -18,16 +19,27 @@ public static class KvProtocol
     public interface IQuestion;
 
     /// <summary>Read-only data commands.</summary>
-    public sealed record UserReads(ImmutableArray<Request> Requests) : IQuestion;
+    [Message("kv.question.user-reads")]
+    public sealed partial record UserReads(
+        [Field(1, 2, As = nameof(KvCodecs.Requests))] ImmutableArray<Request> Requests
+    ) : IQuestion;
 
     /// <summary>Data commands that run without interleaving. A failed command does not undo the others.</summary>
-    public sealed record UserCommands(ImmutableArray<Request> Requests) : IEntry;
+    [Message("kv.entry.user-commands")]
+    public sealed partial record UserCommands(
+        [Field(1, 2, As = nameof(KvCodecs.Requests))] ImmutableArray<Request> Requests
+    ) : IEntry;
 
     /// <summary>
     /// One step of a FLUSHALL, which removes keys in order from <c>From</c>. The reply is the key to resume at, or nil
     /// when done. The row and byte limits may be exceeded by rows tied to the last row.
     /// </summary>
-    public sealed record ClearKeys(ReadOnlyMemory<byte> From, ulong Rows, ulong Bytes) : IEntry;
+    [Message("kv.entry.clear-keys")]
+    public sealed partial record ClearKeys(
+        [Field(1)] ReadOnlyMemory<byte> From,
+        [Field(2)] ulong Rows,
+        [Field(3)] ulong Bytes
+    ) : IEntry;
 
     /// <summary>The replies to data commands, one per command, in order.</summary>
     public sealed record Replies(ImmutableArray<Reply> Values) : IAnswer;

@@ -9,7 +9,7 @@ namespace Eos.Logs;
 /// is addressed. There are no retries: a node that does not reply in time is omitted.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public static class LogProtocol
+public static partial class LogProtocol
 {
     /// <summary>The name of the log actor under <c>/user</c> on every node.</summary>
     public const string Name = "log";
@@ -25,19 +25,34 @@ public static class LogProtocol
 
     /// <param name="Severity">The min severity to log from now on.</param>
     /// <param name="Ignored">Comma-separated substrings of the sources whose lines are not buffered.</param>
-    public sealed record SetLevel(string Node, Severity Severity, string Ignored) : IQuestion;
+    [Message("log.set")]
+    public sealed partial record SetLevel(
+        [Field(1)] string Node,
+        [Field(2)] Severity Severity,
+        [Field(3)] string Ignored
+    ) : IQuestion;
 
-    public sealed record AskLevel(string Node) : IQuestion;
+    [Message("log.ask")]
+    public sealed partial record AskLevel([Field(1)] string Node) : IQuestion;
 
     /// <summary>Requests recent <see cref="Lines"/> that have a min severity and contain a given text.</summary>
-    public sealed record Read(string Node, TimeSpan Age, Severity Least, string Word) : IQuestion;
+    [Message("log.read")]
+    public sealed partial record Read(
+        [Field(1)] string Node,
+        [Field(2)] TimeSpan Age,
+        [Field(3)] Severity Least,
+        [Field(4)] string Word
+    ) : IQuestion;
 
     /// <param name="Node">The node's <c>host:port</c>.</param>
     /// <param name="Name">The node's name, which may be empty.</param>
-    public sealed record Level(string Node, string Name, Severity Severity) : INodeReply;
+    [Message("log.level")]
+    public sealed partial record Level(string Node, [Field(2)] string Name, [Field(3)] Severity Severity) : INodeReply;
 
-    public sealed record Lines(string Node, ImmutableArray<LogLine> Found) : INodeReply;
+    [Message("log.lines")]
+    public sealed partial record Lines(string Node, [Field(2)] ImmutableArray<LogLine> Found) : INodeReply;
 
     /// <summary>Indicates that the request does not address this node.</summary>
-    public sealed record NotMeant(string Node) : INodeReply;
+    [Message("log.not-meant")]
+    public sealed partial record NotMeant(string Node) : INodeReply;
 }

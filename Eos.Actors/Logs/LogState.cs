@@ -7,7 +7,13 @@ namespace Eos.Logs;
 /// <summary>One line of a node's log.</summary>
 /// <param name="Source">The path of the actor, or the name of the component, that logged the line.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct LogLine(Instant At, Severity Severity, string Source, string Text)
+[Wire("log-line")]
+public readonly partial record struct LogLine(
+    [Field(1)] Instant At,
+    [Field(2)] Severity Severity,
+    [Field(3)] string Source,
+    [Field(4)] string Text
+)
 {
     /// <summary>The max length of a buffered line's text, in characters.</summary>
     public const int Longest = 1_000;

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Eos.Kernel;
 
 namespace Eos.Raft;
 
@@ -11,7 +12,13 @@ namespace Eos.Raft;
 /// <param name="Term">The term on the member's disk.</param>
 /// <param name="Last">The last entry on the member's disk.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MemberTrace(string Folder, ulong Epoch, Term Term, LogPosition Last)
+[Wire("raft-trace")]
+public sealed partial record MemberTrace(
+    [Field(1)] string Folder,
+    [Field(2)] ulong Epoch,
+    [Field(3)] Term Term,
+    [Field(4)] LogPosition Last
+)
 {
     private const string Remedy =
         ". A member that has lost data must not vote: restore the right folder, or remove the member from the group (raft-remove-member), start it on an empty folder and add it again (raft-add-observer)";

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
+using Eos.Kernel;
 
 namespace Eos.Raft;
 
@@ -15,7 +16,7 @@ namespace Eos.Raft;
 /// </para>
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public static class RaftNodeProtocol
+public static partial class RaftNodeProtocol
 {
     // In-process commands.
 
@@ -96,21 +97,23 @@ public static class RaftNodeProtocol
     /// <param name="Trace">The sender's durable log state.</param>
     /// <param name="Known">The receiver's log state as last known to the sender, or null if unknown.</param>
     /// <param name="Answer">Whether the receiver should reply with its own hello.</param>
-    public sealed record Hello(
-        MemberId Member,
-        string Group,
-        string Cluster,
-        string Fingerprint,
-        uint Wire,
-        string Founders,
-        PeerCard Card,
-        MemberTrace Trace,
-        MemberTrace? Known,
-        bool Answer
+    [Message("raft.hello")]
+    public sealed partial record Hello(
+        [Field(1)] MemberId Member,
+        [Field(2)] string Group,
+        [Field(3)] string Cluster,
+        [Field(4)] string Fingerprint,
+        [Field(5)] uint Wire,
+        [Field(6)] string Founders,
+        [Field(7)] PeerCard Card,
+        [Field(9)] MemberTrace Trace,
+        [Field(10)] MemberTrace? Known,
+        [Field(8)] bool Answer
     );
 
     /// <summary>Reports the digest of the sender's state after the given entry.</summary>
-    public sealed record DigestTold(LogIndex Index, string Digest);
+    [Message("raft.digest")]
+    public sealed partial record DigestTold([Field(1)] LogIndex Index, [Field(2)] string Digest);
 
     // Values.
 
@@ -121,7 +124,8 @@ public static class RaftNodeProtocol
     }
 
     /// <summary>The node info that a member sends to its peers.</summary>
-    public sealed record PeerCard(MemberEndpoints Endpoints, string Version);
+    [Wire("raft-card")]
+    public sealed partial record PeerCard([Field(1, 2)] MemberEndpoints Endpoints, [Field(3)] string Version);
 
     /// <summary>The replication status of a follower, as seen by the leader.</summary>
     public enum ReplicaStanding

@@ -15,89 +15,118 @@ namespace Eos.Raft;
 /// </para>
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public static class RaftProtocol
+public static partial class RaftProtocol
 {
     // Messages between members.
 
     public interface IPeerMessage
     {
+        [Field(1)]
         Term Term { get; }
     }
 
     /// <summary>Requests a pre-vote for the next term, which changes no state (Raft thesis, §9.6).</summary>
-    public sealed record AskPreVote(Term Term, LogPosition Last) : IPeerMessage;
+    [Message("raft.ask-pre-vote")]
+    public sealed partial record AskPreVote(Term Term, [Field(2)] LogPosition Last) : IPeerMessage;
 
-    public sealed record PreVote(Term Term, bool Granted) : IPeerMessage;
+    [Message("raft.pre-vote")]
+    public sealed partial record PreVote(Term Term, [Field(2)] bool Granted) : IPeerMessage;
 
     /// <summary>
     /// Requests a vote. <paramref name="ByTransfer"/> means that the leader has given up its lease for the sender, so
     /// the receiver need not wait for the election timeout.
     /// </summary>
-    public sealed record AskVote(Term Term, LogPosition Last, bool ByTransfer) : IPeerMessage;
+    [Message("raft.ask-vote")]
+    public sealed partial record AskVote(Term Term, [Field(2)] LogPosition Last, [Field(3)] bool ByTransfer)
+        : IPeerMessage;
 
     /// <summary>
     /// A vote. <paramref name="Veto"/> means that the candidate lacks committed entries and must stop.
     /// </summary>
-    public sealed record Vote(Term Term, bool Granted, bool Veto) : IPeerMessage;
+    [Message("raft.vote")]
+    public sealed partial record Vote(Term Term, [Field(2)] bool Granted, [Field(3)] bool Veto) : IPeerMessage;
 
     /// <summary>
     /// Replicates entries after <paramref name="Previous"/>. Without entries, it probes whether the logs match there.
     /// </summary>
-    public sealed record Append(
+    [Message("raft.append")]
+    public sealed partial record Append(
         Term Term,
-        LogPosition Previous,
-        ImmutableArray<LogBatch> Batches,
-        LogIndex Commit,
-        Instant SentAt
+        [Field(2)] LogPosition Previous,
+        [Field(3)] ImmutableArray<LogBatch> Batches,
+        [Field(4)] LogIndex Commit,
+        [Field(5)] Instant SentAt
     ) : IPeerMessage;
 
     /// <summary>Acknowledges that all entries up to <paramref name="Match"/> are on the sender's disk.</summary>
-    public sealed record Appended(Term Term, LogIndex Match, Instant SentAt) : IPeerMessage;
+    [Message("raft.appended")]
+    public sealed partial record Appended(Term Term, [Field(2)] LogIndex Match, [Field(3)] Instant SentAt)
+        : IPeerMessage;
 
     /// <summary>
     /// Rejects an append because the logs differ. <paramref name="Hint"/> is the last position where they may match.
     /// </summary>
     /// <param name="Asked">The index of the <see cref="Append.Previous"/> that did not match.</param>
-    public sealed record Rejected(Term Term, LogIndex Asked, LogPosition Hint, Instant SentAt) : IPeerMessage;
+    [Message("raft.rejected")]
+    public sealed partial record Rejected(
+        Term Term,
+        [Field(2)] LogIndex Asked,
+        [Field(3)] LogPosition Hint,
+        [Field(4)] Instant SentAt
+    ) : IPeerMessage;
 
-    public sealed record Heartbeat(Term Term, LogIndex Commit, Instant SentAt) : IPeerMessage;
+    [Message("raft.heartbeat")]
+    public sealed partial record Heartbeat(Term Term, [Field(2)] LogIndex Commit, [Field(3)] Instant SentAt)
+        : IPeerMessage;
 
-    public sealed record Alive(Term Term, Instant SentAt) : IPeerMessage
+    [Message("raft.alive")]
+    public sealed partial record Alive(Term Term, [Field(2)] Instant SentAt) : IPeerMessage
     {
         /// <summary>The min index of the snapshot that a sender without a state needs, or 0 if it needs none.</summary>
+        [Field(3)]
         internal LogIndex NeedsSnapshotOf { get; init; }
     }
 
     /// <summary>Makes the receiver start an election immediately, because the leader is handing over to it.</summary>
-    public sealed record StandNow(Term Term) : IPeerMessage;
+    [Message("raft.stand-now")]
+    public sealed partial record StandNow(Term Term) : IPeerMessage;
 
     /// <summary>Asks the leader to hand over to the sending follower (raft-attempt-coup).</summary>
-    public sealed record AskTransfer(Term Term) : IPeerMessage;
+    [Message("raft.ask-transfer")]
+    public sealed partial record AskTransfer(Term Term) : IPeerMessage;
 
     /// <summary>A chunk of a snapshot. The sending actor fills in the bytes and the checksum.</summary>
-    public sealed record SnapshotChunk(
+    [Message("raft.chunk")]
+    public sealed partial record SnapshotChunk(
         Term Term,
-        SnapshotInfo Snapshot,
-        ulong Offset,
-        ReadOnlyMemory<byte> Bytes,
-        uint Crc32C,
-        Instant SentAt
+        [Field(2)] SnapshotInfo Snapshot,
+        [Field(3)] ulong Offset,
+        [Field(4)] ReadOnlyMemory<byte> Bytes,
+        [Field(5)] uint Crc32C,
+        [Field(6)] Instant SentAt
     ) : IPeerMessage;
 
     /// <summary>
     /// Reports how many bytes of a snapshot have arrived, which is the offset to continue from.
     /// <paramref name="Installed"/> means that the snapshot is complete and in use.
     /// </summary>
-    public sealed record SnapshotProgress(
+    [Message("raft.chunk-progress")]
+    public sealed partial record SnapshotProgress(
         Term Term,
-        LogPosition Snapshot,
-        ulong Received,
-        bool Installed,
-        Instant SentAt
+        [Field(2)] LogPosition Snapshot,
+        [Field(3)] ulong Received,
+        [Field(4)] bool Installed,
+        [Field(5)] Instant SentAt
     ) : IPeerMessage;
 
     /// <summary>Describes a snapshot: its log position, the membership there, and its size in bytes.</summary>
-    public sealed record SnapshotInfo(LogPosition Position, TimeSpan LogTime, Membership Membership, ulong Size);
+    [Wire("raft-snapshot-info")]
+    public sealed partial record SnapshotInfo(
+        [Field(1)] LogPosition Position,
+        [Field(2)] TimeSpan LogTime,
+        [Field(3)] Membership Membership,
+        [Field(4)] ulong Size
+    );
 
     // Inputs from the member's actor to the Raft rules.
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
+using Eos.Kernel;
 
 namespace Eos.Raft;
 
@@ -53,7 +54,8 @@ public readonly record struct LogIndex(ulong Value) : IComparable<LogIndex>
 
 /// <summary>Identifies a Raft member by its "host:port" in the endpoint list.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct MemberId(string Value) : IComparable<MemberId>
+[Wire("raft-member")]
+public readonly partial record struct MemberId([Field(1)] string Value) : IComparable<MemberId>
 {
     public int CompareTo(MemberId other) => string.CompareOrdinal(Value, other.Value);
 
@@ -65,7 +67,9 @@ public readonly record struct MemberId(string Value) : IComparable<MemberId>
 /// index in the same term, is newer (Raft paper, §5.4.1).
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct LogPosition(Term Term, LogIndex Index) : IComparable<LogPosition>
+[Wire("raft-position")]
+public readonly partial record struct LogPosition([Field(1)] Term Term, [Field(2)] LogIndex Index)
+    : IComparable<LogPosition>
 {
     public static readonly LogPosition Start = default;
 
@@ -100,14 +104,15 @@ public enum BatchKind
 /// <param name="Payload">The commands. A marker has an empty payload.</param>
 /// <param name="Membership">The membership, set only for <see cref="BatchKind.Membership"/>.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LogBatch(
-    Term Term,
-    LogIndex First,
-    uint Count,
-    TimeSpan LogTime,
-    BatchKind Kind,
-    ReadOnlyMemory<byte> Payload,
-    Membership? Membership
+[Wire("raft-batch")]
+public sealed partial record LogBatch(
+    [Field(1)] Term Term,
+    [Field(2)] LogIndex First,
+    [Field(3)] uint Count,
+    [Field(4)] TimeSpan LogTime,
+    [Field(5, Is32Bit = true)] BatchKind Kind,
+    [Field(6)] ReadOnlyMemory<byte> Payload,
+    [Field(7)] Membership? Membership
 )
 {
     public LogIndex Last => First + (Count - 1);
@@ -119,10 +124,11 @@ public sealed record LogBatch(
 /// Lists the voters and non-voting observers of a Raft group. Each change affects one member and increments the epoch.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Membership(
-    ulong Epoch,
-    ImmutableSortedSet<MemberId> Voters,
-    ImmutableSortedSet<MemberId> Observers
+[Wire("raft-membership")]
+public sealed partial record Membership(
+    [Field(1)] ulong Epoch,
+    [Field(2)] ImmutableSortedSet<MemberId> Voters,
+    [Field(3)] ImmutableSortedSet<MemberId> Observers
 )
 {
     public static Membership FromVoters(IEnumerable<MemberId> voters) => new(0, [.. voters], []);

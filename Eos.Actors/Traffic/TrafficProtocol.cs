@@ -7,7 +7,7 @@ namespace Eos.Traffic;
 /// <summary>
 /// A gateway's traffic queries to all nodes, and the shaping messages between nodes. Nothing is retried.
 /// </summary>
-internal static class TrafficProtocol
+internal static partial class TrafficProtocol
 {
     /// <summary>The actor's name below `/user` on every node, and the topic of <see cref="Demand"/>.</summary>
     public const string Name = "traffic";
@@ -46,59 +46,28 @@ internal static class TrafficProtocol
         History = 8,
     }
 
-    public sealed record Ask(Subject Subject, string Text = "", ulong Length = 0, ulong Ago = 0);
+    [Message("traffic.ask")]
+    public sealed partial record Ask(
+        [Field(1)] Subject Subject,
+        [Field(2)] string Text = "",
+        [Field(3)] ulong Length = 0,
+        [Field(4)] ulong Ago = 0
+    );
 
-    public sealed record Answer(string Node, ImmutableArray<Row> Rows) : INodeReply;
+    [Message("traffic.answer")]
+    public sealed partial record Answer(string Node, [Field(2)] ImmutableArray<Row> Rows) : INodeReply;
 
     /// <summary>A node's transfer count for each flow that has a policy, keyed by kind, name and direction.</summary>
-    public sealed record Demand(string Node, ImmutableArray<Row> Rows);
+    [Message("traffic.demand")]
+    public sealed partial record Demand([Field(1)] string Node, [Field(2)] ImmutableArray<Row> Rows);
 
-    public sealed record Row(ImmutableArray<string> Keys, ImmutableArray<ulong> Values);
+    [Wire("traffic-row")]
+    public sealed partial record Row(
+        [Field(1, As = nameof(TrafficProtocol.Key))] ImmutableArray<string> Keys,
+        [Field(2)] ImmutableArray<ulong> Values
+    );
 
     public static string DirectionName(bool isWrite) => isWrite ? "write" : "read";
 
-    private static readonly Shape<string> Key = new("traffic-key", (text, w) => w.Text(1, text), r => r.Text(1));
-
-    public static readonly Shape<Row> RowCodec = new(
-        "traffic-row",
-        (row, w) =>
-        {
-            w.Parts(1, Key, row.Keys);
-            w.UInts(2, row.Values);
-        },
-        r => new Row(r.Parts(1, Key), r.UInts(2))
-    );
-
-    public static IEnumerable<Manifest> Manifests =>
-        [
-            Manifest.Create<Ask>(
-                "traffic.ask",
-                (m, w) =>
-                {
-                    w.UInt(1, (ulong)m.Subject);
-                    w.Text(2, m.Text);
-                    w.UInt(3, m.Length);
-                    w.UInt(4, m.Ago);
-                },
-                r => new Ask((Subject)r.UInt(1), r.Text(2), r.UInt(3), r.UInt(4))
-            ),
-            Manifest.Create<Answer>(
-                "traffic.answer",
-                (m, w) =>
-                {
-                    w.Text(1, m.Node);
-                    w.Parts(2, RowCodec, m.Rows);
-                },
-                r => new Answer(r.Text(1), r.Parts(2, RowCodec))
-            ),
-            Manifest.Create<Demand>(
-                "traffic.demand",
-                (m, w) =>
-                {
-                    w.Text(1, m.Node);
-                    w.Parts(2, RowCodec, m.Rows);
-                },
-                r => new Demand(r.Text(1), r.Parts(2, RowCodec))
-            ),
-        ];
+    internal static readonly Shape<string> Key = new("traffic-key", (text, w) => w.Text(1, text), r => r.Text(1));
 }

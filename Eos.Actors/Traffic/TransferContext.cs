@@ -7,12 +7,20 @@ namespace Eos.Traffic;
 
 /// <summary>The client that opened a file, as the gateway identified it.</summary>
 /// <param name="Protocol">EOS's name for the authentication method.</param>
-internal sealed record TransferClient(string Name, string Host, string Protocol, string App)
+[Wire("transfer-client")]
+internal sealed partial record TransferClient(
+    [Field(1)] string Name,
+    [Field(2)] string Host,
+    [Field(3)] string Protocol,
+    [Field(4)] string App
+)
 {
     /// <summary>The workflow that handles the file's events.</summary>
+    [Field(5)]
     public string Workflow { get; init; } = "";
 
     /// <summary>Whether the close must be reported to a gateway, for a workflow or the audit log.</summary>
+    [Field(6)]
     public bool ReportsClose { get; init; }
 
     /// <summary>The host name without its first label, or for an IP address its /24 or /64 network.</summary>

@@ -168,6 +168,8 @@ public sealed class FieldReader
         return Last(field, WireKind.Bytes) is { } found ? Slice(found) : default;
     }
 
+    internal Guid Id(int field) => Bytes(field) is { Length: 16 } id ? new Guid(id.Span, bigEndian: true) : default;
+
     /// <summary>Reads a nested message. If it is absent, all its fields are read as absent.</summary>
     public T Part<T>(int field, Shape<T> shape)
     {

@@ -8,27 +8,11 @@ namespace Eos.Wire;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class KernelShapes
 {
-    public static readonly Shape<OpId> Op = new(
-        "op",
-        (v, w) =>
-        {
-            w.Id(1, v.Client);
-            w.UInt(2, v.Number);
-        },
-        r => new OpId(r.Bytes(1) is { Length: 16 } id ? new Guid(id.Span, bigEndian: true) : default, r.UInt(2))
-    );
+    public static readonly Shape<OpId> Op = OpId.Codec;
 
-    public static readonly Shape<OpenId> Open = new("open", (v, w) => Op.Write(v.Op, w), r => new OpenId(Op.Read(r)));
+    public static readonly Shape<OpenId> Open = OpenId.Codec;
 
-    public static readonly Shape<Checksum> Sum = new(
-        "checksum",
-        (v, w) =>
-        {
-            w.UInt(1, (ulong)v.Type);
-            w.Text(2, v.Hex);
-        },
-        r => new Checksum((ChecksumType)r.UInt(1), r.Text(2))
-    );
+    public static readonly Shape<Checksum> Sum = Checksum.Codec;
 
     private static readonly Shape<KeyValuePair<string, string>> Pair = new(
         "pair",
@@ -70,4 +54,21 @@ public static class KernelShapes
 
     public static ImmutableSortedDictionary<string, string> Map(this FieldReader r, int field) =>
         r.Parts(field, Pair) is { IsEmpty: false } pairs ? NoPairs.AddRange(pairs) : NoPairs;
+
+    /// <summary>Writes names of directory entries as one string, separated by slashes.</summary>
+    internal static void Names(FieldWriter w, int field, ImmutableArray<string> names) =>
+        w.Text(field, string.Join('/', names));
+
+    internal static ImmutableArray<string> Names(FieldReader r, int field) =>
+        [.. r.Text(field).Split('/', StringSplitOptions.RemoveEmptyEntries)];
+
+    /// <summary>Writes a string with a flag, so that an empty one differs from null.</summary>
+    internal static void OptionalText(FieldWriter w, int flag, int field, string? value)
+    {
+        w.Flag(flag, value is not null);
+        w.Text(field, value ?? "");
+    }
+
+    internal static string? OptionalText(FieldReader r, int flag, int field) =>
+        (r.Flag(flag), r.Text(field)) is (true, var text) ? text : null;
 }

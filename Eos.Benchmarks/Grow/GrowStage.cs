@@ -70,7 +70,7 @@ internal sealed class GrowStage
         Apply<Done>(new PutPages(id, _fence, pages));
 
         var snapshot = new StoredSnapshot(SnapshotCodec.Encode(state), EosSerializer.Id, SnapshotCodec.Name);
-        var bytes = Compression.Compress(JournalWire.Snapshot.Encode(snapshot));
+        var bytes = Compression.Compress(StoredSnapshot.Codec.Encode(snapshot));
         Apply<Done>(new PutSnapshot(id, _fence, last + 1, Timestamp: 0, Chunk: 0, Chunks: 1, bytes));
         Apply<Done>(new TrimJournal(id, _fence, last + 1));
     }

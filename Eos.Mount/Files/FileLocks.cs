@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
-using Eos.Wire;
 using static Eos.Api.MountProtocol;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -13,7 +12,7 @@ namespace Eos.Mount;
 /// Changes are committed before an unlock, and cached data is revalidated after a lock is acquired. Locks within a
 /// <see cref="LockDelegation"/> need no claim.
 /// </summary>
-internal sealed class FileLocks(OpenFile file, MountContext mount)
+internal sealed partial class FileLocks(OpenFile file, MountContext mount)
 {
     private readonly AsyncFifoMutex _changeMutex = new();
 
@@ -363,17 +362,10 @@ internal sealed class FileLocks(OpenFile file, MountContext mount)
     /// <summary>Returns the held locks, minus the given lock's range for its owner.</summary>
     private ImmutableList<LocalLock> Without(LocalLock cut) => [.. _held.SelectMany(held => held.Without(cut))];
 
-    private sealed record Row(ImmutableArray<LocalLock> Held, Login Holder, bool AreLost)
-    {
-        public static readonly Shape<Row> Codec = new(
-            "mount-locks",
-            (v, w) =>
-            {
-                w.Parts(1, LocalLock.Codec, v.Held);
-                w.Part(2, Login.Codec, v.Holder);
-                w.Flag(3, v.AreLost);
-            },
-            r => new Row(r.Parts(1, LocalLock.Codec), r.Part(2, Login.Codec), r.Flag(3))
-        );
-    }
+    [Wire("mount-locks")]
+    private sealed partial record Row(
+        [Field(1)] ImmutableArray<LocalLock> Held,
+        [Field(2)] Login Holder,
+        [Field(3)] bool AreLost
+    ) { }
 }

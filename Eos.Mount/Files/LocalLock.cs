@@ -1,25 +1,19 @@
 using Eos.Api;
-using Eos.Wire;
+using Eos.Kernel;
 
 namespace Eos.Mount;
 
 /// <summary>A file lock that a local process holds.</summary>
 /// <param name="Owner">The kernel's lock owner id, which identifies a process or an open file.</param>
 /// <param name="Handle">The file handle through which the lock was taken.</param>
-internal sealed record LocalLock(RangeLock Range, ulong Owner, ulong Handle, uint Pid)
+[Wire("mount-lock")]
+internal sealed partial record LocalLock(
+    [Field(1)] RangeLock Range,
+    [Field(2)] ulong Owner,
+    [Field(3)] ulong Handle,
+    [Field(4)] uint Pid
+)
 {
-    public static readonly Shape<LocalLock> Codec = new(
-        "mount-lock",
-        (v, w) =>
-        {
-            w.Part(1, RangeLock.Codec, v.Range);
-            w.UInt(2, v.Owner);
-            w.UInt(3, v.Handle);
-            w.UInt(4, v.Pid);
-        },
-        r => new LocalLock(r.Part(1, RangeLock.Codec), r.UInt(2), r.UInt(3), r.UInt32(4))
-    );
-
     /// <summary>Returns the parts of this lock that remain when an owner unlocks a range.</summary>
     public IEnumerable<LocalLock> Without(LocalLock cut)
     {

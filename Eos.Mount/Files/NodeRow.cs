@@ -7,16 +7,17 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Mount;
 
 /// <summary>The journal record of a <see cref="Node"/>.</summary>
-internal sealed record NodeRow(
-    Entry Stored,
-    ulong Lookups,
-    ImmutableArray<(ulong Parent, string Name)> Names,
-    string FullPath,
-    ulong? Successor,
-    bool IsRemoved,
-    bool IsRemovedElsewhere,
-    uint Generation,
-    ImmutableArray<ulong> ItemPath
+[Wire("mount-node")]
+internal sealed partial record NodeRow(
+    [Field(1)] Entry Stored,
+    [Field(2)] ulong Lookups,
+    [Field(3, As = nameof(NodeRow.NameCodec))] ImmutableArray<(ulong Parent, string Name)> Names,
+    [Field(4)] string FullPath,
+    [Field(5)] ulong? Successor,
+    [Field(6)] bool IsRemoved,
+    [Field(7)] bool IsRemovedElsewhere,
+    [Field(8)] uint Generation,
+    [Field(9)] ImmutableArray<ulong> ItemPath
 )
 {
     private static readonly Shape<(ulong Parent, string Name)> NameCodec = new(
@@ -27,33 +28,6 @@ internal sealed record NodeRow(
             w.Text(2, v.Name);
         },
         r => (r.UInt(1), r.Text(2))
-    );
-
-    private static readonly Shape<NodeRow> Codec = new(
-        "mount-node",
-        (v, w) =>
-        {
-            w.Part(1, ListingWire.Codec, v.Stored);
-            w.UInt(2, v.Lookups);
-            w.Parts(3, NameCodec, v.Names);
-            w.Text(4, v.FullPath);
-            w.Optional(5, v.Successor);
-            w.Flag(6, v.IsRemoved);
-            w.Flag(7, v.IsRemovedElsewhere);
-            w.UInt(8, v.Generation);
-            w.UInts(9, v.ItemPath);
-        },
-        r => new NodeRow(
-            r.Part(1, ListingWire.Codec),
-            r.UInt(2),
-            r.Parts(3, NameCodec),
-            r.Text(4),
-            r.Optional(5),
-            r.Flag(6),
-            r.Flag(7),
-            r.UInt32(8),
-            r.UInts(9)
-        )
     );
 
     /// <summary>Adds the nodes that have changed since the last call to the journal.</summary>

@@ -1,6 +1,5 @@
 using Eos.Client;
 using Eos.Kernel;
-using Eos.Wire;
 using static Eos.Api.MountProtocol;
 
 namespace Eos.Mount;
@@ -29,7 +28,7 @@ internal sealed record Handle(ulong Id, OpenFile File, StoredReader Reader, bool
 }
 
 /// <summary>Tracks the open files of a mount, commits old or large changes, and renews locks and tickets.</summary>
-internal sealed class OpenFiles(MountContext mount)
+internal sealed partial class OpenFiles(MountContext mount)
 {
     /// <summary>The number of spooled bytes above which writers wait for a commit.</summary>
     private const long MaxSpooled = 1 << 30;
@@ -313,19 +312,12 @@ internal sealed class OpenFiles(MountContext mount)
         }
     }
 
-    private sealed record Row(ulong Node, Login Login, bool Reads, bool Writes, bool Appends)
-    {
-        public static readonly Shape<Row> Codec = new(
-            "mount-handle",
-            (v, w) =>
-            {
-                w.UInt(1, v.Node);
-                w.Part(2, Login.Codec, v.Login);
-                w.Flag(3, v.Reads);
-                w.Flag(4, v.Writes);
-                w.Flag(5, v.Appends);
-            },
-            r => new Row(r.UInt(1), r.Part(2, Login.Codec), r.Flag(3), r.Flag(4), r.Flag(5))
-        );
-    }
+    [Wire("mount-handle")]
+    private sealed partial record Row(
+        [Field(1)] ulong Node,
+        [Field(2)] Login Login,
+        [Field(3)] bool Reads,
+        [Field(4)] bool Writes,
+        [Field(5)] bool Appends
+    ) { }
 }

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Eos.Client;
 using Eos.Kernel;
 using Eos.Wire;
 using static Eos.Gateway.GatewayProtocol;
@@ -10,7 +9,7 @@ namespace Eos.Mount;
 /// Tracks the FUSE requests that a worker has read but not answered. The kernel resends them to the next worker, and
 /// each must take effect only once.
 /// </summary>
-internal sealed class PendingFuseRequests(Journal journal, FuseChannel channel, ulong mount)
+internal sealed partial class PendingFuseRequests(Journal journal, FuseChannel channel, ulong mount)
 {
     /// <summary>The number of requests between journal records of the current request ids.</summary>
     private const int RequestsPerCheckpoint = 256;
@@ -22,17 +21,6 @@ internal sealed class PendingFuseRequests(Journal journal, FuseChannel channel, 
         "mount-running",
         (v, w) => w.UInts(1, v),
         r => r.UInts(1)
-    );
-
-    private static readonly Shape<SavedResponse> ResponseCodec = new(
-        "mount-answer",
-        (v, w) =>
-        {
-            w.UInt(1, v.Request);
-            w.Int(2, v.Code);
-            w.Bytes(3, v.Body.Span);
-        },
-        r => new SavedResponse(r.UInt(1), (int)r.Int(2), r.Bytes(3))
     );
 
     private readonly Dictionary<ulong, FuseRequest> _running = [];
@@ -101,7 +89,7 @@ internal sealed class PendingFuseRequests(Journal journal, FuseChannel channel, 
     public void Save(FuseRequest request, int code, ReadOnlySpan<byte> body)
     {
         if (journal.HasUnsaved && request.Opcode != Opcode.Read)
-            journal.Put(Table.Answer, 0, ResponseCodec, new SavedResponse(request.Id, code, body.ToArray()));
+            journal.Put(Table.Answer, 0, SavedResponse.Codec, new SavedResponse(request.Id, code, body.ToArray()));
         journal.Save();
     }
 
@@ -109,7 +97,7 @@ internal sealed class PendingFuseRequests(Journal journal, FuseChannel channel, 
     /// <returns>The number of requests that failed.</returns>
     public int TakeOver()
     {
-        foreach (var last in journal.Inherited(Table.Answer, ResponseCodec).Values)
+        foreach (var last in journal.Inherited(Table.Answer, SavedResponse.Codec).Values)
             channel.Send(last.Request, last.Code, last.Body.Span);
         if (channel.TryResend())
             return 0;
@@ -124,5 +112,10 @@ internal sealed class PendingFuseRequests(Journal journal, FuseChannel channel, 
         bool Fail(ulong number) => number != 0 && channel.Send(number, -(int)Errno.InputOutput, default);
     }
 
-    private sealed record SavedResponse(ulong Request, int Code, ReadOnlyMemory<byte> Body);
+    [Wire("mount-answer")]
+    private sealed partial record SavedResponse(
+        [Field(1)] ulong Request,
+        [Field(2, Signed = true)] int Code,
+        [Field(3)] ReadOnlyMemory<byte> Body
+    );
 }

@@ -97,7 +97,6 @@ public class FloorPlanTests
     /// <summary>The line limits of the partial types that exceed the file limit. Never raise them.</summary>
     private static readonly Dictionary<string, int> OversizedTypes = new()
     {
-        ["Eos.Api.GatewayWire"] = 800,
         ["Eos.Client.EosClient"] = 900,
         ["Eos.Gateway.GatewayActor"] = 600,
         ["Eos.Gateway.RequestWorker"] = 600,

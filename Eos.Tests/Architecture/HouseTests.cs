@@ -6,7 +6,7 @@ namespace Eos.Tests.Architecture;
 
 public class HouseTests
 {
-    private static readonly string[] Product = [.. SourceTree.Product, "Eos.Benchmarks"];
+    private static readonly string[] Product = [.. SourceTree.Product, "Eos.Generators", "Eos.Benchmarks"];
 
     [Fact]
     public void The_actor_library_embeds_its_reference_configuration()

@@ -32,6 +32,14 @@ public class CodecTests
     public void Every_field_of_every_codec_survives_a_round_trip() => AssertNone(All.Value.SelectMany(FindLostFields));
 
     [Fact]
+    public void Every_message_is_in_the_message_table() =>
+        AssertNone(
+            from type in Assemblies.SelectMany(name => Assembly.Load(name).GetTypes())
+            where type.IsDefined(typeof(Kernel.MessageAttribute)) && Manifests.Find(type) is null
+            select $"{type.Name}.Manifest is not in a list that Manifests.All includes"
+        );
+
+    [Fact]
     public void A_codec_that_forgets_an_init_property_is_detected()
     {
         var forgetful = new Codec(new Shape<Example>("example", (v, w) => w.Text(1, v.Name), r => new(r.Text(1))));

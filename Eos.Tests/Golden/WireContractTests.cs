@@ -11,12 +11,14 @@ public class WireContractTests
     [Fact]
     public void Every_event_ever_shipped_can_be_read()
     {
+        var lines = File.ReadAllLines(RepositoryFile.Path("Eos.Tests/Golden/stored.txt"));
         var stored = Manifests
             .All.Where(m =>
                 m.Name.Contains(".e.", StringComparison.Ordinal)
                 || m.Name.EndsWith("snapshot", StringComparison.Ordinal)
             )
-            .Where(m => !KvWire.Manifests.Contains(m));
+            .Where(m => !KvWire.Manifests.Contains(m))
+            .OrderBy(m => lines.TakeWhile(line => !line.StartsWith($"{m.Name} ", StringComparison.Ordinal)).Count());
         RepositoryFile.MustEqual(
             "Eos.Tests/Golden/stored.txt",
             string.Concat(
@@ -25,7 +27,7 @@ public class WireContractTests
                 )
             )
         );
-        foreach (var line in File.ReadAllLines(RepositoryFile.Path("Eos.Tests/Golden/stored.txt")))
+        foreach (var line in lines)
         {
             var name = line[..line.IndexOf(' ')];
             var bytes = Convert.FromHexString(line[(line.IndexOf(' ') + 1)..]);

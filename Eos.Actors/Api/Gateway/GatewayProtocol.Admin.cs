@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
+using Eos.Api;
 using Eos.Kernel;
+using Eos.Wire;
 
 namespace Eos.Gateway;
 
@@ -14,13 +16,14 @@ public static partial class GatewayProtocol
     /// <param name="Verb">The verb, or an empty string if the noun needs none.</param>
     /// <param name="From">The position that the previous part of a long report returned, or 0 to start.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record Administer(
+    [Message("gw.admin")]
+    public sealed partial record Administer(
         Head Head,
-        string Noun,
-        string Verb,
-        ImmutableArray<string> Arguments,
-        ImmutableSortedDictionary<string, string> Options,
-        ulong From = 0
+        [Field(2)] string Noun,
+        [Field(3)] string Verb,
+        [Field(4, As = nameof(GatewayWire.LineCodec))] ImmutableArray<string> Arguments,
+        [Field(5)] ImmutableSortedDictionary<string, string> Options,
+        [Field(6)] ulong From = 0
     ) : IRequest
     {
         /// <summary>
@@ -43,14 +46,16 @@ public static partial class GatewayProtocol
     /// as both.
     /// </summary>
     /// <param name="Next">The position from which to request more rows, or 0 if there are none.</param>
-    public sealed record Report(
+    [Message("gw.r.report")]
+    public sealed partial record Report(
         OpId Op,
-        ImmutableArray<AdminRecord> Records,
-        ImmutableArray<string> Lines,
-        ulong Next = 0
+        [Field(2)] ImmutableArray<AdminRecord> Records,
+        [Field(3, As = nameof(GatewayWire.LineCodec))] ImmutableArray<string> Lines,
+        [Field(4)] ulong Next = 0
     ) : IMade
     {
         /// <inheritdoc cref="IMade"/>
+        [Field(5)]
         internal string Warning { get; init; } = "";
 
         string IMade.Warning => Warning;
@@ -60,18 +65,36 @@ public static partial class GatewayProtocol
     /// <param name="Port">The client port of the other instance.</param>
     /// <param name="HttpPort">The HTTP port of the other instance.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record Elsewhere(OpId Op, string Path, string Host, int Port, int HttpPort) : IFinal;
+    [Message("gw.r.elsewhere")]
+    public sealed partial record Elsewhere(
+        OpId Op,
+        [Field(2)] string Path,
+        [Field(3)] string Host,
+        [Field(4)] int Port,
+        [Field(5)] int HttpPort
+    ) : IFinal;
 
     /// <summary>Indicates that a stall rule applies. Retry with the same operation id after the pause.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record Stalled(OpId Op, TimeSpan Pause, string Text) : IReply
+    [Message("gw.r.stalled")]
+    public sealed partial record Stalled(
+        OpId Op,
+        [Field(2, As = nameof(Stalled.PauseField))] TimeSpan Pause,
+        [Field(3)] string Text
+    ) : IReply
     {
         /// <summary>The errno to fail with if waiting is pointless, as for a banned user; otherwise none.</summary>
+        [Field(4)]
         public Errno Why { get; init; }
+
+        private static void PauseField(FieldWriter w, int field, TimeSpan value) => w.UInt(field, (ulong)value.Ticks);
+
+        private static TimeSpan PauseField(FieldReader r, int field) => new((long)r.UInt(field));
     }
 
     /// <summary>Represents one row of a report as key-value pairs in a fixed order.</summary>
-    public sealed record AdminRecord(ImmutableArray<AdminPair> Pairs)
+    [Wire("admin-record")]
+    public sealed partial record AdminRecord([Field(1)] ImmutableArray<AdminPair> Pairs)
     {
         public static readonly AdminRecord Empty = new([]);
 
@@ -96,5 +119,10 @@ public static partial class GatewayProtocol
     }
 
     /// <param name="IsNumber">Whether the value is written without quotes in JSON.</param>
-    public readonly record struct AdminPair(string Key, string Value, bool IsNumber);
+    [Wire("admin-pair")]
+    public readonly partial record struct AdminPair(
+        [Field(1)] string Key,
+        [Field(2)] string Value,
+        [Field(3)] bool IsNumber
+    );
 }

@@ -16,9 +16,16 @@ public static partial class GatewayProtocol
     /// directory.
     /// </param>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record MakeLink(Head Head, string Path, string Target, bool Replace) : IRequest
+    [Message("gw.link")]
+    public sealed partial record MakeLink(
+        Head Head,
+        [Field(2)] string Path,
+        [Field(3)] string Target,
+        [Field(4)] bool Replace
+    ) : IRequest
     {
         /// <summary>Whether the target is stored verbatim even if it has the form of an id.</summary>
+        [Field(5)]
         internal bool IsLiteral { get; init; }
 
         string IRequest.Command => "Symlink";
@@ -30,20 +37,27 @@ public static partial class GatewayProtocol
     /// <param name="Placed">Whether a new file gets the directory's layout instead of a plain one.</param>
     /// <param name="Truncate">Whether to discard the contents of an existing file.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record TouchFile(Head Head, string Path, bool Placed, bool Truncate) : IPathRequest
+    [Message("gw.touch")]
+    public sealed partial record TouchFile(Head Head, string Path, [Field(3)] bool Placed, [Field(4)] bool Truncate)
+        : IPathRequest
     {
         /// <summary>The mode of a file that must be new (else EEXIST), or null if the file may exist.</summary>
+        [Field(30)]
         internal uint? NewMode { get; init; }
 
+        [Field(31, 32)]
         internal SpecialFile Special { get; init; }
 
         /// <inheritdoc cref="Api.SetIds"/>
+        [Field(40)]
         internal uint SetIds { get; init; }
 
         /// <summary>Whether to return the new file's <see cref="Status"/>, or EEXIST if it was replaced.</summary>
+        [Field(41)]
         internal bool WantsStatus { get; init; }
 
         /// <summary>The rights to open the new file with. Returns <see cref="HoldProtocol.FileHeld"/>.</summary>
+        [Field(42)]
         internal MountProtocol.Rights Opens { get; init; }
 
         string IRequest.Command => "Touch";
@@ -54,7 +68,8 @@ public static partial class GatewayProtocol
     /// file is already in that directory.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record RenameWithLink(Head Head, string Path, string Target) : IRequest
+    [Message("gw.rename-with-link")]
+    public sealed partial record RenameWithLink(Head Head, [Field(2)] string Path, [Field(3)] string Target) : IRequest
     {
         string IRequest.Command => "RenameWithSymlink";
 
@@ -63,7 +78,9 @@ public static partial class GatewayProtocol
 
     /// <summary>Records whether a filesystem holds a file, without moving any data. Root only.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record TagPlace(Head Head, string Path, FsId Fs, PlaceTag Tag) : IPathRequest
+    [Message("gw.tag")]
+    public sealed partial record TagPlace(Head Head, string Path, [Field(3)] FsId Fs, [Field(4)] PlaceTag Tag)
+        : IPathRequest
     {
         string IRequest.Command => "Tag";
     }
@@ -72,61 +89,78 @@ public static partial class GatewayProtocol
     /// <param name="Id">The file id or directory id, depending on <paramref name="Kind"/>.</param>
     /// <param name="Size">The size of a file, or the total size of all files below a directory, in bytes.</param>
     /// <param name="Replicas">The number of locations of a file, or 1 for a directory.</param>
-    public sealed record Entry(
-        string Name,
-        EntryKind Kind,
-        ulong Id,
-        EntryAttributes Attributes,
-        ulong Size,
-        uint Replicas,
-        Checksum Checksum
+    [Wire("listed")]
+    public sealed partial record Entry(
+        [Field(1)] string Name,
+        [Field(2)] EntryKind Kind,
+        [Field(3)] ulong Id,
+        [Field(4, 5, 6, 7)] EntryAttributes Attributes,
+        [Field(8)] ulong Size,
+        [Field(9)] uint Replicas,
+        [Field(10)] Checksum Checksum
     )
     {
         /// <summary>The target of a symbolic link, or empty for other entries.</summary>
+        [Field(11)]
         public string Target { get; init; } = "";
 
         /// <summary>The layout of an erasure-coded file, or 0 for other entries.</summary>
+        [Field(12)]
         public LayoutId Layout { get; init; }
 
         /// <summary>Whether the file has a copy on tape.</summary>
+        [Field(13)]
         public bool IsOnTape { get; init; }
 
         /// <inheritdoc cref="FileRecord.Origin"/>
+        [Field(30)]
         internal FileId Origin { get; init; }
 
         /// <summary>The number of other hard links of a file, or of subdirectories of a directory.</summary>
+        [Field(31)]
         internal ulong OtherLinks { get; init; }
 
         /// <summary>Whether the file has links in other directories and can change without this directory.</summary>
+        [Field(41)]
         internal bool IsSpread { get; init; }
 
         /// <summary>The id of the directory that stores a file with <see cref="IsSpread"/>, or 0 if unknown.</summary>
+        [Field(47)]
         internal ulong Home { get; init; }
 
         /// <summary>The directories that decide on access to such a file or to a share, if that was checked.</summary>
+        [Field(48)]
         internal ImmutableArray<ulong> AccessPath { get; init; } = [];
 
         /// <summary>Whether a mount must open the file before it serves cached data.</summary>
+        [Field(43)]
         internal bool NeedsOpen { get; init; }
 
         /// <summary>Whether a mount may have buffered writes, which the size and checksum do not include.</summary>
+        [Field(44)]
         internal bool IsDelegated { get; init; }
 
         /// <summary>Whether the entry has the mark of <see cref="PrivateEntries.InheritedKey"/>.</summary>
+        [Field(45)]
         internal bool IsModeInherited { get; init; }
 
         /// <summary>Whether this is a directory of a team.</summary>
+        [Field(46)]
         internal bool IsOfTeam { get; init; }
 
         /// <inheritdoc cref="Api.Holes"/>
+        [Field(42)]
         internal string Holes { get; init; } = "";
 
         /// <inheritdoc cref="FileRecord.Accessed"/>
+        [Field(32)]
         internal Instant Accessed { get; init; }
 
+        [Field(33, 34)]
         internal SpecialFile Special { get; init; }
 
         /// <inheritdoc cref="Api.SetIds"/>
+        [Field(40)]
         internal uint SetIds { get; init; }
     }
 
@@ -135,64 +169,10 @@ public static partial class GatewayProtocol
     public readonly record struct EntryAttributes(uint Mode, Owner Owner, Times Times, bool Extended);
 }
 
-/// <summary>Serializes the requests for links, empty files and file locations.</summary>
+/// <summary>Lists the requests for links, empty files and file locations.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class GatewayEntryWire
 {
     public static IEnumerable<Manifest> Manifests =>
-        [
-            GatewayWire.Request<MakeLink>(
-                "gw.link",
-                (m, w) =>
-                {
-                    w.Text(2, m.Path);
-                    w.Text(3, m.Target);
-                    w.Flag(4, m.Replace);
-                    w.Flag(5, m.IsLiteral);
-                },
-                r => new MakeLink(GatewayWire.HeadOf(r), r.Text(2), r.Text(3), r.Flag(4)) { IsLiteral = r.Flag(5) }
-            ),
-            GatewayWire.Request<TouchFile>(
-                "gw.touch",
-                (m, w) =>
-                {
-                    w.Text(2, m.Path);
-                    w.Flag(3, m.Placed);
-                    w.Flag(4, m.Truncate);
-                    w.Optional(30, m.NewMode);
-                    w.UInt(31, m.Special.Type);
-                    w.UInt(32, m.Special.Device);
-                    w.UInt(40, m.SetIds);
-                    w.Flag(41, m.WantsStatus);
-                    w.UInt(42, (ulong)m.Opens);
-                },
-                r => new TouchFile(GatewayWire.HeadOf(r), r.Text(2), r.Flag(3), r.Flag(4))
-                {
-                    NewMode = (uint?)r.Optional(30),
-                    Special = new SpecialFile(r.UInt32(31), r.UInt32(32)),
-                    SetIds = r.UInt32(40),
-                    WantsStatus = r.Flag(41),
-                    Opens = (MountProtocol.Rights)r.UInt(42),
-                }
-            ),
-            GatewayWire.Request<RenameWithLink>(
-                "gw.rename-with-link",
-                (m, w) =>
-                {
-                    w.Text(2, m.Path);
-                    w.Text(3, m.Target);
-                },
-                r => new RenameWithLink(GatewayWire.HeadOf(r), r.Text(2), r.Text(3))
-            ),
-            GatewayWire.Request<TagPlace>(
-                "gw.tag",
-                (m, w) =>
-                {
-                    w.Text(2, m.Path);
-                    w.UInt(3, m.Fs.Value);
-                    w.UInt(4, (ulong)m.Tag);
-                },
-                r => new TagPlace(GatewayWire.HeadOf(r), r.Text(2), new FsId(r.UInt32(3)), (PlaceTag)r.UInt(4))
-            ),
-        ];
+        [MakeLink.Manifest, TouchFile.Manifest, RenameWithLink.Manifest, TagPlace.Manifest];
 }

@@ -27,129 +27,161 @@ public static partial class GatewayProtocol
     /// like <see cref="SetMasterFailover"/> and <see cref="ClearMasterLog"/>.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record MoveMaster(Head Head, string Node) : IMasterRequest
+    [Message("gw.master-move")]
+    public sealed partial record MoveMaster(Head Head, [Field(2)] string Node) : IMasterRequest
     {
         ImmutableArray<(string Key, string Text)> IRequest.Subject => [("node", Node)];
     }
 
     /// <summary>Sets whether standby nodes automatically take the master role when it is vacant.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record SetMasterFailover(Head Head, bool On) : IMasterRequest;
+    [Message("gw.master-failover")]
+    public sealed partial record SetMasterFailover(Head Head, [Field(2)] bool On) : IMasterRequest;
 
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record ClearMasterLog(Head Head) : IMasterRequest;
+    [Message("gw.master-clear")]
+    public sealed partial record ClearMasterLog(Head Head) : IMasterRequest;
 
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record ListFilesystems(Head Head) : ILook, IInstanceRequest
+    [Message("gw.fs")]
+    public sealed partial record ListFilesystems(Head Head) : ILook, IInstanceRequest
     {
         string IRequest.Command => "ListFilesystems";
     }
 
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record ListNodes(Head Head) : ILook, IInstanceRequest
+    [Message("gw.nodes")]
+    public sealed partial record ListNodes(Head Head) : ILook, IInstanceRequest
     {
         string IRequest.Command => "ListNodes";
     }
 
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record ListGroups(Head Head) : ILook, IInstanceRequest
+    [Message("gw.groups")]
+    public sealed partial record ListGroups(Head Head) : ILook, IInstanceRequest
     {
         string IRequest.Command => "ListGroups";
     }
 
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record ListSpaces(Head Head) : ILook, IInstanceRequest
+    [Message("gw.spaces")]
+    public sealed partial record ListSpaces(Head Head) : ILook, IInstanceRequest
     {
         string IRequest.Command => "ListSpaces";
     }
 
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record AskStatistics(Head Head) : ILook, IInstanceRequest
+    [Message("gw.ns")]
+    public sealed partial record AskStatistics(Head Head) : ILook, IInstanceRequest
     {
         string IRequest.Command => "NsStat";
     }
 
     /// <summary>Requests the master log. The response is <see cref="MasterLog"/>.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record ReadMasterLog(Head Head) : ILook, IMasterRequest;
+    [Message("gw.master-log")]
+    public sealed partial record ReadMasterLog(Head Head) : ILook, IMasterRequest;
 
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record AskVersion(Head Head) : ILook, IInstanceRequest
+    [Message("gw.version")]
+    public sealed partial record AskVersion(Head Head) : ILook, IInstanceRequest
     {
         string IRequest.Command => "Version";
     }
 
-    public sealed record Filesystems(OpId Op, ImmutableArray<FsView> Rows) : IFinal;
+    [Message("gw.r.fs")]
+    public sealed partial record Filesystems(OpId Op, [Field(2)] ImmutableArray<FsView> Rows) : IFinal;
 
-    public sealed record Nodes(OpId Op, ImmutableArray<NodeView> Rows) : IFinal;
+    [Message("gw.r.nodes")]
+    public sealed partial record Nodes(OpId Op, [Field(2)] ImmutableArray<NodeView> Rows) : IFinal;
 
-    public sealed record Groups(OpId Op, ImmutableArray<GroupView> Rows) : IFinal;
+    [Message("gw.r.groups")]
+    public sealed partial record Groups(OpId Op, [Field(2)] ImmutableArray<GroupView> Rows) : IFinal;
 
-    public sealed record Spaces(OpId Op, ImmutableArray<SpaceView> Rows) : IFinal;
+    [Message("gw.r.spaces")]
+    public sealed partial record Spaces(OpId Op, [Field(2)] ImmutableArray<SpaceView> Rows) : IFinal;
 
     /// <summary>Carries the responding node's statistics for <see cref="AskStatistics"/>.</summary>
-    public sealed record Statistics(
+    [Message("gw.r.ns")]
+    public sealed partial record Statistics(
         OpId Op,
-        NamespaceCounts Namespace,
-        ProcessCounts Process,
-        ImmutableArray<CommandCounts> Commands,
-        Leadership Leadership
+        [Field(2)] NamespaceCounts Namespace,
+        [Field(3)] ProcessCounts Process,
+        [Field(4)] ImmutableArray<CommandCounts> Commands,
+        [Field(5)] Leadership Leadership
     ) : IFinal
     {
         /// <summary>Additional values for <c>ns -m</c>, under EOS's keys.</summary>
+        [Field(6)]
         public ImmutableSortedDictionary<string, string> Figures { get; init; } =
             ImmutableSortedDictionary<string, string>.Empty;
     }
 
     /// <summary>The number of entries created since this node started, and the highest ids leased so far.</summary>
-    public sealed record NamespaceCounts(
-        ulong FilesCreated,
-        ulong DirectoriesCreated,
-        FileId CurrentFile,
-        DirectoryId CurrentDirectory
+    [Wire("namespace-counts")]
+    public sealed partial record NamespaceCounts(
+        [Field(1)] ulong FilesCreated,
+        [Field(2)] ulong DirectoriesCreated,
+        [Field(3)] FileId CurrentFile,
+        [Field(4)] DirectoryId CurrentDirectory
     );
 
     /// <summary>The resource usage of a node's process. Memory sizes are in bytes.</summary>
-    public sealed record ProcessCounts(
-        TimeSpan Uptime,
-        TimeSpan BootTime,
-        ulong Resident,
-        ulong Virtual,
-        uint Threads,
-        uint Handles
+    [Wire("process-counts")]
+    public sealed partial record ProcessCounts(
+        [Field(1)] TimeSpan Uptime,
+        [Field(2)] TimeSpan BootTime,
+        [Field(3)] ulong Resident,
+        [Field(4)] ulong Virtual,
+        [Field(5)] uint Threads,
+        [Field(6)] uint Handles
     );
 
     /// <summary>The leaders and followers as "host:port", or empty if there is none or it is unknown.</summary>
     /// <param name="Local">The responding node, whose view this is.</param>
-    public sealed record Leadership(
-        string Local,
-        string Master,
-        ImmutableArray<string> Followers,
-        string QdbLeader,
-        ImmutableArray<string> QdbFollowers
+    [Wire("leadership")]
+    public sealed partial record Leadership(
+        [Field(1)] string Local,
+        [Field(2)] string Master,
+        [Field(3, As = nameof(GatewayWire.LineCodec))] ImmutableArray<string> Followers,
+        [Field(4)] string QdbLeader,
+        [Field(5, As = nameof(GatewayWire.LineCodec))] ImmutableArray<string> QdbFollowers
     );
 
     /// <summary>A command's count (total and in the last 5 s, 60 s, 5 min and 1 h) and its latency in ms.</summary>
-    public sealed record CommandCounts(
-        string Command,
-        ulong Total,
-        ImmutableArray<ulong> Windows,
-        double MeanMs,
-        double SigmaMs,
-        double P99Ms,
-        double MaxMs
+    [Wire("command-counts")]
+    public sealed partial record CommandCounts(
+        [Field(1)] string Command,
+        [Field(2)] ulong Total,
+        [Field(3)] ImmutableArray<ulong> Windows,
+        [Field(4)] double MeanMs,
+        [Field(5)] double SigmaMs,
+        [Field(6)] double P99Ms,
+        [Field(7)] double MaxMs
     );
 
     /// <summary>Indicates that the requested node holds the master role.</summary>
     /// <param name="WasThere">Whether the node was already the master.</param>
-    public sealed record MasterMoved(OpId Op, bool WasThere) : IFinal;
+    [Message("gw.r.master-moved")]
+    public sealed partial record MasterMoved(OpId Op, [Field(2)] bool WasThere) : IFinal;
 
     /// <summary>Carries the changes of the master role, oldest first.</summary>
-    public sealed record MasterLog(OpId Op, ImmutableArray<string> Lines) : IFinal;
+    [Message("gw.r.master-log")]
+    public sealed partial record MasterLog(
+        OpId Op,
+        [Field(2, As = nameof(GatewayWire.LineCodec))] ImmutableArray<string> Lines
+    ) : IFinal;
 
-    public sealed record InstanceVersion(OpId Op, string Instance, string ServerVersion, string Engine) : IFinal
+    [Message("gw.r.version")]
+    public sealed partial record InstanceVersion(
+        OpId Op,
+        [Field(2)] string Instance,
+        [Field(3)] string ServerVersion,
+        [Field(4)] string Engine
+    ) : IFinal
     {
         /// <summary>The storage format of the instance, or 0 if the node runs an earlier release.</summary>
+        [Field(5)]
         internal uint Format { get; init; }
     }
 }

@@ -23,11 +23,14 @@ public static partial class GatewayProtocol
 
     /// <summary>Changes the mode (<c>chmod</c>). A directory has inheritance enabled unless 04000 is set.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record ChangeMode(Head Head, string Path, uint Mode) : IOwnershipRequest
+    [Message("gw.chmod")]
+    public sealed partial record ChangeMode(Head Head, string Path, [Field(3)] uint Mode) : IOwnershipRequest
     {
+        [Field(4)]
         public bool Recursive { get; init; }
 
         /// <inheritdoc cref="Api.SetIds"/>
+        [Field(40)]
         internal uint SetIds { get; init; }
 
         string IRequest.Command => "Chmod";
@@ -35,8 +38,16 @@ public static partial class GatewayProtocol
 
     /// <summary>Changes the owner (<c>chown</c>). Unknown names or ids cause EINVAL; empty ones are ignored.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record ChangeOwner(Head Head, string Path, string User, string Group, bool OfLink) : IOwnershipRequest
+    [Message("gw.chown")]
+    public sealed partial record ChangeOwner(
+        Head Head,
+        string Path,
+        [Field(3)] string User,
+        [Field(4)] string Group,
+        [Field(5)] bool OfLink
+    ) : IOwnershipRequest
     {
+        [Field(6)]
         public bool Recursive { get; init; }
 
         string IRequest.Command => "Chown";
@@ -50,8 +61,16 @@ public static partial class GatewayProtocol
     /// </param>
     /// <param name="Position">The rule's 1-based position, or null to keep it (new rules go last).</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record EditAcl(Head Head, string Path, string Edit, bool? OfUser, uint? Position) : IOwnershipRequest
+    [Message("gw.acl")]
+    public sealed partial record EditAcl(
+        Head Head,
+        string Path,
+        [Field(3)] string Edit,
+        [Field(4)] bool? OfUser,
+        [Field(5)] uint? Position
+    ) : IOwnershipRequest
     {
+        [Field(6)]
         public bool Recursive { get; init; }
 
         string IRequest.Command => "Acl";
@@ -61,14 +80,16 @@ public static partial class GatewayProtocol
     /// <param name="Removed">The key to remove, or an empty string for none. A missing key causes ENODATA.</param>
     /// <param name="OnlyNew">Whether to fail with EEXIST if one of the keys already exists.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record ChangeAttributes(
+    [Message("gw.attributes")]
+    public sealed partial record ChangeAttributes(
         Head Head,
         string Path,
-        ImmutableSortedDictionary<string, string> Set,
-        string Removed,
-        bool OnlyNew
+        [Field(3)] ImmutableSortedDictionary<string, string> Set,
+        [Field(4)] string Removed,
+        [Field(5)] bool OnlyNew
     ) : IOwnershipRequest
     {
+        [Field(6)]
         public bool Recursive { get; init; }
 
         string IRequest.Command => Removed.Length > 0 ? "AttrRm" : "AttrSet";
@@ -76,21 +97,24 @@ public static partial class GatewayProtocol
 
     /// <summary>Removes a directory's attributes that duplicate the linked directory's (<c>attr fold</c>).</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record FoldAttributes(Head Head, string Path) : IPathRequest
+    [Message("gw.fold")]
+    public sealed partial record FoldAttributes(Head Head, string Path) : IPathRequest
     {
         string IRequest.Command => "AttrSet";
     }
 
     /// <summary>Reads attributes (<c>attr ls</c>, <c>attr get</c>). Returns <see cref="AttributeList"/>.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record ReadAttributes(Head Head, string Path) : ILook, IPathRequest
+    [Message("gw.attributes-of")]
+    public sealed partial record ReadAttributes(Head Head, string Path) : ILook, IPathRequest
     {
         string IRequest.Command => "AttrLs";
     }
 
     /// <summary>Reads the ACLs (<c>acl -l</c>). The response is <see cref="AclListing"/>.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record ReadAcl(Head Head, string Path) : ILook, IPathRequest
+    [Message("gw.acl-of")]
+    public sealed partial record ReadAcl(Head Head, string Path) : ILook, IPathRequest
     {
         string IRequest.Command => "Acl";
     }
@@ -100,125 +124,37 @@ public static partial class GatewayProtocol
     /// <c>sys.*</c> attributes are included only for callers who may change some of them.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record AttributeList(OpId Op, string Path, ImmutableSortedDictionary<string, string> Attributes)
-        : IFinal;
+    [Message("gw.r.attributes")]
+    public sealed partial record AttributeList(
+        OpId Op,
+        [Field(2)] string Path,
+        [Field(3)] ImmutableSortedDictionary<string, string> Attributes
+    ) : IFinal;
 
     /// <summary>Carries the system and user ACLs, with names instead of ids. A missing ACL is empty.</summary>
-    public sealed record AclListing(OpId Op, string Path, string Sys, string User) : IFinal;
+    [Message("gw.r.acl")]
+    public sealed partial record AclListing(
+        OpId Op,
+        [Field(2)] string Path,
+        [Field(3)] string Sys,
+        [Field(4)] string User
+    ) : IFinal;
 }
 
-/// <summary>Serializes mode, owner, ACL and attribute requests. Field 1 is the header, field 2 the path.</summary>
+/// <summary>Lists the mode, owner, ACL and attribute requests.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class GatewayOwnershipWire
 {
     public static IEnumerable<Manifest> Manifests =>
         [
-            GatewayWire.Request<ChangeMode>(
-                "gw.chmod",
-                (m, w) =>
-                {
-                    w.Text(2, m.Path);
-                    w.UInt(3, m.Mode);
-                    w.Flag(4, m.Recursive);
-                    w.UInt(40, m.SetIds);
-                },
-                r => new ChangeMode(GatewayWire.HeadOf(r), r.Text(2), r.UInt32(3))
-                {
-                    Recursive = r.Flag(4),
-                    SetIds = r.UInt32(40),
-                }
-            ),
-            GatewayWire.Request<ChangeOwner>(
-                "gw.chown",
-                (m, w) =>
-                {
-                    w.Text(2, m.Path);
-                    w.Text(3, m.User);
-                    w.Text(4, m.Group);
-                    w.Flag(5, m.OfLink);
-                    w.Flag(6, m.Recursive);
-                },
-                r => new ChangeOwner(GatewayWire.HeadOf(r), r.Text(2), r.Text(3), r.Text(4), r.Flag(5))
-                {
-                    Recursive = r.Flag(6),
-                }
-            ),
-            GatewayWire.Request<EditAcl>(
-                "gw.acl",
-                (m, w) =>
-                {
-                    w.Text(2, m.Path);
-                    w.Text(3, m.Edit);
-                    w.Optional(
-                        4,
-                        m.OfUser is { } user
-                            ? user
-                                ? 1u
-                                : 0u
-                            : null
-                    );
-                    w.Optional(5, m.Position);
-                    w.Flag(6, m.Recursive);
-                },
-                r => new EditAcl(
-                    GatewayWire.HeadOf(r),
-                    r.Text(2),
-                    r.Text(3),
-                    r.Optional(4) is { } user ? user != 0 : null,
-                    (uint?)r.Optional(5)
-                )
-                {
-                    Recursive = r.Flag(6),
-                }
-            ),
-            GatewayWire.Request<ChangeAttributes>(
-                "gw.attributes",
-                (m, w) =>
-                {
-                    w.Text(2, m.Path);
-                    w.Map(3, m.Set);
-                    w.Text(4, m.Removed);
-                    w.Flag(5, m.OnlyNew);
-                    w.Flag(6, m.Recursive);
-                },
-                r => new ChangeAttributes(GatewayWire.HeadOf(r), r.Text(2), r.Map(3), r.Text(4), r.Flag(5))
-                {
-                    Recursive = r.Flag(6),
-                }
-            ),
-            GatewayWire.Request<FoldAttributes>(
-                "gw.fold",
-                (m, w) => w.Text(2, m.Path),
-                r => new FoldAttributes(GatewayWire.HeadOf(r), r.Text(2))
-            ),
-            GatewayWire.Request<ReadAttributes>(
-                "gw.attributes-of",
-                (m, w) => w.Text(2, m.Path),
-                r => new ReadAttributes(GatewayWire.HeadOf(r), r.Text(2))
-            ),
-            GatewayWire.Request<ReadAcl>(
-                "gw.acl-of",
-                (m, w) => w.Text(2, m.Path),
-                r => new ReadAcl(GatewayWire.HeadOf(r), r.Text(2))
-            ),
-            GatewayWire.Reply<AttributeList>(
-                "gw.r.attributes",
-                (m, w) =>
-                {
-                    w.Text(2, m.Path);
-                    w.Map(3, m.Attributes);
-                },
-                r => new AttributeList(GatewayWire.OpOf(r), r.Text(2), r.Map(3))
-            ),
-            GatewayWire.Reply<AclListing>(
-                "gw.r.acl",
-                (m, w) =>
-                {
-                    w.Text(2, m.Path);
-                    w.Text(3, m.Sys);
-                    w.Text(4, m.User);
-                },
-                r => new AclListing(GatewayWire.OpOf(r), r.Text(2), r.Text(3), r.Text(4))
-            ),
+            ChangeMode.Manifest,
+            ChangeOwner.Manifest,
+            EditAcl.Manifest,
+            ChangeAttributes.Manifest,
+            FoldAttributes.Manifest,
+            ReadAttributes.Manifest,
+            ReadAcl.Manifest,
+            AttributeList.Manifest,
+            AclListing.Manifest,
         ];
 }

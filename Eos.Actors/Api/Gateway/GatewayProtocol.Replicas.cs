@@ -14,9 +14,11 @@ public static partial class GatewayProtocol
     /// </summary>
     /// <param name="KeepsAll">Whether to keep all existing locations.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record AdjustReplicas(Head Head, string Path, bool KeepsAll) : IPathRequest
+    [Message("gw.adjust")]
+    public sealed partial record AdjustReplicas(Head Head, string Path, [Field(3)] bool KeepsAll) : IPathRequest
     {
         /// <summary>The filesystems that must not receive a new replica.</summary>
+        [Field(4)]
         public ImmutableArray<FsId> Excluded { get; init; } = [];
 
         string IRequest.Command => "AdjustReplica";
@@ -27,15 +29,19 @@ public static partial class GatewayProtocol
     /// </summary>
     /// <param name="Fs">The location to verify, or null for all.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record VerifyReplicas(Head Head, string Path, FsId? Fs) : IPathRequest
+    [Message("gw.verify")]
+    public sealed partial record VerifyReplicas(Head Head, string Path, [Field(3)] FsId? Fs) : IPathRequest
     {
         /// <summary>Whether to check only that the replicas exist.</summary>
+        [Field(4)]
         public bool Glance { get; init; }
 
         /// <summary>The metadata to correct from the specified replica, or from the first available one.</summary>
+        [Field(5)]
         public FstProtocol.Correction Corrects { get; init; }
 
         /// <summary>The max read rate of each filesystem in bytes per second, or 0 for no limit.</summary>
+        [Field(6)]
         public ulong Rate { get; init; }
 
         string IRequest.Command => "VerifyStripe";
@@ -47,7 +53,14 @@ public static partial class GatewayProtocol
     /// </summary>
     /// <param name="Moves">Whether to drop the source replica once the new one exists.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record CopyReplica(Head Head, string Path, FsId Source, FsId Target, bool Moves) : IPathRequest
+    [Message("gw.copy-replica")]
+    public sealed partial record CopyReplica(
+        Head Head,
+        string Path,
+        [Field(3)] FsId Source,
+        [Field(4)] FsId Target,
+        [Field(5)] bool Moves
+    ) : IPathRequest
     {
         string IRequest.Command => Moves ? "MoveStripe" : "ReplicateStripe";
     }
@@ -55,8 +68,14 @@ public static partial class GatewayProtocol
     /// <summary>Changes a file's layout without moving data. Null values stay unchanged. Root only.</summary>
     /// <param name="Type">The layout id that supplies the type and block size, like EOS's <c>-type</c>.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record ChangeLayout(Head Head, string Path, int? Stripes, LayoutId? Type, ChecksumType? Checksum)
-        : IPathRequest
+    [Message("gw.layout")]
+    public sealed partial record ChangeLayout(
+        Head Head,
+        string Path,
+        [Field(3)] int? Stripes,
+        [Field(4)] LayoutId? Type,
+        [Field(5)] ChecksumType? Checksum
+    ) : IPathRequest
     {
         string IRequest.Command => "SetLayout";
     }
@@ -66,29 +85,39 @@ public static partial class GatewayProtocol
     /// wins. Root only. The response is <see cref="Arranged"/>, or EBUSY while the file is being written.
     /// </summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record ConvertFile(Head Head, string Path, LayoutId Layout) : IPathRequest
+    [Message("gw.convert")]
+    public sealed partial record ConvertFile(Head Head, string Path, [Field(3)] LayoutId Layout) : IPathRequest
     {
         string IRequest.Command => "Convert";
     }
 
     /// <summary>Drops the replica of a file on one filesystem. Root only.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record DropReplica(Head Head, string Path, FsId Fs) : IPathRequest
+    [Message("gw.drop-replica")]
+    public sealed partial record DropReplica(Head Head, string Path, [Field(3)] FsId Fs) : IPathRequest
     {
         string IRequest.Command => "DropStripe";
     }
 
     /// <summary>Lists the replica work that was scheduled and will run shortly.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record Arranged(OpId Op, ImmutableArray<ReplicaWork> Work) : IFinal;
+    [Message("gw.r.arranged")]
+    public sealed partial record Arranged(OpId Op, [Field(2)] ImmutableArray<ReplicaWork> Work) : IFinal;
 
     /// <param name="Source">The filesystem to copy from, if a replica is to be created.</param>
-    public readonly record struct ReplicaWork(ReplicaDeed Deed, FsId Fs, FsId? Source)
+    [Wire("replica-work")]
+    public readonly partial record struct ReplicaWork(
+        [Field(1)] ReplicaDeed Deed,
+        [Field(2)] FsId Fs,
+        [Field(3)] FsId? Source
+    )
     {
         /// <summary>The service and file of a pending job, in the form that <c>eos service queue</c> takes.</summary>
+        [Field(4)]
         public string? Job { get; init; }
 
         /// <summary>The reason why the work is unfinished if no job will complete it; otherwise null.</summary>
+        [Field(5)]
         public string? Unfinished { get; init; }
     }
 

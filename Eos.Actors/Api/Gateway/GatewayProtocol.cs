@@ -33,47 +33,65 @@ public static partial class GatewayProtocol
     /// Holds the identity that a caller states. It is trusted if the caller has the cluster's client key;
     /// unauthenticated callers are mapped to nobody (99, 99).
     /// </summary>
-    public sealed record Claim(uint Uid, uint Gid, string Name, string Host, string App)
+    [Wire("claim")]
+    public sealed partial record Claim(
+        [Field(1)] uint Uid,
+        [Field(2)] uint Gid,
+        [Field(3)] string Name,
+        [Field(4)] string Host,
+        [Field(5)] string App
+    )
     {
         public static readonly Claim Nobody = new(99, 99, "nobody", "localhost", "");
 
         /// <summary>The id of the role that the caller requests to act as, or null for its own identity.</summary>
+        [Field(6)]
         public uint? RoleUid { get; init; }
 
         /// <inheritdoc cref="RoleUid"/>
+        [Field(7)]
         public uint? RoleGid { get; init; }
 
         /// <summary>An access token (EOSAUTHZ), or empty if there is none.</summary>
+        [Field(8)]
         public string Token { get; init; } = "";
 
         /// <summary>A key that maps to a user, or empty if there is none.</summary>
+        [Field(9)]
         public string Key { get; init; } = "";
 
         /// <summary>
         /// A signed ticket from the endpoint that authenticated the caller, or empty. The ticket overrides the stated
         /// identity.
         /// </summary>
+        [Field(10)]
         public string Ticket { get; init; } = "";
 
         /// <summary>
         /// The endpoint (<c>unix</c>, <c>http</c>) of a caller without a ticket, whose stated identity is not trusted.
         /// Empty if the caller is authenticated by the client key.
         /// </summary>
+        [Field(11)]
         public string Door { get; init; } = "";
 
         /// <summary>The reason for the request, for the logbook. If empty, no logbook entry is written.</summary>
+        [Field(20)]
         public string Comment { get; init; } = "";
 
         /// <summary>The space-separated ids of the WebDAV locks that the caller holds.</summary>
+        [Field(21)]
         internal string LockIds { get; init; } = "";
 
         /// <summary>Whether the client's protocol cannot give a file a mode, as with WebDAV.</summary>
+        [Field(22)]
         internal bool HasNoModes { get; init; }
 
         /// <summary>A <c>user:password</c> pair that overrides all other credentials, or empty.</summary>
+        [Field(30)]
         internal string Login { get; init; } = "";
 
         /// <summary>The S3 grant that would allow the request, or null if only the caller's rights apply.</summary>
+        [Field(31)]
         internal Api.GrantQuery? Grant { get; init; }
     }
 
@@ -81,18 +99,22 @@ public static partial class GatewayProtocol
     /// Represents the header of every request. The client has received responses to all of its operations numbered
     /// below <paramref name="AnsweredBelow"/>.
     /// </summary>
-    public sealed record Head(OpId Op, ulong AnsweredBelow, Claim Claim)
+    [Wire("head")]
+    public sealed partial record Head([Field(1)] OpId Op, [Field(2)] ulong AnsweredBelow, [Field(3)] Claim Claim)
     {
         /// <summary>The entries that the request's paths, or their parent directories, must resolve to.</summary>
+        [Field(4)]
         internal ImmutableArray<Api.Anchor> Anchors { get; init; } = [];
 
         /// <summary>The open file that the request refers to, or null if it refers to a path.</summary>
+        [Field(5)]
         internal Api.OpenHandle? Open { get; init; }
     }
 
     /// <summary>Represents a request from a client to a gateway.</summary>
     public interface IRequest
     {
+        [Field(1)]
         Head Head { get; }
 
         /// <summary>The name used in statistics, access rules and the logbook. It matches EOS's, if any.</summary>
@@ -106,6 +128,7 @@ public static partial class GatewayProtocol
     [EditorBrowsable(EditorBrowsableState.Never)]
     public interface IPathRequest : IRequest
     {
+        [Field(2)]
         string Path { get; }
 
         ImmutableArray<(string Key, string Text)> IRequest.Subject => [("path", Path)];
@@ -117,6 +140,7 @@ public static partial class GatewayProtocol
 
     public interface IReply
     {
+        [Field(1)]
         OpId Op { get; }
     }
 
@@ -134,15 +158,19 @@ public static partial class GatewayProtocol
 
     /// <summary>Indicates that a request succeeded.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record Done(OpId Op) : IMade
+    [Message("gw.r.done")]
+    public sealed partial record Done(OpId Op) : IMade
     {
+        [Field(2)]
         public string Warning { get; init; } = "";
     }
 
     /// <summary>Indicates that a request was rejected and nothing was changed.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record Refused(OpId Op, Errno Why, string Text) : IFinal
+    [Message("gw.r.refused")]
+    public sealed partial record Refused(OpId Op, [Field(2)] Errno Why, [Field(3)] string Text) : IFinal
     {
+        [Field(4)]
         internal ErrorReason Reason { get; init; }
 
         internal Refusal Refusal => new(Why, Text) { Reason = Reason };
@@ -152,5 +180,6 @@ public static partial class GatewayProtocol
 
     /// <summary>Indicates that the outcome is unknown. The client should retry with the same operation id.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record Unknown(OpId Op, string Text) : IFinal;
+    [Message("gw.r.unknown")]
+    public sealed partial record Unknown(OpId Op, [Field(2)] string Text) : IFinal;
 }

@@ -1,7 +1,5 @@
 using System.Collections.Immutable;
-using Eos.Gateway;
 using Eos.Kernel;
-using Eos.Wire;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Api;
@@ -10,7 +8,7 @@ namespace Eos.Api;
 /// Defines how a mount maintains leases at its node. A directory lease covers the attributes, names and files, and is
 /// recalled when they change. The node counts changes; a position is a value of that counter.
 /// </summary>
-internal static class LeaseProtocol
+internal static partial class LeaseProtocol
 {
     /// <summary>The max number of leases in one list of a renewal or its response.</summary>
     public const int MaxInMessage = 2000;
@@ -22,7 +20,8 @@ internal static class LeaseProtocol
     public static readonly TimeSpan BindingTime = TimeSpan.FromSeconds(1);
 
     /// <summary>A lease on a directory whose cached state is from position <c>Since</c> or later.</summary>
-    public sealed record Lease(ulong Directory, ulong Since);
+    [Wire("directory-lease")]
+    public sealed partial record Lease([Field(1)] ulong Directory, [Field(2)] ulong Since);
 
     /// <param name="Place">The mounted directory and its local mount point.</param>
     /// <param name="Epoch">The epoch of the last response. On a mismatch, no lease is taken or released.</param>
@@ -57,7 +56,8 @@ internal static class LeaseProtocol
     }
 
     /// <summary>Renews a mount's leases. The response is <see cref="Renewed"/>.</summary>
-    public sealed record Renew(Head Head, Renewal Renewal) : ILook
+    [Message("gw.renew-leases")]
+    public sealed partial record Renew(Head Head, [Field(2, 3, 4, 5, 6, 7, 8)] Renewal Renewal) : ILook
     {
         string IRequest.Command => "Leases";
 
@@ -65,82 +65,19 @@ internal static class LeaseProtocol
     }
 
     /// <summary>Returns <see cref="Done"/> when a change waits for the mount, or ETIMEDOUT after a while.</summary>
-    public sealed record AwaitRecall(Head Head, ulong Mount) : ILook
+    [Message("gw.await-recall")]
+    public sealed partial record AwaitRecall(Head Head, [Field(2)] ulong Mount) : ILook
     {
         string IRequest.Command => "Leases";
 
         ImmutableArray<(string Key, string Text)> IRequest.Subject => [];
     }
 
-    public sealed record Renewed(OpId Op, Terms Terms) : IFinal
+    [Message("gw.leases-renewed")]
+    public sealed partial record Renewed(OpId Op, [Field(2, 3, 4, 5, 6, 8, 9)] Terms Terms) : IFinal
     {
         /// <summary>Whether all nodes support <see cref="HoldProtocol"/>.</summary>
+        [Field(7)]
         public bool HasOpenState { get; init; }
     }
-
-    private static readonly Shape<Lease> LeaseCodec = new(
-        "directory-lease",
-        (m, w) =>
-        {
-            w.UInt(1, m.Directory);
-            w.UInt(2, m.Since);
-        },
-        r => new Lease(r.UInt(1), r.UInt(2))
-    );
-
-    public static IEnumerable<Manifest> Manifests =>
-        [
-            GatewayWire.Request<Renew>(
-                "gw.renew-leases",
-                (m, w) =>
-                {
-                    w.UInt(2, m.Renewal.Mount);
-                    w.Text(3, m.Renewal.Place);
-                    w.UInt(4, m.Renewal.Epoch);
-                    w.UInt(5, m.Renewal.Number);
-                    w.Parts(6, LeaseCodec, m.Renewal.Taken);
-                    w.UInts(7, m.Renewal.GivenUp);
-                    w.Flag(8, m.Renewal.Binds);
-                },
-                r => new Renew(
-                    GatewayWire.HeadOf(r),
-                    new Renewal(r.UInt(2), r.Text(3), r.UInt(4), r.UInt(5), r.Parts(6, LeaseCodec), r.UInts(7))
-                    {
-                        Binds = r.Flag(8),
-                    }
-                )
-            ),
-            GatewayWire.Request<AwaitRecall>(
-                "gw.await-recall",
-                (m, w) => w.UInt(2, m.Mount),
-                r => new AwaitRecall(GatewayWire.HeadOf(r), r.UInt(2))
-            ),
-            Manifest.Create<Renewed>(
-                "gw.leases-renewed",
-                (m, w) =>
-                {
-                    w.Value(1, KernelShapes.Op, m.Op);
-                    w.UInt(2, m.Terms.Epoch);
-                    w.UInt(3, m.Terms.Position);
-                    w.Int(4, m.Terms.Lag.Ticks);
-                    w.UInts(5, m.Terms.Recalled);
-                    w.Text(6, m.Terms.Eviction);
-                    w.Flag(7, m.HasOpenState);
-                    w.Flag(8, m.Terms.IsBinding);
-                    w.Flag(9, m.Terms.IsAwaited);
-                },
-                r => new Renewed(
-                    r.Part(1, KernelShapes.Op),
-                    new Terms(r.UInt(2), r.UInt(3), new TimeSpan(r.Int(4)), r.UInts(5))
-                    {
-                        Eviction = r.Text(6),
-                        IsBinding = r.Flag(8),
-                        IsAwaited = r.Flag(9),
-                    }
-                )
-                {
-                    HasOpenState = r.Flag(7),
-                }
-            ),
-        ];
 }

@@ -1,76 +1,50 @@
 using System.Collections.Immutable;
 using Eos.Kernel;
-using Eos.Wire;
 
 namespace Eos.Api;
 
 /// <summary>A lease that a mount holds until the specified time, unless the mount renews it.</summary>
-internal sealed record MountLease(ulong Mount, Instant Until);
+[Wire("mount-lease")]
+internal sealed partial record MountLease([Field(1)] ulong Mount, [Field(2)] Instant Until);
 
 /// <summary>
 /// Tracks the mounts that have a file open. The state is part of the file record, so it follows renames and survives a
 /// failover. Its size does not grow with the number of mounts.
 /// </summary>
-internal sealed record OpenState
+[Wire("open-state")]
+internal sealed partial record OpenState
 {
     /// <summary>How long a silent mount keeps its locks and its write ticket if nothing conflicts.</summary>
     public static readonly TimeSpan MaxSilence = TimeSpan.FromDays(7);
 
     public static readonly OpenState None = new();
 
-    private static readonly Shape<MountLease> LeaseCodec = new(
-        "mount-lease",
-        (v, w) =>
-        {
-            w.UInt(1, v.Mount);
-            w.At(2, v.Until);
-        },
-        r => new MountLease(r.UInt(1), r.At(2))
-    );
-
-    public static readonly Shape<OpenState> Codec = new(
-        "open-state",
-        (v, w) =>
-        {
-            w.Parts(1, LeaseCodec, v.Holders);
-            w.At(2, v.KeptUntil);
-            w.At(3, v.SharedUntil);
-            w.Part(4, LeaseCodec, v.Delegation);
-            w.Flag(5, v.IsRecalled);
-            w.UInts(6, v.Fenced);
-            w.UInt(7, v.Successor.Value);
-        },
-        r => new OpenState
-        {
-            Holders = r.Parts(1, LeaseCodec),
-            KeptUntil = r.At(2),
-            SharedUntil = r.At(3),
-            Delegation = r.OptionalPart(4, LeaseCodec),
-            IsRecalled = r.Flag(5),
-            Fenced = r.UInts(6),
-            Successor = new FileId(r.UInt(7)),
-        }
-    );
-
     /// <summary>The first few mounts that have kept the file open for more than a moment.</summary>
+    [Field(1)]
     public ImmutableArray<MountLease> Holders { get; init; } = [];
 
     /// <summary>The time until which mounts that are not in <see cref="Holders"/> may have the file open.</summary>
+    [Field(2)]
     public Instant KeptUntil { get; init; }
 
     /// <summary>The time before which no delegation is granted.</summary>
+    [Field(3)]
     public Instant SharedUntil { get; init; }
 
     /// <summary>The lease of the mount that may buffer writes until its next commit, or null.</summary>
+    [Field(4)]
     public MountLease? Delegation { get; init; }
 
     /// <summary>Whether another client is waiting for the delegation to end.</summary>
+    [Field(5)]
     public bool IsRecalled { get; init; }
 
     /// <summary>The mounts whose delegation was revoked. Their buffered writes cannot be committed.</summary>
+    [Field(6)]
     public ImmutableArray<ulong> Fenced { get; init; } = [];
 
     /// <summary>The file that has taken over this file's inode, or 0 if there is none.</summary>
+    [Field(7)]
     public FileId Successor { get; init; }
 
     /// <summary>The time until which the replicas are kept if the file is removed.</summary>

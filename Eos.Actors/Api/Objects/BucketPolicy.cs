@@ -9,13 +9,15 @@ namespace Eos.Api;
 /// <param name="Actions">The actions that must all be allowed, without the <c>s3:</c> prefix.</param>
 /// <param name="Key">The object key, or null for a request on the bucket itself.</param>
 /// <param name="Context">The values of the condition keys, by lowercase name.</param>
-internal sealed record PolicyRequest(
-    ImmutableArray<string> Actions,
-    string? Key,
-    ImmutableSortedDictionary<string, string> Context
+[Wire("policy-request")]
+internal sealed partial record PolicyRequest(
+    [Field(1, As = nameof(PolicyRequest.ActionsField))] ImmutableArray<string> Actions,
+    [Field(2, 3, As = nameof(KernelShapes.OptionalText))] string? Key,
+    [Field(4)] ImmutableSortedDictionary<string, string> Context
 )
 {
     /// <summary>Further actions that the request performs. They need no Allow, but a Deny of one rejects it.</summary>
+    [Field(5, As = nameof(SideActionsField))]
     public ImmutableArray<string> SideActions { get; init; } = [];
 
     /// <summary>Whether the request did not come through S3. Statements with S3-only conditions are skipped.</summary>
@@ -25,6 +27,17 @@ internal sealed record PolicyRequest(
     /// <summary>Whether the request covers all objects whose keys start with <see cref="Key"/>.</summary>
     [NotEncoded]
     public bool IsTree { get; init; }
+
+    private static void ActionsField(FieldWriter w, int field, ImmutableArray<string> value) =>
+        w.Text(field, string.Join(' ', value));
+
+    private static ImmutableArray<string> ActionsField(FieldReader r, int field) => [.. r.Text(field).Split(' ')];
+
+    private static void SideActionsField(FieldWriter w, int field, ImmutableArray<string> value) =>
+        ActionsField(w, field, value);
+
+    private static ImmutableArray<string> SideActionsField(FieldReader r, int field) =>
+        [.. r.Text(field).Split(' ', StringSplitOptions.RemoveEmptyEntries)];
 }
 
 /// <summary>The identity of a caller, for matching the principals of a policy.</summary>

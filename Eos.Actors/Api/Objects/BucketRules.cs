@@ -1,6 +1,5 @@
 using System.Globalization;
 using Eos.Kernel;
-using Eos.Wire;
 
 namespace Eos.Api;
 
@@ -10,18 +9,9 @@ namespace Eos.Api;
 /// </summary>
 /// <param name="IsEnabled">Whether versioning is enabled rather than suspended.</param>
 /// <param name="Retention">The retention attribute of a new version, or empty for none.</param>
-internal sealed record BucketRules(bool IsEnabled, string Retention)
+[Wire("bucket-rules")]
+internal sealed partial record BucketRules([Field(1)] bool IsEnabled, [Field(2)] string Retention)
 {
-    public static readonly Shape<BucketRules> Codec = new(
-        "bucket-rules",
-        (v, w) =>
-        {
-            w.Flag(1, v.IsEnabled);
-            w.Text(2, v.Retention);
-        },
-        r => new(r.Flag(1), r.Text(2))
-    );
-
     public static bool HasVersioning(DirectoryRecord directory) =>
         directory.Attributes.ContainsKey(ObjectAttributes.Versioning);
 

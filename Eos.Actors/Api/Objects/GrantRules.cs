@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Eos.Kernel;
+using Eos.Wire;
 
 namespace Eos.Api;
 
@@ -15,12 +17,19 @@ internal enum S3Right
 
 /// <summary>Names the S3 grant that would allow a request. The gateway checks whether the caller has it.</summary>
 /// <param name="Version">The version whose grants apply (empty for the latest), or null for the bucket's.</param>
-internal sealed record GrantQuery(KeyAddress At, S3Right Right, string? Version)
+[Wire("grant-query")]
+internal sealed partial record GrantQuery(
+    [Field(1)] KeyAddress At,
+    [Field(2)] S3Right Right,
+    [Field(3, 4, As = nameof(KernelShapes.OptionalText))] string? Version
+)
 {
     /// <summary>The request to check against the bucket policy, or null if the bucket had none on arrival.</summary>
+    [Field(5)]
     public PolicyRequest? Policy { get; init; }
 
     /// <summary>Whether only the policy can allow the request, regardless of <see cref="Right"/>.</summary>
+    [Field(6)]
     public bool IsPolicyOnly { get; init; }
 }
 

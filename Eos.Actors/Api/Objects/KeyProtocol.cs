@@ -1,14 +1,16 @@
 using System.Collections.Immutable;
 using Eos.Kernel;
+using Eos.Wire;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Api;
 
 /// <summary>Defines the gateway requests for S3 keys. Symbolic links inside a bucket are not followed.</summary>
-internal static class KeyProtocol
+internal static partial class KeyProtocol
 {
     public interface IKeyRequest : IRequest
     {
+        [Field(2)]
         KeyAddress At { get; }
 
         ImmutableArray<(string Key, string Text)> IRequest.Subject => [("path", $"{At.Bucket}/{At.Key}")];
@@ -16,15 +18,19 @@ internal static class KeyProtocol
 
     /// <summary>Looks up a key, which requires read permission. The response is <see cref="KeyFound"/>.</summary>
     /// <param name="Version">The version id, or empty for the latest, which may be a delete marker.</param>
-    public sealed record FindKey(Head Head, KeyAddress At, string Version) : IKeyRequest, ILook
+    [Message("gw.find-key")]
+    public sealed partial record FindKey(Head Head, KeyAddress At, [Field(3)] string Version) : IKeyRequest, ILook
     {
         /// <summary>Whether the response includes <see cref="KeyFound.Bucket"/>.</summary>
+        [Field(4)]
         public bool WantsBucket { get; init; }
 
         /// <summary>Whether the response includes <see cref="KeyFound.Opened"/>.</summary>
+        [Field(5)]
         public bool Opens { get; init; }
 
         /// <inheritdoc cref="OpenRead.TakesBytes"/>
+        [Field(6)]
         public bool TakesBytes { get; init; }
 
         string IRequest.Command => Opens ? "OpenRead" : "Stat";
@@ -34,16 +40,19 @@ internal static class KeyProtocol
     /// Creates the parent directories of a key, or the parts directory of its upload. The response is
     /// <see cref="KeyFound"/> with the directory's path.
     /// </summary>
-    public sealed record PrepareKey(Head Head, KeyAddress At) : IKeyRequest
+    [Message("gw.prepare-key")]
+    public sealed partial record PrepareKey(Head Head, KeyAddress At) : IKeyRequest
     {
         /// <summary>The bucket to verify first, or null.</summary>
+        [Field(3)]
         internal CachedBucket? Bucket { get; init; }
 
         string IRequest.Command => "Mkdir";
     }
 
     /// <summary>Returns <see cref="KeyFound"/> with the removed or rewritten version, or the new marker.</summary>
-    public sealed record ChangeKey(Head Head, KeyAddress At, KeyChange Change) : IKeyRequest
+    [Message("gw.change-key")]
+    public sealed partial record ChangeKey(Head Head, KeyAddress At, [Field(3)] KeyChange Change) : IKeyRequest
     {
         string IRequest.Command =>
             Change.Action switch
@@ -59,57 +68,81 @@ internal static class KeyProtocol
     /// <see cref="KeyListing"/>.
     /// </summary>
     /// <param name="Delimiter">Groups keys that contain it after the prefix into one row. May be empty.</param>
-    public sealed record ListKeys(Head Head, KeyAddress At, string Delimiter, KeyRange Range) : IKeyRequest, ILook
+    [Message("gw.list-keys")]
+    public sealed partial record ListKeys(
+        Head Head,
+        KeyAddress At,
+        [Field(3)] string Delimiter,
+        [Field(4)] KeyRange Range
+    ) : IKeyRequest, ILook
     {
         string IRequest.Command => "Ls";
     }
 
     /// <summary>Lists a bucket's unfinished uploads after an id. Returns <see cref="UploadListing"/>.</summary>
-    public sealed record ListUploads(Head Head, KeyAddress At, string After) : IKeyRequest, ILook
+    [Message("gw.list-uploads")]
+    public sealed partial record ListUploads(Head Head, KeyAddress At, [Field(3)] string After) : IKeyRequest, ILook
     {
         string IRequest.Command => "Ls";
     }
 
     /// <summary>Returns <see cref="Done"/> if the caller owns the bucket or is granted the owner's rights.</summary>
-    public sealed record CheckOwner(Head Head, KeyAddress At) : IKeyRequest, ILook
+    [Message("gw.check-owner")]
+    public sealed partial record CheckOwner(Head Head, KeyAddress At) : IKeyRequest, ILook
     {
         string IRequest.Command => "Stat";
     }
 
     /// <summary>Permanently removes the parts of an upload. Fails with ENOENT if it does not exist.</summary>
-    public sealed record DropUpload(Head Head, KeyAddress At) : IKeyRequest
+    [Message("gw.drop-upload")]
+    public sealed partial record DropUpload(Head Head, KeyAddress At) : IKeyRequest
     {
         string IRequest.Command => "Rm";
     }
 
     /// <param name="File">The record of the version, or null if there is none.</param>
-    public sealed record KeyFound(OpId Op, string Path, FileRecord? File) : IFinal
+    [Message("gw.key-found")]
+    public sealed partial record KeyFound(OpId Op, [Field(2)] string Path, [Field(3)] FileRecord? File) : IFinal
     {
         /// <summary>The current record of the bucket directory, or null if not requested or removed.</summary>
+        [Field(4)]
         public DirectoryRecord? Bucket { get; init; }
 
         /// <summary>The read redirect, or null if not requested or the open failed; reopen to get the error.</summary>
+        [Field(5)]
         public Redirect? Opened { get; init; }
 
         /// <summary>Whether an upload may supply its own version id. Always true; earlier releases read it.</summary>
+        [Field(6)]
         public bool TakesVersionIds { get; init; }
     }
 
     /// <param name="Next">The range left to list, even after a short page, or null at the end.</param>
-    public sealed record KeyListing(OpId Op, ImmutableArray<KeyRow> Rows, KeyRange? Next) : IFinal;
+    [Message("gw.key-listing")]
+    public sealed partial record KeyListing(OpId Op, [Field(2)] ImmutableArray<KeyRow> Rows, [Field(3)] KeyRange? Next)
+        : IFinal;
 
-    public sealed record UploadListing(OpId Op, ImmutableArray<UploadRow> Rows, bool More) : IFinal;
+    [Message("gw.upload-listing")]
+    public sealed partial record UploadListing(OpId Op, [Field(2)] ImmutableArray<UploadRow> Rows, [Field(3)] bool More)
+        : IFinal;
 }
 
 /// <summary>Identifies an S3 key in a bucket.</summary>
 /// <param name="Bucket">The path of the bucket directory.</param>
 /// <param name="BucketId">The id that the bucket path must resolve to, or the request fails with ESTALE.</param>
-internal sealed record KeyAddress(string Bucket, DirectoryId BucketId, string Key)
+[Wire("key-address")]
+internal sealed partial record KeyAddress(
+    [Field(1)] string Bucket,
+    [Field(2)] DirectoryId BucketId,
+    [Field(3)] string Key
+)
 {
     /// <summary>The id of the upload if the key names one of its parts, or empty for an object.</summary>
+    [Field(4)]
     public string Upload { get; init; } = "";
 
     /// <summary>The file name that the parts directory is named after, or empty for an S3 upload.</summary>
+    [Field(5)]
     public string UploadOf { get; init; } = "";
 
     /// <summary>The name of the directory that holds the upload's parts.</summary>
@@ -119,7 +152,13 @@ internal sealed record KeyAddress(string Bucket, DirectoryId BucketId, string Ke
 /// <summary>Selects the rows of a key listing.</summary>
 /// <param name="From">The first key to list, inclusive.</param>
 /// <param name="AfterVersion">The version of the first key to resume after. See <see cref="MarkerOf"/>.</param>
-internal sealed record KeyRange(string From, string AfterVersion, int Limit, bool WithVersions)
+[Wire("key-range")]
+internal sealed partial record KeyRange(
+    [Field(1)] string From,
+    [Field(2)] string AfterVersion,
+    [Field(3, Is32Bit = true)] int Limit,
+    [Field(4)] bool WithVersions
+)
 {
     public const char MarkerSeparator = '.';
 
@@ -136,13 +175,21 @@ internal sealed record KeyRange(string From, string AfterVersion, int Limit, boo
 }
 
 /// <param name="File">The record of the version, or null if the row is a common prefix.</param>
-internal sealed record KeyRow(string Key, FileRecord? File, bool IsLatest)
+[Wire("key-row")]
+internal sealed partial record KeyRow([Field(1)] string Key, [Field(2)] FileRecord? File, [Field(3)] bool IsLatest)
 {
     /// <summary>The subdirectory that holds the keys of a common prefix. Set in a directory's response.</summary>
+    [Field(4)]
     public DirectoryId Folder { get; init; }
 }
 
-internal sealed record UploadRow(string Id, string Key, Owner Owner, Instant Began);
+[Wire("upload-row")]
+internal sealed partial record UploadRow(
+    [Field(1)] string Id,
+    [Field(2)] string Key,
+    [Field(3)] Owner Owner,
+    [Field(4)] Instant Began
+);
 
 /// <summary>A change to an S3 key. New values may only be appended.</summary>
 internal enum KeyAction
@@ -173,25 +220,41 @@ internal enum KeyAction
 }
 
 /// <summary>Describes an atomic change to an S3 key.</summary>
-internal sealed record KeyChange(KeyAction Action, BucketVersioning Versioning)
+[Wire("key-change")]
+internal sealed partial record KeyChange([Field(1)] KeyAction Action, [Field(2)] BucketVersioning Versioning)
 {
     /// <summary>The name of the unpublished upload in the key's directory.</summary>
+    [Field(3)]
     public string Source { get; init; } = "";
 
     /// <summary>A data server's signed statement that the upload is stored, or empty if it is committed.</summary>
+    [Field(80)]
     public string Voucher { get; init; } = "";
 
     /// <summary>The version id, or empty for the latest version.</summary>
+    [Field(4)]
     public string Version { get; init; } = "";
 
     /// <summary>
     /// The open that must have written the key or version (else ESTALE). The default id requires that none exists, and
     /// null skips the check.
     /// </summary>
+    [Field(5, 6, As = nameof(ExpectsField))]
     public OpenId? Expects { get; init; }
 
+    [Field(7)]
     public ImmutableSortedDictionary<string, string> Attributes { get; init; } = NoOptions;
 
     /// <summary>Whether to bypass governance retention. Effective only for root and the bucket owner.</summary>
+    [Field(8)]
     public bool BypassesGovernance { get; init; }
+
+    private static void ExpectsField(FieldWriter w, int flag, int field, OpenId? value)
+    {
+        w.Flag(flag, value is not null);
+        w.Value(field, OpenId.Codec, value.GetValueOrDefault());
+    }
+
+    private static OpenId? ExpectsField(FieldReader r, int flag, int field) =>
+        (r.Flag(flag), r.Part(field, OpenId.Codec)) is (true, var open) ? open : null;
 }

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Eos.Kernel;
-using Eos.Wire;
 
 namespace Eos.Api;
 
@@ -8,18 +7,9 @@ namespace Eos.Api;
 /// Identifies the contents that a snapshot shows, and names the file that preserves them. Appends keep the name, so of
 /// two contents with the same name, the shorter is a prefix of the longer.
 /// </summary>
-internal readonly record struct PreservedName(FileId File, uint Generation)
+[Wire("preserved-name")]
+internal readonly partial record struct PreservedName([Field(1)] FileId File, [Field(2)] uint Generation)
 {
-    public static readonly Shape<PreservedName> Codec = new(
-        "preserved-name",
-        (v, w) =>
-        {
-            w.UInt(1, v.File.Value);
-            w.UInt(2, v.Generation);
-        },
-        r => new(new(r.UInt(1)), r.UInt32(2))
-    );
-
     private const int Length = 25;
 
     public byte Shard => TreeSnapshotIds.ShardOf(File);

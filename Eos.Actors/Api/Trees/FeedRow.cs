@@ -1,22 +1,11 @@
 using System.Collections.Immutable;
 using Eos.Kernel;
-using Eos.Wire;
 
 namespace Eos.Api;
 
 /// <summary>Identifies an entry by directory id and name. An empty name refers to the directory itself.</summary>
-internal readonly record struct TreeName(DirectoryId Directory, string Name)
-{
-    public static readonly Shape<TreeName> Codec = new(
-        "tree-name",
-        (v, w) =>
-        {
-            w.UInt(1, v.Directory.Value);
-            w.Text(2, v.Name);
-        },
-        r => new TreeName(new DirectoryId(r.UInt(1)), r.Text(2))
-    );
-}
+[Wire("tree-name")]
+internal readonly partial record struct TreeName([Field(1)] DirectoryId Directory, [Field(2)] string Name) { }
 
 /// <summary>The effect of a change on an S3 key, where <see cref="ChangeKind"/> does not imply it.</summary>
 internal enum KeyEffect
@@ -35,62 +24,44 @@ internal enum KeyEffect
 
 /// <summary>A change as it is stored in the change feed.</summary>
 /// <param name="At">The changed name. For a rename, this is the new name.</param>
-internal sealed record FeedRow(ChangeKind Kind, TreeName At, bool IsDirectory, ulong Id, Instant Time)
+[Wire("feed-row")]
+internal sealed partial record FeedRow(
+    [Field(1)] ChangeKind Kind,
+    [Field(2)] TreeName At,
+    [Field(3)] bool IsDirectory,
+    [Field(4)] ulong Id,
+    [Field(5)] Instant Time
+)
 {
-    public static readonly Shape<FeedRow> Codec = new(
-        "feed-row",
-        (v, w) =>
-        {
-            w.UInt(1, (ulong)v.Kind);
-            w.Value(2, TreeName.Codec, v.At);
-            w.Flag(3, v.IsDirectory);
-            w.UInt(4, v.Id);
-            w.At(5, v.Time);
-            w.UInt(6, v.Size);
-            w.UInt(7, v.Generation);
-            if (v.From is { } from)
-                w.Value(8, TreeName.Codec, from);
-            w.Text(9, v.ETag);
-            w.Flag(10, v.IsSecondHalf);
-            w.UInts(11, v.Links);
-            w.UInt(12, (ulong)v.Effect);
-            w.Text(13, v.Version);
-            w.Text(20, v.DerivedETag);
-        },
-        r => new FeedRow((ChangeKind)r.UInt(1), r.Part(2, TreeName.Codec), r.Flag(3), r.UInt(4), r.At(5))
-        {
-            Size = r.UInt(6),
-            Generation = r.UInt32(7),
-            From = r.OptionalValue(8, TreeName.Codec),
-            ETag = r.Text(9),
-            IsSecondHalf = r.Flag(10),
-            Links = r.UInts(11),
-            Effect = (KeyEffect)r.UInt(12),
-            Version = r.Text(13),
-            DerivedETag = r.Text(20),
-        }
-    );
-
+    [Field(6)]
     public ulong Size { get; init; }
 
+    [Field(7)]
     public uint Generation { get; init; }
 
     /// <summary>The old name, if the change is a rename.</summary>
+    [Field(8)]
     public TreeName? From { get; init; }
 
+    [Field(9)]
     public string ETag { get; init; } = "";
 
     /// <summary>The ETag that S3 shows for a file without a stored <see cref="ETag"/>.</summary>
+    [Field(20)]
     public string DerivedETag { get; init; } = "";
 
+    [Field(12)]
     public KeyEffect Effect { get; init; }
 
     /// <summary>The id of the S3 version that was added or deleted, or empty if it has none.</summary>
+    [Field(13)]
     public string Version { get; init; } = "";
 
     /// <summary>Whether the entry came from another directory, which also logs the move if it is in the tree.</summary>
+    [Field(10)]
     public bool IsSecondHalf { get; init; }
 
     /// <summary>The ids of a hidden file's hard links in other directories, which changed along with it.</summary>
+    [Field(11)]
     public ImmutableArray<ulong> Links { get; init; } = [];
 }

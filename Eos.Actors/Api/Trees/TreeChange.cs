@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Eos.Kernel;
+using Eos.Wire;
 
 namespace Eos.Api;
 
@@ -29,31 +30,43 @@ public enum ChangeKind
 /// <param name="Cursor">The position after this change.</param>
 /// <param name="Path">The path of the entry, using the directory names at the time the change was read.</param>
 /// <param name="Id">The id of the file or directory.</param>
-public sealed record TreeChange(
-    string Cursor,
-    ChangeKind Kind,
-    string Path,
-    bool IsDirectory,
-    ulong Id,
-    ulong Size,
-    DateTimeOffset Time
+[Wire("tree-change")]
+public sealed partial record TreeChange(
+    [Field(1)] string Cursor,
+    [Field(2)] ChangeKind Kind,
+    [Field(3)] string Path,
+    [Field(4)] bool IsDirectory,
+    [Field(5)] ulong Id,
+    [Field(6)] ulong Size,
+    [Field(7, As = nameof(TreeChange.TimeField))] DateTimeOffset Time
 )
 {
     /// <summary>Gets the former path of a renamed entry, or an empty string.</summary>
+    [Field(8)]
     public string From { get; init; } = "";
 
     /// <summary>Gets the number of in-place updates of the file.</summary>
+    [Field(9)]
     public uint Generation { get; init; }
 
     /// <summary>The S3 ETag, or empty if the file was not stored through S3.</summary>
+    [Field(10)]
     internal string ETag { get; init; } = "";
 
     /// <inheritdoc cref="FeedRow.DerivedETag"/>
+    [Field(20)]
     internal string DerivedETag { get; init; } = "";
 
+    [Field(11)]
     internal KeyEffect Effect { get; init; }
 
+    [Field(12)]
     internal string Version { get; init; } = "";
+
+    private static void TimeField(FieldWriter w, int field, DateTimeOffset value) => w.Int(field, value.UtcTicks);
+
+    private static DateTimeOffset TimeField(FieldReader r, int field) =>
+        new(Math.Clamp(r.Int(field), 0, DateTime.MaxValue.Ticks), TimeSpan.Zero);
 }
 
 /// <summary>Holds the changes that follow a cursor, in commit order.</summary>

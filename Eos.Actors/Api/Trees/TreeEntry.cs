@@ -6,57 +6,41 @@ namespace Eos.Api;
 
 /// <summary>Describes an entry for comparison by a mirror. A hard link is described as its file.</summary>
 /// <param name="Properties">The metadata, including the <see cref="MirrorKeys">mirror key</see>.</param>
-internal sealed record TreeEntry(string Name, bool IsDirectory, ulong Id, FileImport Properties)
+[Wire("tree-entry")]
+internal sealed partial record TreeEntry(
+    [Field(1)] string Name,
+    [Field(2)] bool IsDirectory,
+    [Field(3)] ulong Id,
+    [Field(4)] FileImport Properties
+)
 {
     /// <summary>The shift of a directory's set-ID bits, whose normal mode positions have another meaning.</summary>
     public const int DirectorySetIdShift = 4;
 
-    public static readonly Shape<TreeEntry> Codec = new(
-        "tree-entry",
-        (v, w) =>
-        {
-            w.Text(1, v.Name);
-            w.Flag(2, v.IsDirectory);
-            w.UInt(3, v.Id);
-            w.Part(4, FileImport.Codec, v.Properties);
-            w.UInt(5, v.Size);
-            w.Text(6, v.Link);
-            w.UInt(7, v.Special.Type);
-            w.UInt(8, v.Special.Device);
-            w.Flag(9, v.IsShared);
-            w.Flag(10, v.IsAway);
-            w.UInt(11, v.Parent.Value);
-            w.Text(12, v.Settings);
-        },
-        r => new TreeEntry(r.Text(1), r.Flag(2), r.UInt(3), r.Part(4, FileImport.Codec))
-        {
-            Size = r.UInt(5),
-            Link = r.Text(6),
-            Special = new(r.UInt32(7), r.UInt32(8)),
-            IsShared = r.Flag(9),
-            IsAway = r.Flag(10),
-            Parent = new(r.UInt(11)),
-            Settings = r.Text(12),
-        }
-    );
-
+    [Field(5)]
     public ulong Size { get; init; }
 
     /// <summary>The target of a symbolic link, or empty for other entries.</summary>
+    [Field(6)]
     public string Link { get; init; } = "";
 
+    [Field(7, 8)]
     public SpecialFile Special { get; init; }
 
     /// <summary>Whether the file has several hard links.</summary>
+    [Field(9)]
     public bool IsShared { get; init; }
 
     /// <summary>Whether the name is a hard link to a file in another directory, which controls read access.</summary>
+    [Field(10)]
     public bool IsAway { get; init; }
 
     /// <summary>The parent of a directory, or 0 for a file or if the source has format 5.</summary>
+    [Field(11)]
     public DirectoryId Parent { get; init; }
 
     /// <summary>The quota and bin settings of a directory that describes itself, as JSON; otherwise empty.</summary>
+    [Field(12)]
     public string Settings { get; init; } = "";
 
     /// <summary>Whether a local file has no readable replica. Not sent to other sites.</summary>

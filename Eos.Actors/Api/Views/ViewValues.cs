@@ -17,8 +17,10 @@ public enum Activity
 }
 
 /// <summary>A filesystem's last report and configuration, and whether the report is still current.</summary>
-public sealed record FsView(FstProtocol.FsReport Report, Activity Active)
+[Wire("fs-view")]
+public sealed partial record FsView([Field(1)] FstProtocol.FsReport Report, [Field(2)] Activity Active)
 {
+    [Field(3)]
     public FsConfiguration Configured { get; init; } = FsConfiguration.None;
 
     public FsId Id => Report.Identity.Id;
@@ -34,15 +36,16 @@ public sealed record FsView(FstProtocol.FsReport Report, Activity Active)
 /// <param name="Active">Whether the node is sending reports.</param>
 /// <param name="HeartbeatAge">The time since the node's last report.</param>
 /// <param name="Keys">The configured settings.</param>
-public sealed record NodeView(
-    string Name,
-    string Host,
-    int Port,
-    string Geotag,
-    Activity Active,
-    TimeSpan HeartbeatAge,
-    ViewSums Sums,
-    ImmutableSortedDictionary<string, string> Keys
+[Wire("node-view")]
+public sealed partial record NodeView(
+    [Field(1)] string Name,
+    [Field(2)] string Host,
+    [Field(3)] int Port,
+    [Field(4)] string Geotag,
+    [Field(5)] Activity Active,
+    [Field(6)] TimeSpan HeartbeatAge,
+    [Field(7)] ViewSums Sums,
+    [Field(8)] ImmutableSortedDictionary<string, string> Keys
 )
 {
     /// <summary>The max clock offset before a warning. Nodes compare file times and ticket expiry times.</summary>
@@ -55,9 +58,11 @@ public sealed record NodeView(
     public string Status => Keys.GetValueOrDefault(StatusKey, "on");
 
     /// <summary>The process and machine information from the node's latest report.</summary>
+    [Field(9)]
     public FstProtocol.FsSystem System { get; init; } = FstProtocol.FsSystem.None;
 
     /// <summary>How far this node's clock is ahead of the responding node's clock.</summary>
+    [Field(10)]
     public TimeSpan ClockOffset { get; init; }
 
     /// <summary>A description of the clock offset, or null if the offset is within tolerance.</summary>
@@ -72,8 +77,15 @@ public sealed record NodeView(
 
 /// <summary>The state of a filesystem group, with totals over its filesystems.</summary>
 /// <param name="Status"><c>on</c>, <c>off</c> or <c>drain</c>.</param>
-public sealed record GroupView(string Name, string Status, ViewSums Sums);
+[Wire("group-view")]
+public sealed partial record GroupView([Field(1)] string Name, [Field(2)] string Status, [Field(3)] ViewSums Sums);
 
 /// <summary>The state of a space, with totals over its filesystems.</summary>
 /// <param name="Keys">The configured settings.</param>
-public sealed record SpaceView(string Name, int Groups, ViewSums Sums, ImmutableSortedDictionary<string, string> Keys);
+[Wire("space-view")]
+public sealed partial record SpaceView(
+    [Field(1)] string Name,
+    [Field(2)] int Groups,
+    [Field(3)] ViewSums Sums,
+    [Field(4)] ImmutableSortedDictionary<string, string> Keys
+);

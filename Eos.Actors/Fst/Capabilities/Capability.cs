@@ -177,31 +177,47 @@ public sealed record Capability(
 
 /// <summary>Identifies a rebuilt stripe, and how its target filesystem becomes a location of the file.</summary>
 /// <param name="Replaces">The failed filesystem to replace, or null to add a location.</param>
-internal sealed record RebuiltStripe(int Index, FsId? Replaces, PlaceCondition Condition);
+[Wire("rebuilt-stripe")]
+internal sealed partial record RebuiltStripe(
+    [Field(1, Is32Bit = true)] int Index,
+    [Field(2)] FsId? Replaces,
+    [Field(3)] PlaceCondition Condition
+);
 
 /// <summary>The options that the gateway has set for an open file.</summary>
 /// <param name="Holder">The client and the parameters of its request. Only gateways read this value.</param>
 /// <param name="IsAllOrNothing">Whether uncommitted changes are discarded when the client disconnects.</param>
 /// <param name="IsNew">Whether the open created the file.</param>
-internal sealed record HandleTerms(string Holder, bool IsAllOrNothing, bool IsNew)
+[Wire("handle-terms")]
+internal sealed partial record HandleTerms(
+    [Field(1)] string Holder,
+    [Field(2)] bool IsAllOrNothing,
+    [Field(3)] bool IsNew
+)
 {
     /// <summary>Whether the directory has stored the open and data is streamed directly to the locations.</summary>
+    [Field(4)]
     public bool IsDirect { get; init; }
 }
 
 /// <summary>A filesystem that holds or will hold a file's data, and the address of its data port.</summary>
-public readonly record struct ReplicaPlace(FsId Fs, string Host, int Port)
+[Wire("replica-place")]
+public readonly partial record struct ReplicaPlace([Field(1)] FsId Fs, [Field(2)] string Host, [Field(3)] int Port)
 {
     /// <summary>The port for <c>root://</c> clients, or 0 if there is none.</summary>
+    [Field(4)]
     public int RootPort { get; init; }
 
     /// <summary>Whether the data port transfers file contents only over TLS.</summary>
+    [Field(5)]
     internal bool IsEncrypted { get; init; }
 
     /// <summary>For a read, the stripe that this location has unless stripes have moved. Null if unknown.</summary>
+    [Field(6)]
     internal int? LikelyStripe { get; init; }
 
     /// <summary>For a read, whether the disk is suspect, so that other locations are tried first.</summary>
+    [Field(7)]
     internal bool IsSuspect { get; init; }
 }
 
@@ -248,25 +264,28 @@ public sealed record ChainGrant(Capability Capability, string Text, int Position
 /// <param name="MinSize">Smaller uploads fail with EINVAL.</param>
 /// <param name="MaxSize">Larger uploads fail with EFBIG.</param>
 /// <param name="Booking">The number of bytes to reserve before the upload starts.</param>
-public sealed record CapabilityContent(
-    LayoutId Layout,
-    Checksum Checksum,
-    ulong? Size,
-    ulong MinSize,
-    ulong MaxSize,
-    ulong Booking
+[Wire("capability-content")]
+public sealed partial record CapabilityContent(
+    [Field(1)] LayoutId Layout,
+    [Field(2)] Checksum Checksum,
+    [Field(3)] ulong? Size,
+    [Field(4)] ulong MinSize,
+    [Field(5)] ulong MaxSize,
+    [Field(6)] ulong Booking
 );
 
 /// <summary>The rate limit and sync mode of a transfer.</summary>
 /// <param name="Bandwidth">The max rate in bytes per second, or 0 for unlimited.</param>
 /// <param name="SyncsEach">Whether each block is synced to disk before the next one is accepted.</param>
-public sealed record CapabilityPace(ulong Bandwidth, bool SyncsEach)
+[Wire("capability-pace")]
+public sealed partial record CapabilityPace([Field(1)] ulong Bandwidth, [Field(2)] bool SyncsEach)
 {
     public static readonly CapabilityPace None = new(0, false);
 }
 
 /// <summary>The user, group and expiry time of a capability.</summary>
-public sealed record CapabilityGrant(uint Uid, uint Gid, Instant Expires)
+[Wire("capability-grant")]
+public sealed partial record CapabilityGrant([Field(1)] uint Uid, [Field(2)] uint Gid, [Field(3)] Instant Expires)
 {
     /// <summary>The default lifetime of a capability: one hour, as in CERN's EOS.</summary>
     public static readonly TimeSpan UsualLife = TimeSpan.FromHours(1);

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Eos.Kernel;
+using Eos.Wire;
 
 namespace Eos.Fst;
 
@@ -52,7 +53,7 @@ internal sealed class PackIndex(IVolume volume, string path) : IDisposable
             _unsettled[items.Key] = [.. items];
         for (var after = long.MinValue; _file.Read(after, 0) is [.., var last] page; after = last.Key)
             foreach (var (key, value) in page)
-                Set((uint)-key, PackRows.Use.Decode(value));
+                Set((uint)-key, PackUse.Codec.Decode(value));
         _changedUses.Clear();
     }
 
@@ -209,7 +210,7 @@ internal sealed class PackIndex(IVolume volume, string path) : IDisposable
         };
 
     /// <summary>Encodes a pack's row, or returns null if removed.</summary>
-    private byte[]? RowOf(uint pack) => _uses.TryGetValue(pack, out var use) ? PackRows.Use.Encode(use) : null;
+    private byte[]? RowOf(uint pack) => _uses.TryGetValue(pack, out var use) ? PackUse.Codec.Encode(use) : null;
 
     /// <summary>Removes an item from the unsettled items. Returns false if it was not among them.</summary>
     private bool Settle(FileId file, ItemPlace place)
@@ -245,16 +246,33 @@ internal sealed class PackIndex(IVolume volume, string path) : IDisposable
 }
 
 /// <summary>An item that is complete, but has no keep or drop marker yet.</summary>
-internal sealed record UnsettledItem(FileId File, OpenId Open, ItemPlace Place);
+[Wire("unsettled-item")]
+internal sealed partial record UnsettledItem(
+    [Field(1)] FileId File,
+    [Field(2)] OpenId Open,
+    [Field(3, As = nameof(UnsettledItem.PlaceField))] ItemPlace Place
+)
+{
+    private static void PlaceField(FieldWriter w, int field, ItemPlace value) => w.Bytes(field, value.ToBytes());
+
+    private static ItemPlace PlaceField(FieldReader r, int field) => ItemPlace.Read(r.Bytes(field).Span);
+}
 
 /// <param name="Items">The number of committed or unsettled items in the pack.</param>
 /// <param name="Living">The number of bytes that a compaction would copy.</param>
-internal readonly record struct PackUse(int Items, long Living, long Length)
+[Wire("pack-use")]
+internal readonly partial record struct PackUse(
+    [Field(1)] int Items,
+    [Field(2, Signed = false)] long Living,
+    [Field(3, Signed = false)] long Length
+)
 {
     /// <summary>The tag in the pack's name, or 0 if the tag and <see cref="Frames"/> are unknown.</summary>
+    [Field(4)]
     public ulong Tag { get; init; }
 
     /// <summary>The number of items and copies ever seen in the pack, including deleted ones.</summary>
+    [Field(5)]
     public int Frames { get; init; }
 
     public long Dead => Length - Living;

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Eos.Kernel;
-using Eos.Wire;
 
 namespace Eos.Fst;
 
@@ -11,19 +10,13 @@ namespace Eos.Fst;
 /// <param name="Basis">The open that wrote the older data.</param>
 /// <param name="BasisEnd">The offset from which the older data is no longer valid.</param>
 /// <param name="Runs">The written blocks, as ascending pairs of first block and block count.</param>
-public sealed record ReplicaUpdate(OpenId Basis, long BasisEnd, ImmutableArray<ulong> Runs)
+[Wire("replica-update")]
+public sealed partial record ReplicaUpdate(
+    [Field(1)] OpenId Basis,
+    [Field(2, Signed = false)] long BasisEnd,
+    [Field(3)] ImmutableArray<ulong> Runs
+)
 {
-    internal static readonly Shape<ReplicaUpdate> Codec = new(
-        "replica-update",
-        (v, w) =>
-        {
-            w.Value(1, KernelShapes.Open, v.Basis);
-            w.UInt(2, (ulong)v.BasisEnd);
-            w.UInts(3, v.Runs);
-        },
-        r => new ReplicaUpdate(r.Part(1, KernelShapes.Open), (long)r.UInt(2), r.UInts(3))
-    );
-
     /// <summary>Encodes ascending block numbers as pairs of first block and block count.</summary>
     public static ImmutableArray<ulong> RunsOf(IEnumerable<long> blocks)
     {

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Eos.Kernel;
-using Eos.Wire;
 
 namespace Eos.Fst;
 
@@ -13,26 +12,15 @@ internal readonly record struct BlockSum(long Block, uint Crc, ulong Sum);
 /// </summary>
 /// <param name="TableEnd">The block at which the table stops being valid. Unlisted blocks beyond it are holes.</param>
 /// <param name="Blocks">The changed blocks, in ascending order.</param>
-internal sealed record BlockOverlay(
-    long TableEnd,
-    ImmutableArray<ulong> Blocks,
-    ImmutableArray<ulong> Crcs,
-    ImmutableArray<ulong> Sums
+[Wire("block-overlay")]
+internal sealed partial record BlockOverlay(
+    [Field(1, Signed = false)] long TableEnd,
+    [Field(2)] ImmutableArray<ulong> Blocks,
+    [Field(3)] ImmutableArray<ulong> Crcs,
+    [Field(4)] ImmutableArray<ulong> Sums
 )
 {
     public static readonly BlockOverlay None = new(long.MaxValue, [], [], []);
-
-    public static readonly Shape<BlockOverlay> Codec = new(
-        "block-overlay",
-        (v, w) =>
-        {
-            w.UInt(1, (ulong)v.TableEnd);
-            w.UInts(2, v.Blocks);
-            w.UInts(3, v.Crcs);
-            w.UInts(4, v.Sums);
-        },
-        r => new BlockOverlay((long)r.UInt(1), r.UInts(2), r.UInts(3), r.UInts(4))
-    );
 
     public BlockSum? Find(long block) => Blocks.BinarySearch((ulong)block) is var index and >= 0 ? At(index) : null;
 

@@ -1,8 +1,15 @@
+using Eos.Kernel;
+
 namespace Eos.Fst;
 
 /// <summary>A range of a replica whose new data is in the journal.</summary>
 /// <param name="Position">The offset of the data among all patches.</param>
-internal readonly record struct Patch(long Start, long Length, long Position)
+[Wire("replica-patch")]
+internal readonly partial record struct Patch(
+    [Field(1, Signed = false)] long Start,
+    [Field(2, Signed = false)] long Length,
+    [Field(3, Signed = false)] long Position
+)
 {
     public long End => Start + Length;
 }

@@ -26,9 +26,16 @@ internal enum ShareReach
 /// <summary>A share as it applies to one directory.</summary>
 /// <param name="Share">The share's id.</param>
 /// <param name="Owner">The user who shares, whose own rights limit the share.</param>
-internal sealed record ShareGrant(string Share, TokenIssuer Owner, bool IsWritable, ShareReach Reach)
+[Wire("share-grant")]
+internal sealed partial record ShareGrant(
+    [Field(1)] string Share,
+    [Field(2)] TokenIssuer Owner,
+    [Field(3)] bool IsWritable,
+    [Field(4)] ShareReach Reach
+)
 {
     /// <summary>The file's share id for <see cref="ShareReach.File"/>, or the subdirectory's id for a way.</summary>
+    [Field(5)]
     public ulong Entry { get; init; }
 
     public bool IsForTree => Reach is not (ShareReach.File or ShareReach.Way);
@@ -47,7 +54,12 @@ internal sealed record ShareGrant(string Share, TokenIssuer Owner, bool IsWritab
 /// Whether the caller has reached the directory only through a share. The caller's own permissions then count only
 /// within the grants, so that open modes beside or in a share give nothing more.
 /// </param>
-internal sealed record ShareScope(DirectoryId Directory, ImmutableArray<ShareGrant> Grants, bool IsExclusive)
+[Wire("share-scope")]
+internal sealed partial record ShareScope(
+    [Field(1)] DirectoryId Directory,
+    [Field(2)] ImmutableArray<ShareGrant> Grants,
+    [Field(3)] bool IsExclusive
+)
 {
     public bool IsEmpty => Grants.IsEmpty && !IsExclusive;
 

@@ -24,7 +24,8 @@ public enum ChecksumType
 /// Represents the checksum of a whole file in lowercase hexadecimal, which is empty for
 /// <see cref="ChecksumType.None"/>.
 /// </summary>
-public sealed record Checksum(ChecksumType Type, string Hex)
+[Wire("checksum")]
+public sealed partial record Checksum([Field(1)] ChecksumType Type, [Field(2)] string Hex)
 {
     public static readonly Checksum None = new(ChecksumType.None, "");
 }

@@ -1,11 +1,13 @@
 using System.ComponentModel;
+using Eos.Kernel;
 using Eos.Raft;
 
 namespace Eos.Kv;
 
 /// <summary>Holds a key and its value. Callers must not modify the bytes.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct KvRow(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Value);
+[Wire("kv-row")]
+public readonly partial record struct KvRow([Field(1)] ReadOnlyMemory<byte> Key, [Field(2)] ReadOnlyMemory<byte> Value);
 
 /// <summary>
 /// A store's progress. It is committed with each entry's effects, so that each entry is applied exactly once.

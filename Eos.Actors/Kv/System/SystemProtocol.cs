@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
 using Eos.Kernel;
+using Eos.Wire;
 using static Eos.Kv.KvProtocol;
 
 namespace Eos.Kv;
@@ -11,15 +12,17 @@ namespace Eos.Kv;
 /// granted it, and all times are log time.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public static class SystemProtocol
+public static partial class SystemProtocol
 {
     /// <summary>Represents the outcome of a system log entry or the response to a system query.</summary>
     public interface IAnswer;
 
     /// <summary>Indicates that a system request was rejected and nothing was changed.</summary>
-    public sealed record Refused(Errno Why, string Text) : IAnswer;
+    [Message("kv.answer.refused")]
+    public sealed partial record Refused([Field(1, Is32Bit = true)] Errno Why, [Field(2)] string Text) : IAnswer;
 
-    public sealed record Done : IAnswer
+    [Message("kv.answer.done")]
+    public sealed partial record Done : IAnswer
     {
         public static readonly Done Instance = new();
     }
@@ -30,13 +33,19 @@ public static class SystemProtocol
     /// Wraps an entry so that it is applied once, however often it is sent. The caller has received the responses for
     /// all operation numbers below <paramref name="AnsweredBelow"/>, so those are discarded.
     /// </summary>
-    public sealed record Once(OpId Op, ulong AnsweredBelow, IEntry Entry) : IEntry;
+    [Message("kv.entry.once")]
+    public sealed partial record Once(
+        [Field(1)] OpId Op,
+        [Field(2)] ulong AnsweredBelow,
+        [Field(3, As = nameof(KvWire.Entry))] IEntry Entry
+    ) : IEntry;
 
     /// <summary>
     /// Indicates that the entry is a retry and was not applied. The original result is no longer stored, because it was
     /// too large, has expired or was acknowledged.
     /// </summary>
-    public sealed record NotKept : IAnswer
+    [Message("kv.answer.not-kept")]
+    public sealed partial record NotKept : IAnswer
     {
         public static readonly NotKept Instance = new();
     }
@@ -52,41 +61,81 @@ public static class SystemProtocol
     /// Acquires a lease, or renews it with the same token for its current holder. The response is
     /// <see cref="LeaseHeld"/> if the lease has another holder.
     /// </summary>
-    public sealed record AcquireLease(string Name, string Holder, TimeSpan Duration) : ILeaseEntry;
+    [Message("kv.entry.acquire-lease")]
+    public sealed partial record AcquireLease(
+        [Field(1)] string Name,
+        [Field(2)] string Holder,
+        [Field(3)] TimeSpan Duration
+    ) : ILeaseEntry;
 
     /// <summary>
     /// Acquires a lease like <see cref="AcquireLease"/>, but the holder loses it when its session expires, and so must
     /// not act without a valid session. Fails with ESTALE if the holder has no session.
     /// </summary>
     /// <param name="Sessions">The prefix that, followed by the holder, forms a session's name.</param>
-    public sealed record AcquireRole(string Name, string Holder, TimeSpan Duration, string Sessions) : ILeaseEntry;
+    [Message("kv.entry.acquire-role")]
+    public sealed partial record AcquireRole(
+        [Field(1)] string Name,
+        [Field(2)] string Holder,
+        [Field(3)] TimeSpan Duration,
+        [Field(4)] string Sessions
+    ) : ILeaseEntry;
 
     /// <summary>Renews a lease by token. Fails with ESTALE if it has expired or has another holder.</summary>
-    public sealed record RenewLease(string Name, ulong Token, TimeSpan Duration) : ILeaseEntry;
+    [Message("kv.entry.renew-lease")]
+    public sealed partial record RenewLease(
+        [Field(1)] string Name,
+        [Field(2)] ulong Token,
+        [Field(3)] TimeSpan Duration
+    ) : ILeaseEntry;
 
     /// <summary>Acquires a lease that expires with another one, as shard leases do with a node's session.</summary>
-    public sealed record AcquireBound(string Name, string Holder, Fence Session) : ILeaseEntry;
+    [Message("kv.entry.acquire-bound")]
+    public sealed partial record AcquireBound(
+        [Field(1)] string Name,
+        [Field(2)] string Holder,
+        [Field(3)] Fence Session
+    ) : ILeaseEntry;
 
     /// <summary>Releases a timed or bound lease. Succeeds even if the lease is not held.</summary>
-    public sealed record ReleaseLease(string Name, ulong Token) : ILeaseEntry;
+    [Message("kv.entry.release-lease")]
+    public sealed partial record ReleaseLease([Field(1)] string Name, [Field(2)] ulong Token) : ILeaseEntry;
 
-    public sealed record LeaseGranted(string Name, ulong Token, TimeSpan Until) : IAnswer;
+    [Message("kv.answer.lease-granted")]
+    public sealed partial record LeaseGranted([Field(1)] string Name, [Field(2)] ulong Token, [Field(3)] TimeSpan Until)
+        : IAnswer;
 
     /// <summary>
     /// Rejects <see cref="AcquireLease"/>, <see cref="AcquireRole"/> or <see cref="AcquireBound"/>, and gives the
     /// current holder and the remaining time.
     /// </summary>
-    public sealed record LeaseHeld(string Name, string Holder, ulong Token, TimeSpan Remaining) : IAnswer;
+    [Message("kv.answer.lease-held")]
+    public sealed partial record LeaseHeld(
+        [Field(1)] string Name,
+        [Field(2)] string Holder,
+        [Field(3)] ulong Token,
+        [Field(4)] TimeSpan Remaining
+    ) : IAnswer;
 
-    public sealed record LookAtLeases(string Prefix) : IQuestion;
+    [Message("kv.question.look-at-leases")]
+    public sealed partial record LookAtLeases([Field(1)] string Prefix) : IQuestion;
 
     /// <param name="Remaining">Zero or less if the lease has expired but its row still exists.</param>
-    public sealed record LeaseRow(string Name, string Holder, ulong Token, TimeSpan Remaining);
+    [Wire("kv-lease")]
+    public sealed partial record LeaseRow(
+        [Field(1)] string Name,
+        [Field(2)] string Holder,
+        [Field(3)] ulong Token,
+        [Field(4)] TimeSpan Remaining
+    );
 
-    public sealed record Leases(ImmutableArray<LeaseRow> Rows, TimeSpan LogTime) : IAnswer;
+    [Message("kv.answer.leases")]
+    public sealed partial record Leases([Field(1)] ImmutableArray<LeaseRow> Rows, [Field(2)] TimeSpan LogTime)
+        : IAnswer;
 
     /// <summary>Identifies a writer by a lease and its token. Valid until the lease expires in log time.</summary>
-    public readonly record struct Fence(string Lease, ulong Token);
+    [Wire("kv-fence")]
+    public readonly partial record struct Fence([Field(1)] string Lease, [Field(2)] ulong Token);
 
     // Journals.
 
@@ -94,43 +143,74 @@ public static class SystemProtocol
     /// Makes the fence the only writer of the persistence id, and returns the highest sequence number. A recovery
     /// starts with this entry. An empty journal without a valid writer is also claimed by its first append.
     /// </summary>
-    public sealed record ClaimJournal(string PersistenceId, Fence Fence) : IEntry;
+    [Message("kv.entry.claim-journal")]
+    public sealed partial record ClaimJournal([Field(1)] string PersistenceId, [Field(2)] Fence Fence) : IEntry;
 
-    public sealed record Claimed(long HighestSequenceNr) : IAnswer;
+    [Message("kv.answer.claimed")]
+    public sealed partial record Claimed([Field(1)] long HighestSequenceNr) : IAnswer;
 
     /// <summary>
     /// Appends events if the fence is valid and has claimed the journal, and the journal ends at
     /// <paramref name="ExpectedSequenceNr"/>. Otherwise fails with ESTALE and changes nothing.
     /// </summary>
-    public sealed record AppendJournal(
-        string PersistenceId,
-        Fence Fence,
-        long ExpectedSequenceNr,
-        ImmutableArray<ReadOnlyMemory<byte>> Events,
-        ImmutableArray<IndexOp> Index
+    [Message("kv.entry.append-journal")]
+    public sealed partial record AppendJournal(
+        [Field(1)] string PersistenceId,
+        [Field(2)] Fence Fence,
+        [Field(3)] long ExpectedSequenceNr,
+        [Field(4)] ImmutableArray<ReadOnlyMemory<byte>> Events,
+        [Field(5)] ImmutableArray<IndexOp> Index
     ) : IEntry;
 
     /// <summary>Deletes events up to a sequence number. The highest sequence number is preserved.</summary>
-    public sealed record TrimJournal(string PersistenceId, Fence Fence, long ToSequenceNr) : IEntry;
+    [Message("kv.entry.trim-journal")]
+    public sealed partial record TrimJournal(
+        [Field(1)] string PersistenceId,
+        [Field(2)] Fence Fence,
+        [Field(3)] long ToSequenceNr
+    ) : IEntry;
 
-    public sealed record ReadJournal(string PersistenceId, long From, long To, int MaxBytes) : IQuestion;
+    [Message("kv.question.read-journal")]
+    public sealed partial record ReadJournal(
+        [Field(1)] string PersistenceId,
+        [Field(2)] long From,
+        [Field(3)] long To,
+        [Field(4, Signed = true)] int MaxBytes
+    ) : IQuestion;
 
     /// <param name="More">Whether more events follow, up to <see cref="ReadJournal.To"/>.</param>
-    public sealed record JournalEvents(ImmutableArray<JournalEvent> Events, long HighestSequenceNr, bool More)
-        : IAnswer;
+    [Message("kv.answer.journal-events")]
+    public sealed partial record JournalEvents(
+        [Field(1)] ImmutableArray<JournalEvent> Events,
+        [Field(2)] long HighestSequenceNr,
+        [Field(3)] bool More
+    ) : IAnswer;
 
-    public readonly record struct JournalEvent(long SequenceNr, ReadOnlyMemory<byte> Bytes);
+    [Wire("kv-journal-event")]
+    public readonly partial record struct JournalEvent(
+        [Field(1)] long SequenceNr,
+        [Field(2)] ReadOnlyMemory<byte> Bytes
+    );
 
     /// <summary>
     /// Sets, deletes or adds a number to a row of a named index, atomically with the events that cause the change.
     /// </summary>
-    public sealed record IndexOp(
-        string Index,
-        ReadOnlyMemory<byte> Key,
-        IndexChange Change,
-        ReadOnlyMemory<byte> Value,
-        long Number
-    );
+    [Wire("kv-index-op")]
+    public sealed partial record IndexOp(
+        [Field(1)] string Index,
+        [Field(2)] ReadOnlyMemory<byte> Key,
+        [Field(3, As = nameof(IndexOp.ChangeField))] IndexChange Change,
+        [Field(4)] ReadOnlyMemory<byte> Value,
+        [Field(5)] long Number
+    )
+    {
+        private static void ChangeField(FieldWriter w, int field, IndexChange value) => w.UInt(field, (ulong)value);
+
+        private static IndexChange ChangeField(FieldReader r, int field) =>
+            (IndexChange)r.UInt32(field) is var change && Enum.IsDefined(change)
+                ? change
+                : throw new InvalidDataException($"unknown index change {(uint)change}");
+    }
 
     public enum IndexChange
     {
@@ -140,47 +220,66 @@ public static class SystemProtocol
     }
 
     /// <summary>Requests the index rows whose keys have a prefix, starting after a given key.</summary>
-    public sealed record ScanIndex(string Index, ReadOnlyMemory<byte> Prefix, ReadOnlyMemory<byte> After, int MaxRows)
-        : IQuestion;
+    [Message("kv.question.scan-index")]
+    public sealed partial record ScanIndex(
+        [Field(1)] string Index,
+        [Field(2)] ReadOnlyMemory<byte> Prefix,
+        [Field(3)] ReadOnlyMemory<byte> After,
+        [Field(4, Signed = true)] int MaxRows
+    ) : IQuestion;
 
-    public sealed record IndexRows(ImmutableArray<KvRow> Rows, bool More) : IAnswer;
+    [Message("kv.answer.index-rows")]
+    public sealed partial record IndexRows([Field(1)] ImmutableArray<KvRow> Rows, [Field(2)] bool More) : IAnswer;
 
     // Snapshots of persistent actors, stored in chunks.
 
     /// <summary>Stores one chunk of a snapshot. The snapshot becomes visible when all its chunks are stored.</summary>
-    public sealed record PutSnapshot(
-        string PersistenceId,
-        Fence Fence,
-        long SequenceNr,
-        long Timestamp,
-        int Chunk,
-        int Chunks,
-        ReadOnlyMemory<byte> Bytes
+    [Message("kv.entry.put-snapshot")]
+    public sealed partial record PutSnapshot(
+        [Field(1)] string PersistenceId,
+        [Field(2)] Fence Fence,
+        [Field(3)] long SequenceNr,
+        [Field(4)] long Timestamp,
+        [Field(5, Signed = true)] int Chunk,
+        [Field(6, Signed = true)] int Chunks,
+        [Field(7)] ReadOnlyMemory<byte> Bytes
     ) : IEntry;
 
     /// <summary>Deletes the snapshots whose sequence number and timestamp are in the given ranges.</summary>
-    public sealed record DropSnapshots(
-        string PersistenceId,
-        Fence Fence,
-        long MinSequenceNr,
-        long MaxSequenceNr,
-        long MinTimestamp,
-        long MaxTimestamp
+    [Message("kv.entry.drop-snapshots")]
+    public sealed partial record DropSnapshots(
+        [Field(1)] string PersistenceId,
+        [Field(2)] Fence Fence,
+        [Field(3)] long MinSequenceNr,
+        [Field(4)] long MaxSequenceNr,
+        [Field(5)] long MinTimestamp,
+        [Field(6)] long MaxTimestamp
     ) : IEntry;
 
     /// <summary>Finds the newest complete snapshot in the given ranges.</summary>
-    public sealed record FindSnapshot(
-        string PersistenceId,
-        long MinSequenceNr,
-        long MaxSequenceNr,
-        long MinTimestamp,
-        long MaxTimestamp
+    [Message("kv.question.find-snapshot")]
+    public sealed partial record FindSnapshot(
+        [Field(1)] string PersistenceId,
+        [Field(2)] long MinSequenceNr,
+        [Field(3)] long MaxSequenceNr,
+        [Field(4)] long MinTimestamp,
+        [Field(5)] long MaxTimestamp
     ) : IQuestion;
 
     /// <param name="Chunks">The number of chunks, or 0 if no snapshot was found.</param>
-    public sealed record SnapshotFound(long SequenceNr, long Timestamp, int Chunks) : IAnswer;
+    [Message("kv.answer.snapshot-found")]
+    public sealed partial record SnapshotFound(
+        [Field(1)] long SequenceNr,
+        [Field(2)] long Timestamp,
+        [Field(3, Signed = true)] int Chunks
+    ) : IAnswer;
 
-    public sealed record ReadSnapshot(string PersistenceId, long SequenceNr, int Chunk) : IQuestion;
+    [Message("kv.question.read-snapshot")]
+    public sealed partial record ReadSnapshot(
+        [Field(1)] string PersistenceId,
+        [Field(2)] long SequenceNr,
+        [Field(3, Signed = true)] int Chunk
+    ) : IQuestion;
 
     /// <param name="Bytes">The chunk, or null if the snapshot has been deleted.</param>
     public sealed record SnapshotBytes(ReadOnlyMemory<byte>? Bytes) : IAnswer;
@@ -190,10 +289,19 @@ public static class SystemProtocol
     /// after their last snapshot.
     /// </summary>
     /// <param name="After">The id after which to continue, or empty to start at the first.</param>
-    public sealed record FindLongJournals(string Prefix, string After, long MinEvents) : IQuestion;
+    [Message("kv.question.find-long-journals")]
+    public sealed partial record FindLongJournals(
+        [Field(1)] string Prefix,
+        [Field(2)] string After,
+        [Field(3)] long MinEvents
+    ) : IQuestion;
 
     /// <param name="Next">The id after which to continue the scan, or empty if the scan is complete.</param>
-    public sealed record LongJournalsFound(ImmutableArray<string> Ids, string Next) : IAnswer;
+    [Message("kv.answer.long-journals-found")]
+    public sealed partial record LongJournalsFound(
+        [Field(1, As = nameof(KvCodecs.Id))] ImmutableArray<string> Ids,
+        [Field(2)] string Next
+    ) : IAnswer;
 
     // Pages: parts of snapshots that are stored separately.
 
@@ -201,48 +309,83 @@ public static class SystemProtocol
     public readonly record struct PageRow(ulong Key, ReadOnlyMemory<byte> Bytes);
 
     /// <summary>Stores pages for a persistence id, replacing any pages with the same keys.</summary>
-    public sealed record PutPages(string PersistenceId, Fence Fence, ImmutableArray<PageRow> Pages) : IEntry;
+    [Message("kv.entry.put-pages")]
+    public sealed partial record PutPages(
+        [Field(1)] string PersistenceId,
+        [Field(2)] Fence Fence,
+        [Field(3, 4, As = nameof(KvCodecs.Pages))] ImmutableArray<PageRow> Pages
+    ) : IEntry;
 
     /// <summary>Deletes pages. Missing pages are ignored.</summary>
-    public sealed record DropPages(string PersistenceId, Fence Fence, ImmutableArray<ulong> Keys) : IEntry;
+    [Message("kv.entry.drop-pages")]
+    public sealed partial record DropPages(
+        [Field(1)] string PersistenceId,
+        [Field(2)] Fence Fence,
+        [Field(3)] ImmutableArray<ulong> Keys
+    ) : IEntry;
 
-    public sealed record ReadPages(string PersistenceId, ImmutableArray<ulong> Keys) : IQuestion;
+    [Message("kv.question.read-pages")]
+    public sealed partial record ReadPages([Field(1)] string PersistenceId, [Field(2)] ImmutableArray<ulong> Keys)
+        : IQuestion;
 
     /// <summary>Holds as many of the requested pages as fit, in order. The rest must be requested again.</summary>
-    public sealed record PagesRead(ImmutableArray<PageRow> Pages) : IAnswer;
+    [Message("kv.answer.pages-read")]
+    public sealed partial record PagesRead([Field(1, 2, As = nameof(KvCodecs.Pages))] ImmutableArray<PageRow> Pages)
+        : IAnswer;
 
     /// <summary>Lists the page keys of a persistence id, starting at a given key.</summary>
-    public sealed record ListPages(string PersistenceId, ulong From) : IQuestion;
+    [Message("kv.question.list-pages")]
+    public sealed partial record ListPages([Field(1)] string PersistenceId, [Field(2)] ulong From) : IQuestion;
 
-    public sealed record PageKeys(ImmutableArray<ulong> Keys, bool More) : IAnswer;
+    [Message("kv.answer.page-keys")]
+    public sealed partial record PageKeys([Field(1)] ImmutableArray<ulong> Keys, [Field(2)] bool More) : IAnswer;
 
     // Counters and configuration.
 
     /// <summary>Allocates a range of numbers from a counter. They are never allocated again.</summary>
-    public sealed record TakeNumbers(string Counter, ulong Count) : IEntry;
+    [Message("kv.entry.take-numbers")]
+    public sealed partial record TakeNumbers([Field(1)] string Counter, [Field(2)] ulong Count) : IEntry;
 
-    public sealed record NumbersTaken(ulong First, ulong Count) : IAnswer;
+    [Message("kv.answer.numbers-taken")]
+    public sealed partial record NumbersTaken([Field(1)] ulong First, [Field(2)] ulong Count) : IAnswer;
 
     /// <summary>
     /// Atomically sets configuration keys; a null value deletes its key. If <c>IfVersion</c> is given, it must equal
     /// the current version. If a fence is given, it must be valid.
     /// </summary>
-    public sealed record SetConfiguration(
-        ulong? IfVersion,
-        ImmutableSortedDictionary<string, string?> Changes,
-        Fence? Fence
-    ) : IEntry;
+    [Message("kv.entry.set-configuration")]
+    public sealed partial record SetConfiguration(
+        [Field(1)] ulong? IfVersion,
+        [Field(2, As = nameof(SetConfiguration.ChangesField))] ImmutableSortedDictionary<string, string?> Changes,
+        [Field(3)] Fence? Fence
+    ) : IEntry
+    {
+        private static void ChangesField(FieldWriter w, int field, ImmutableSortedDictionary<string, string?> value) =>
+            w.Parts(field, KvCodecs.Setting, value);
 
-    public sealed record ConfigurationSet(ulong Version) : IAnswer;
+        private static ImmutableSortedDictionary<string, string?> ChangesField(FieldReader r, int field) =>
+            ImmutableSortedDictionary.CreateRange(StringComparer.Ordinal, r.Parts(field, KvCodecs.Setting));
+    }
+
+    [Message("kv.answer.configuration-set")]
+    public sealed partial record ConfigurationSet([Field(1)] ulong Version) : IAnswer;
 
     /// <summary>Reads all keys with a prefix, unless the configuration still has the given version.</summary>
-    public sealed record ReadConfiguration(string Prefix, ulong? UnlessVersion) : IQuestion
+    [Message("kv.question.read-configuration")]
+    public sealed partial record ReadConfiguration([Field(1)] string Prefix, [Field(2)] ulong? UnlessVersion)
+        : IQuestion
     {
         /// <summary>The approximate page size in bytes, or 0 to have the client fetch all pages.</summary>
+        [Field(3, As = nameof(MaxBytesField))]
         internal int MaxBytes { get; init; }
 
         /// <summary>The <see cref="ConfigurationRead.Last"/> of the previous page.</summary>
+        [Field(4)]
         internal string After { get; init; } = "";
+
+        private static void MaxBytesField(FieldWriter w, int field, int value) => w.UInt(field, (ulong)value);
+
+        private static int MaxBytesField(FieldReader r, int field) => (int)Math.Min(r.UInt(field), int.MaxValue);
     }
 
     /// <param name="Values">The keys and values, or null if the version has not changed.</param>

@@ -2,60 +2,41 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Eos.Api;
 using Eos.Kernel;
-using Eos.Wire;
 using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Kv;
 
 /// <summary>The value of an undo row.</summary>
 /// <param name="Previous">The encoded item before the change, or empty if it did not exist.</param>
-internal sealed record UndoRow(ReadOnlyMemory<byte> Previous)
+[Wire("undo-row")]
+internal sealed partial record UndoRow([Field(1)] ReadOnlyMemory<byte> Previous)
 {
-    public static readonly Shape<UndoRow> Codec = new(
-        "undo-row",
-        (v, w) =>
-        {
-            w.Bytes(1, v.Previous.Span);
-            w.ByteStrings(2, v.References);
-            w.Bytes(3, v.Move.Span);
-            w.ByteStrings(4, v.Conditions);
-            w.UInt(5, v.Order);
-            w.UInt(6, v.PurgedFrom);
-            w.UInt(7, v.PurgedTo);
-            w.UInt(10, v.Exclusion.After);
-            w.UInt(11, v.Exclusion.Until);
-        },
-        r => new UndoRow(r.Bytes(1))
-        {
-            References = r.ByteStrings(2),
-            Move = r.Bytes(3),
-            Conditions = r.ByteStrings(4),
-            Order = r.UInt(5),
-            PurgedFrom = r.UInt(6),
-            PurgedTo = r.UInt(7),
-            Exclusion = new(r.UInt(10), r.UInt(11)),
-        }
-    );
-
     /// <summary>The key prefixes of the references that exist as long as the row does.</summary>
+    [Field(2)]
     public ImmutableArray<ReadOnlyMemory<byte>> References { get; init; } = [];
 
     /// <summary>The key of the move whose commit dates the change, or empty if the change happens now.</summary>
+    [Field(3)]
     public ReadOnlyMemory<byte> Move { get; init; }
 
     /// <summary>Key prefixes, of which one must exist for a departure to be stored. Empty to store it always.</summary>
+    [Field(4)]
     public ImmutableArray<ReadOnlyMemory<byte>> Conditions { get; init; } = [];
 
     /// <summary>The log index at which a departure was stored, which orders those of different directories.</summary>
+    [Field(5)]
     public ulong Order { get; init; }
 
     /// <summary>The epoch of the first snapshot from which root has purged the entry, or 0.</summary>
+    [Field(6)]
     public ulong PurgedFrom { get; init; }
 
     /// <summary>The epoch of the last such snapshot.</summary>
+    [Field(7)]
     public ulong PurgedTo { get; init; }
 
     /// <summary>The snapshots that do not need the row.</summary>
+    [Field(10, 11)]
     public TreeSnapshotExclusion Exclusion { get; init; }
 }
 

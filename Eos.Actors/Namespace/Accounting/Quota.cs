@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
 using Eos.Api;
+using Eos.Kernel;
 
 namespace Eos.Namespace;
 
@@ -14,7 +15,9 @@ public enum QuotaKind
 
 /// <summary>A user or group with a quota. <see cref="Project"/> covers the files of all owners.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct QuotaSubject(QuotaKind Kind, uint Id) : IComparable<QuotaSubject>
+[Wire("quota-subject")]
+public readonly partial record struct QuotaSubject([Field(1)] QuotaKind Kind, [Field(2)] uint Id)
+    : IComparable<QuotaSubject>
 {
     public static readonly QuotaSubject Project = new(QuotaKind.Group, 99);
 
@@ -31,11 +34,17 @@ public readonly record struct QuotaSubject(QuotaKind Kind, uint Id) : IComparabl
 
 /// <summary>The max physical bytes and the max number of files. Zero means unlimited.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct QuotaLimit(ulong Volume, ulong Inodes);
+[Wire("quota-limit")]
+public readonly partial record struct QuotaLimit([Field(1)] ulong Volume, [Field(2)] ulong Inodes);
 
 /// <summary>An adjustment that is added to a subject's usage until the next recount.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct QuotaCorrection(long Files, long Logical, long Physical);
+[Wire("quota-correction")]
+public readonly partial record struct QuotaCorrection(
+    [Field(1)] long Files,
+    [Field(2)] long Logical,
+    [Field(3)] long Physical
+);
 
 /// <summary>Holds the limits and usage corrections of a quota node.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.ComponentModel;
 using Eos.Api;
 using Eos.Kernel;
+using Eos.Wire;
 using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
@@ -12,7 +13,7 @@ namespace Eos.Namespace;
 /// <see cref="AskQuota"/> to the nearest quota node above the file.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public static class QuotaProtocol
+public static partial class QuotaProtocol
 {
     // Commands.
 
@@ -21,16 +22,18 @@ public static class QuotaProtocol
     /// directory a quota node.
     /// </summary>
     /// <param name="OnlyThere">Whether to fail with EINVAL if none of the limits exists, as for removal.</param>
-    public sealed record SetQuota(
+    [Message("dir.set-quota")]
+    public sealed partial record SetQuota(
         DirectoryId Directory,
         Call Call,
-        QuotaSubject Subject,
-        ulong? Volume,
-        ulong? Inodes,
-        bool OnlyThere
+        [Field(3)] QuotaSubject Subject,
+        [Field(4)] ulong? Volume,
+        [Field(5)] ulong? Inodes,
+        [Field(6)] bool OnlyThere
     ) : IWholeCommand
     {
         /// <summary>Whether to also set <see cref="QuotaRules.EnforceKey"/>.</summary>
+        [Field(7)]
         internal bool Enforces { get; init; }
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => QuotaRules.SetQuota(directory, this, facts);
@@ -40,20 +43,22 @@ public static class QuotaProtocol
     /// Turns a quota node back into a plain directory. Its limits are removed, and its usage counts toward the next
     /// quota node above. Administrators only.
     /// </summary>
-    public sealed record EndQuotaNode(DirectoryId Directory, Call Call) : IWholeCommand
+    [Message("dir.end-quota-node")]
+    public sealed partial record EndQuotaNode(DirectoryId Directory, Call Call) : IWholeCommand
     {
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
             QuotaRules.EndQuotaNode(directory, this, facts);
     }
 
     /// <summary>Overrides a subject's usage until the next recount. Null leaves a value unchanged. Root only.</summary>
-    public sealed record CorrectQuota(
+    [Message("dir.correct-quota")]
+    public sealed partial record CorrectQuota(
         DirectoryId Directory,
         Call Call,
-        QuotaSubject Subject,
-        ulong? Logical,
-        ulong? Physical,
-        ulong? Inodes
+        [Field(3)] QuotaSubject Subject,
+        [Field(4)] ulong? Logical,
+        [Field(5)] ulong? Physical,
+        [Field(6)] ulong? Inodes
     ) : IWholeCommand
     {
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
@@ -61,14 +66,16 @@ public static class QuotaProtocol
     }
 
     /// <summary>Discards all usage corrections. Root only.</summary>
-    public sealed record RecountQuota(DirectoryId Directory, Call Call) : IWholeCommand
+    [Message("dir.recount-quota")]
+    public sealed partial record RecountQuota(DirectoryId Directory, Call Call) : IWholeCommand
     {
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
             QuotaRules.RecountQuota(directory, this, facts);
     }
 
     /// <summary>Recounts the directory's own entries and reports to the parent again. Root only.</summary>
-    public sealed record RecountTotals(DirectoryId Directory, Call Call) : IWholeCommand
+    [Message("dir.recount-totals")]
+    public sealed partial record RecountTotals(DirectoryId Directory, Call Call) : IWholeCommand
     {
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
             QuotaRules.RecountTotals(directory, this, facts);
@@ -100,8 +107,15 @@ public static class QuotaProtocol
     /// stored, and any upload that the new one replaces. The reply is <see cref="ShareSaid"/>.
     /// </summary>
     /// <param name="Replaces">Whether the write replaces the existing file of that name.</param>
-    public sealed record AskShare(DirectoryId Directory, OpId Op, string Name, Owner Owner, OpId By, bool Replaces)
-        : IQuery
+    [Message("dir.ask-share")]
+    public sealed partial record AskShare(
+        DirectoryId Directory,
+        OpId Op,
+        [Field(3)] string Name,
+        [Field(4)] Owner Owner,
+        [Field(5)] OpId By,
+        [Field(6)] bool Replaces
+    ) : IQuery
     {
         IEnumerable<string> IQuery.NamesIn(DirectoryState directory) => [];
 
@@ -109,7 +123,8 @@ public static class QuotaProtocol
     }
 
     /// <summary>Reads the limits and usage of a quota node. The reply is <see cref="QuotaRead"/>.</summary>
-    public sealed record ReadQuota(DirectoryId Directory, OpId Op) : IQuery
+    [Message("dir.read-quota")]
+    public sealed partial record ReadQuota(DirectoryId Directory, OpId Op) : IQuery
     {
         IEnumerable<string> IQuery.NamesIn(DirectoryState directory) => [];
 
@@ -121,23 +136,43 @@ public static class QuotaProtocol
 
     /// <param name="Refusal">The reason for denying the write, or empty if it is allowed.</param>
     /// <param name="Left">The physical bytes still available, or null if there is no volume limit.</param>
-    public sealed record QuotaSaid(DirectoryId Directory, OpId Op, string Refusal, ulong? Left) : IReply;
-
-    public sealed record ShareSaid(DirectoryId Directory, OpId Op, Usage Share) : IReply;
-
-    /// <param name="Usage">The subtree's usage by owner, excluding nested quota nodes.</param>
-    public sealed record QuotaRead(
+    [Message("dir.quota-said")]
+    public sealed partial record QuotaSaid(
         DirectoryId Directory,
         OpId Op,
-        DirectoryRecord Self,
-        QuotaNode Book,
-        ImmutableArray<OwnerUsage> Usage
+        [Field(3)] string Refusal,
+        [Field(4)] ulong? Left
+    ) : IReply;
+
+    [Message("dir.share-said")]
+    public sealed partial record ShareSaid(
+        DirectoryId Directory,
+        OpId Op,
+        [Field(3, As = nameof(ShareSaid.ShareField))] Usage Share
+    ) : IReply
+    {
+        private static void ShareField(FieldWriter w, int field, Usage value) =>
+            w.Value(field, OwnerUsage.Codec, new OwnerUsage(default, value));
+
+        private static Usage ShareField(FieldReader r, int field) => r.Part(field, OwnerUsage.Codec).Usage;
+    }
+
+    /// <param name="Usage">The subtree's usage by owner, excluding nested quota nodes.</param>
+    [Message("dir.quota-read")]
+    public sealed partial record QuotaRead(
+        DirectoryId Directory,
+        OpId Op,
+        [Field(3)] DirectoryRecord Self,
+        [Field(4, As = nameof(QuotaStore.NodeCodec))] QuotaNode Book,
+        [Field(5)] ImmutableArray<OwnerUsage> Usage
     ) : IReply;
 
     // Events.
 
     /// <summary>Records a subject's new limits. If both are 0, the limits are removed.</summary>
-    public sealed record QuotaLimited(Stamp Stamp, QuotaSubject Subject, QuotaLimit Limit) : IDoneEvent
+    [Message("dir.e.quota-limited")]
+    public sealed partial record QuotaLimited(Stamp Stamp, [Field(2)] QuotaSubject Subject, [Field(3)] QuotaLimit Limit)
+        : IDoneEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
             directory.WithQuota(isNode: true, directory.Quota.WithLimit(Subject, Limit));
@@ -145,14 +180,20 @@ public static class QuotaProtocol
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Self;
     }
 
-    public sealed record QuotaEnded(Stamp Stamp) : IDoneEvent
+    [Message("dir.e.quota-ended")]
+    public sealed partial record QuotaEnded(Stamp Stamp) : IDoneEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithQuota(isNode: false, QuotaNode.Empty);
 
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Self;
     }
 
-    public sealed record QuotaCorrected(Stamp Stamp, QuotaSubject Subject, QuotaCorrection Correction) : IDoneEvent
+    [Message("dir.e.quota-corrected")]
+    public sealed partial record QuotaCorrected(
+        Stamp Stamp,
+        [Field(2)] QuotaSubject Subject,
+        [Field(3)] QuotaCorrection Correction
+    ) : IDoneEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
             directory with
@@ -163,7 +204,8 @@ public static class QuotaProtocol
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
     }
 
-    public sealed record QuotaRecounted(Stamp Stamp) : IDoneEvent
+    [Message("dir.e.quota-recounted")]
+    public sealed partial record QuotaRecounted(Stamp Stamp) : IDoneEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
             directory with
@@ -175,8 +217,12 @@ public static class QuotaProtocol
     }
 
     /// <summary>Records the recounted usage of the directory's own files and opens.</summary>
-    public sealed record TotalsRecounted(Stamp Stamp, DirectoryCounts Counts, ImmutableArray<OwnerUsage> Own)
-        : IDoneEvent
+    [Message("dir.e.totals-recounted")]
+    public sealed partial record TotalsRecounted(
+        Stamp Stamp,
+        [Field(2)] DirectoryCounts Counts,
+        [Field(3)] ImmutableArray<OwnerUsage> Own
+    ) : IDoneEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
             directory with

@@ -10,12 +10,13 @@ namespace Eos.Namespace;
 /// <param name="Modified">The newest propagated change time. See <see cref="DirectoryState.TreeModified"/>.</param>
 /// <param name="Usage">The usage by owner, excluding nested quota nodes, in <see cref="UsageTable"/> order.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TreeTotals(
-    ulong Files,
-    ulong Directories,
-    ulong Bytes,
-    Instant Modified,
-    ImmutableArray<OwnerUsage> Usage
+[Wire("tree-totals")]
+public sealed partial record TreeTotals(
+    [Field(1)] ulong Files,
+    [Field(2)] ulong Directories,
+    [Field(3)] ulong Bytes,
+    [Field(4)] Instant Modified,
+    [Field(5)] ImmutableArray<OwnerUsage> Usage
 )
 {
     public static readonly TreeTotals None = new(0, 0, 0, Instant.Epoch, UsageTable.Empty);
@@ -34,7 +35,8 @@ public sealed record ChildTotals(ulong Version, bool IsQuotaNode, TreeTotals Tot
 
 /// <summary>A child directory and its reported totals.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ChildReport(DirectoryId Child, ChildTotals Row);
+[Wire("child-report")]
+public sealed partial record ChildReport([Field(1)] DirectoryId Child, [Field(2, 3, 4)] ChildTotals Row);
 
 /// <summary>
 /// Holds a directory's accounting state: the usage of its own files, its children's latest reports, and whether its

@@ -6,8 +6,10 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>Requests a consistent view of a directory's totals. The reply is <see cref="TotalsRead"/>.</summary>
-internal sealed record ReadTotals(DirectoryId Directory, OpId Op) : ISleepQuery
+[Message("dir.read-totals")]
+internal sealed partial record ReadTotals(DirectoryId Directory, OpId Op) : ISleepQuery
 {
+    [Field(3)]
     public bool InSleep { get; init; }
 
     IQuery ISleepQuery.Waking => this with { InSleep = false };
@@ -37,32 +39,49 @@ internal sealed record ReadTotals(DirectoryId Directory, OpId Op) : ISleepQuery
 /// <param name="IsDue">Whether the parent may not have this report yet.</param>
 /// <param name="Own">The usage of the directory's own files.</param>
 /// <param name="Summed">The expected tree totals, recomputed from own sums and child reports.</param>
-internal sealed record TotalsRead(
+[Message("dir.totals-read")]
+internal sealed partial record TotalsRead(
     DirectoryId Directory,
     OpId Op,
-    ChildReport Report,
-    bool IsDue,
-    ImmutableArray<OwnerUsage> Own,
-    TreeTotals Tree,
-    TreeTotals Summed
+    [Field(3)] ChildReport Report,
+    [Field(4)] bool IsDue,
+    [Field(5)] ImmutableArray<OwnerUsage> Own,
+    [Field(6)] TreeTotals Tree,
+    [Field(7)] TreeTotals Summed
 ) : IReply
 {
     /// <summary>The directory's link to its parent, or null if the sender runs an earlier release.</summary>
+    [Field(8, 9, 10, As = nameof(ParentageField))]
     public Parentage? Parentage { get; init; }
+
+    private static void ParentageField(FieldWriter w, int parent, int move, int seal, Parentage? value)
+    {
+        w.Optional(parent, value?.Parent.Value);
+        w.UInt(move, value?.LastMove ?? 0);
+        w.Flag(seal, value is { IsSealed: true });
+    }
+
+    private static Parentage? ParentageField(FieldReader r, int parent, int move, int seal) =>
+        (r.Optional(parent), r.UInt(move), r.Flag(seal)) is ({ } id, var lastMove, var isSealed)
+            ? new Parentage(new DirectoryId(id), lastMove, isSealed)
+            : null;
 }
 
 /// <summary>A directory's own record of its position in the tree. Every move and removal changes it.</summary>
 internal sealed record Parentage(DirectoryId Parent, ulong LastMove, bool IsSealed);
 
 /// <summary>Requests a child's last report. Even a removed directory replies with <see cref="ReportRead"/>.</summary>
-internal sealed record ReadReport(DirectoryId Directory, OpId Op, DirectoryId Child) : ISleepQuery
+[Message("dir.read-report")]
+internal sealed partial record ReadReport(DirectoryId Directory, OpId Op, [Field(3)] DirectoryId Child) : ISleepQuery
 {
     /// <summary>The max number of reports plus their owner rows in one response.</summary>
     private const int MaxRows = 2_000;
 
     /// <summary>Further children whose reports are returned, as many as fit.</summary>
+    [Field(4)]
     public ImmutableArray<DirectoryId> Others { get; init; } = [];
 
+    [Field(5)]
     public bool InSleep { get; init; }
 
     IQuery ISleepQuery.Waking => this with { InSleep = false };
@@ -85,83 +104,13 @@ internal sealed record ReadReport(DirectoryId Directory, OpId Op, DirectoryId Ch
 }
 
 /// <param name="Report">The child's report, or null if the directory has no such child.</param>
-internal sealed record ReportRead(DirectoryId Directory, OpId Op, ChildReport? Report) : IReply
+[Message("dir.report-read")]
+internal sealed partial record ReportRead(DirectoryId Directory, OpId Op, [Field(3)] ChildReport? Report) : IReply
 {
+    [Field(4)]
     public ImmutableArray<ChildReport> Others { get; init; } = [];
 
     /// <summary>Whether the child's move to another parent is unfinished. Null from earlier releases.</summary>
+    [Field(5)]
     public bool? IsLeaving { get; init; }
-}
-
-/// <summary>Defines the wire format of <see cref="ReadTotals"/> and <see cref="ReadReport"/>.</summary>
-internal static class TotalsLookupWire
-{
-    public static IEnumerable<Manifest> Manifests =>
-        [
-            DirectoryWire.Query<ReadTotals>(
-                "dir.read-totals",
-                (m, w) => w.Flag(3, m.InSleep),
-                r => new ReadTotals(DirectoryWire.To(r), DirectoryWire.OpOf(r)) { InSleep = r.Flag(3) }
-            ),
-            DirectoryWire.Reply<TotalsRead>(
-                "dir.totals-read",
-                (m, w) =>
-                {
-                    w.Part(3, TotalsStore.ReportCodec, m.Report);
-                    w.Flag(4, m.IsDue);
-                    w.Parts(5, TotalsStore.UsageCodec, m.Own);
-                    w.Part(6, TotalsStore.TreeCodec, m.Tree);
-                    w.Part(7, TotalsStore.TreeCodec, m.Summed);
-                    w.Optional(8, m.Parentage?.Parent.Value);
-                    w.UInt(9, m.Parentage?.LastMove ?? 0);
-                    w.Flag(10, m.Parentage is { IsSealed: true });
-                },
-                r => new TotalsRead(
-                    DirectoryWire.To(r),
-                    DirectoryWire.OpOf(r),
-                    r.Part(3, TotalsStore.ReportCodec),
-                    r.Flag(4),
-                    r.Parts(5, TotalsStore.UsageCodec),
-                    r.Part(6, TotalsStore.TreeCodec),
-                    r.Part(7, TotalsStore.TreeCodec)
-                )
-                {
-                    Parentage = (r.Optional(8), r.UInt(9), r.Flag(10)) is ({ } parent, var move, var isSealed)
-                        ? new Parentage(new DirectoryId(parent), move, isSealed)
-                        : null,
-                }
-            ),
-            DirectoryWire.Query<ReadReport>(
-                "dir.read-report",
-                (m, w) =>
-                {
-                    w.UInt(3, m.Child.Value);
-                    w.UInts(4, [.. m.Others.Select(child => child.Value)]);
-                    w.Flag(5, m.InSleep);
-                },
-                r => new ReadReport(DirectoryWire.To(r), DirectoryWire.OpOf(r), new DirectoryId(r.UInt(3)))
-                {
-                    Others = [.. r.UInts(4).Select(child => new DirectoryId(child))],
-                    InSleep = r.Flag(5),
-                }
-            ),
-            DirectoryWire.Reply<ReportRead>(
-                "dir.report-read",
-                (m, w) =>
-                {
-                    w.Part(3, TotalsStore.ReportCodec, m.Report);
-                    w.Parts(4, TotalsStore.ReportCodec, m.Others);
-                    w.Optional(5, m.IsLeaving is { } isLeaving ? Convert.ToUInt64(isLeaving) : null);
-                },
-                r => new ReportRead(
-                    DirectoryWire.To(r),
-                    DirectoryWire.OpOf(r),
-                    r.OptionalPart(3, TotalsStore.ReportCodec)
-                )
-                {
-                    Others = r.Parts(4, TotalsStore.ReportCodec),
-                    IsLeaving = r.Optional(5) is { } leaving ? leaving != 0 : null,
-                }
-            ),
-        ];
 }

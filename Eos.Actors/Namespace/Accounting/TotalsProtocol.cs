@@ -14,22 +14,30 @@ namespace Eos.Namespace;
 /// and is woken by <see cref="ReportDue"/> if it is passivated.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public static class TotalsProtocol
+public static partial class TotalsProtocol
 {
     /// <summary>Reports a child's totals to its parent, <c>Directory</c>.</summary>
-    public sealed record ReportTotals(DirectoryId Directory, ChildReport Report) : IForDirectory;
+    [Message("dir.report-totals")]
+    public sealed partial record ReportTotals(DirectoryId Directory, [Field(2)] ChildReport Report) : IForDirectory;
 
     /// <summary>Acknowledges to a child that the parent has stored this version.</summary>
-    public sealed record TotalsKept(DirectoryId Directory, DirectoryId Parent, ulong Version) : IForDirectory;
+    [Message("dir.totals-kept")]
+    public sealed partial record TotalsKept(
+        DirectoryId Directory,
+        [Field(2)] DirectoryId Parent,
+        [Field(3)] ulong Version
+    ) : IForDirectory;
 
     /// <summary>Wakes a directory so that it sends its pending report. An active directory ignores it.</summary>
-    public sealed record ReportDue(DirectoryId Directory) : IForDirectory;
+    [Message("dir.report-due")]
+    public sealed partial record ReportDue(DirectoryId Directory) : IForDirectory;
 
     /// <summary>An event that no request caused, and that has no reply.</summary>
     public interface IUnasked : IRepeatableEvent;
 
     /// <summary>Records the reports of children.</summary>
-    public sealed record TotalsHeard(Stamp Stamp, ImmutableArray<ChildReport> Reports) : IUnasked
+    [Message("dir.e.totals-heard")]
+    public sealed partial record TotalsHeard(Stamp Stamp, [Field(2)] ImmutableArray<ChildReport> Reports) : IUnasked
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
             directory with
@@ -41,7 +49,8 @@ public static class TotalsProtocol
     }
 
     /// <summary>Records that the parent is no longer up to date, so a report is due.</summary>
-    public sealed record TotalsDue(Stamp Stamp) : IUnasked
+    [Message("dir.e.totals-due")]
+    public sealed partial record TotalsDue(Stamp Stamp) : IUnasked
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
             directory with
@@ -53,7 +62,8 @@ public static class TotalsProtocol
     }
 
     /// <summary>Records that the parent is up to date.</summary>
-    public sealed record TotalsSettled(Stamp Stamp) : IUnasked
+    [Message("dir.e.totals-settled")]
+    public sealed partial record TotalsSettled(Stamp Stamp) : IUnasked
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
             directory with

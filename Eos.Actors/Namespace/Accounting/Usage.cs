@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
 using Eos.Api;
+using Eos.Kernel;
 
 namespace Eos.Namespace;
 
@@ -50,7 +51,8 @@ public readonly record struct Usage(ulong Files, ulong Logical, ulong Physical, 
 
 /// <summary>The usage of one owner, which is a pair of a user and a group.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct OwnerUsage(Owner Owner, Usage Usage);
+[Wire("owner-usage")]
+public readonly partial record struct OwnerUsage([Field(1, 2)] Owner Owner, [Field(3, 4, 5, 6, 7)] Usage Usage);
 
 /// <summary>
 /// Provides arithmetic on usage tables: arrays sorted by uid and then gid, which omit owners without usage. Sums and

@@ -3,7 +3,6 @@ using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
-using Eos.Wire;
 using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
@@ -18,20 +17,10 @@ namespace Eos.Namespace;
 /// receipt says, and an activation appends to it before reporting an open as unknown.
 /// </remarks>
 /// <param name="epoch">The first <see cref="Epoch"/>, far from those of any other activation.</param>
-internal sealed class UnstoredOpens(long recoveredAt, ulong epoch)
+internal sealed partial class UnstoredOpens(long recoveredAt, ulong epoch)
 {
     private const int MaxWaiting = 256;
     private const int MaxDisowned = 4096;
-
-    private static readonly Shape<Receipt> ReceiptCodec = new(
-        "open-receipt",
-        (v, w) =>
-        {
-            w.Part(1, EntryShapes.Open, v.Open);
-            w.UInt(2, (ulong)v.After);
-        },
-        r => new Receipt(r.Part(1, EntryShapes.Open), (long)r.UInt(2))
-    );
 
     /// <summary>The opens with a receipt valid for this activation that it has granted or restored.</summary>
     private readonly HashSet<OpenId> _known = [];
@@ -154,7 +143,9 @@ internal sealed class UnstoredOpens(long recoveredAt, ulong epoch)
             {
                 Fresh = true,
             };
-        var receipt = Base64Url.EncodeToString(ReceiptCodec.Encode(new Receipt(strict, recoveredAt + _journaledCount)));
+        var receipt = Base64Url.EncodeToString(
+            Receipt.Codec.Encode(new Receipt(strict, recoveredAt + _journaledCount))
+        );
         return decision with { Reply = opened with { Receipt = receipt } };
     }
 
@@ -165,7 +156,7 @@ internal sealed class UnstoredOpens(long recoveredAt, ulong epoch)
             return null;
         if (_known.Contains(c.Open) || _disowned.Contains((c.File, c.Open)) || _disowned.Count == MaxDisowned)
             return null;
-        var (open, after) = ReceiptCodec.Decode(Base64Url.DecodeFromChars(c.Receipt));
+        var (open, after) = Receipt.Codec.Decode(Base64Url.DecodeFromChars(c.Receipt));
         return after == recoveredAt && open.Id == c.Open && !s.Current.ContainsKey(open.Name) ? open : null;
     }
 
@@ -182,5 +173,6 @@ internal sealed class UnstoredOpens(long recoveredAt, ulong epoch)
     }
 
     /// <param name="After">The sequence number of the last event stored before the open was answered.</param>
-    private sealed record Receipt(OpenRecord Open, long After);
+    [Wire("open-receipt")]
+    private sealed partial record Receipt([Field(1)] OpenRecord Open, [Field(2, Signed = false)] long After);
 }

@@ -9,7 +9,7 @@ namespace Eos.Namespace;
 /// block ahead of need and retries with the same operation id. A lost reply wastes only the ids in its block.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public static class IdProtocol
+public static partial class IdProtocol
 {
     /// <summary>Identifies an id counter. Values may only be appended.</summary>
     public enum Counter
@@ -23,21 +23,31 @@ public static class IdProtocol
     /// <summary>
     /// Requests a block of <paramref name="Count"/> ids. A retry may return the same block or a new one.
     /// </summary>
-    public sealed record TakeBlock(Counter Counter, uint Count, OpId Op);
+    [Message("id.take")]
+    public sealed partial record TakeBlock([Field(1)] Counter Counter, [Field(2)] uint Count, [Field(3)] OpId Op);
 
     /// <summary>Excludes all ids up to <c>UpTo</c> from allocation. The reply is <see cref="Reserved"/>.</summary>
-    public sealed record Reserve(Counter Counter, ulong UpTo, OpId Op);
+    [Message("id.reserve")]
+    public sealed partial record Reserve([Field(1)] Counter Counter, [Field(2)] ulong UpTo, [Field(3)] OpId Op);
 
     // Replies.
 
-    public sealed record Reserved(Counter Counter, ulong UpTo, OpId Op);
+    [Message("id.reserved")]
+    public sealed partial record Reserved([Field(1)] Counter Counter, [Field(2)] ulong UpTo, [Field(3)] OpId Op);
 
-    public sealed record BlockTaken(Counter Counter, ulong First, uint Count, OpId Op);
+    [Message("id.taken")]
+    public sealed partial record BlockTaken(
+        [Field(1)] Counter Counter,
+        [Field(2)] ulong First,
+        [Field(3)] uint Count,
+        [Field(4)] OpId Op
+    );
 
     // Events.
 
     /// <summary>Records that all ids below <paramref name="Next"/> are allocated.</summary>
-    public sealed record BlockGranted(Counter Counter, ulong Next);
+    [Message("id.e.granted")]
+    public sealed partial record BlockGranted([Field(1)] Counter Counter, [Field(2)] ulong Next);
 
     // State.
 

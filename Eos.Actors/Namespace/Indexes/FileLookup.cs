@@ -6,10 +6,13 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>Looks up at most <see cref="Max"/> files by id. The reply is <see cref="FilesFound"/>.</summary>
-internal sealed record LookupFiles(DirectoryId Directory, OpId Op, ImmutableArray<FileId> Files) : ISleepQuery
+[Message("dir.lookup-files")]
+internal sealed partial record LookupFiles(DirectoryId Directory, OpId Op, [Field(3)] ImmutableArray<FileId> Files)
+    : ISleepQuery
 {
     public const int Max = 32;
 
+    [Field(4)]
     public bool InSleep { get; init; }
 
     IQuery ISleepQuery.Waking => this with { InSleep = false };
@@ -31,30 +34,16 @@ internal sealed record LookupFiles(DirectoryId Directory, OpId Op, ImmutableArra
 }
 
 /// <param name="Files">The requested files that are in the directory, without their attributes.</param>
-internal sealed record FilesFound(DirectoryId Directory, OpId Op, ImmutableArray<FileEntry> Files) : IReply;
-
-/// <summary>Serializes <see cref="LookupFiles"/> and its reply.</summary>
-internal static class FileLookupWire
+[Message("dir.files-found")]
+internal sealed partial record FilesFound(
+    DirectoryId Directory,
+    OpId Op,
+    [Field(3, As = nameof(FilesFound.FilesField))] ImmutableArray<FileEntry> Files
+) : IReply
 {
-    public static IEnumerable<Manifest> Manifests =>
-        [
-            DirectoryWire.Query<LookupFiles>(
-                "dir.lookup-files",
-                (m, w) =>
-                {
-                    w.Files(3, m.Files);
-                    w.Flag(4, m.InSleep);
-                },
-                r => new LookupFiles(DirectoryWire.To(r), DirectoryWire.OpOf(r), r.Files(3)) { InSleep = r.Flag(4) }
-            ),
-            DirectoryWire.Reply<FilesFound>(
-                "dir.files-found",
-                (m, w) => w.Parts<DirectoryEntry>(3, EntryShapes.Entry, m.Files),
-                r => new FilesFound(
-                    DirectoryWire.To(r),
-                    DirectoryWire.OpOf(r),
-                    [.. r.Parts(3, EntryShapes.Entry).OfType<FileEntry>()]
-                )
-            ),
-        ];
+    private static void FilesField(FieldWriter w, int field, ImmutableArray<FileEntry> value) =>
+        w.Parts<DirectoryEntry>(field, EntryShapes.Entry, value);
+
+    private static ImmutableArray<FileEntry> FilesField(FieldReader r, int field) =>
+        [.. r.Parts(field, EntryShapes.Entry).OfType<FileEntry>()];
 }

@@ -1,23 +1,30 @@
 using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Kernel;
-using Eos.Wire;
 using static Eos.Namespace.DirectoryProtocol;
 using static Eos.Namespace.DirectoryWire;
 
 namespace Eos.Namespace;
 
 /// <summary>Defines a directory's commands and queries for S3 keys. A name is the last component of a key.</summary>
-internal static class KeyCommands
+internal static partial class KeyCommands
 {
     /// <param name="Marker">The file id of a new delete marker, or of the copy to preserve.</param>
-    public sealed record AlterKey(DirectoryId Directory, Call Call, string Name, KeyChange Change, FileId Marker)
-        : IFileCommand
+    [Message("dir.alter-key")]
+    public sealed partial record AlterKey(
+        DirectoryId Directory,
+        Call Call,
+        string Name,
+        [Field(4)] KeyChange Change,
+        [Field(5)] FileId Marker
+    ) : IFileCommand
     {
         /// <summary>Where a replaced file goes in an unversioned bucket, or null if it is deleted.</summary>
+        [Field(6)]
         public Displacement? Displaces { get; init; }
 
         /// <summary>The target of the hard link that a copy replaces, or null if there is none.</summary>
+        [Field(7)]
         public FileRecord? Shared { get; init; }
 
         IEnumerable<string> ICommand.NamesIn(DirectoryState directory) =>
@@ -32,8 +39,14 @@ internal static class KeyCommands
     /// Creates a sub-directory, escaping the name of a conflicting file. The reply is <see cref="ChildMade"/>.
     /// </summary>
     /// <param name="Note">The value of <see cref="ObjectAttributes.Folder"/>.</param>
-    public sealed record MakeFolder(DirectoryId Directory, Call Call, string Name, DirectoryId Child, string Note)
-        : INamedCommand
+    [Message("dir.make-folder")]
+    public sealed partial record MakeFolder(
+        DirectoryId Directory,
+        Call Call,
+        string Name,
+        [Field(4)] DirectoryId Child,
+        [Field(5)] string Note
+    ) : INamedCommand
     {
         IEnumerable<string> ICommand.NamesIn(DirectoryState directory) => [Name, ObjectNames.EscapedFile + Name];
 
@@ -44,7 +57,13 @@ internal static class KeyCommands
 
     /// <summary>Looks up one version of a key. The reply is <see cref="Found"/>.</summary>
     /// <param name="Version">The version id, or empty for the latest version.</param>
-    public sealed record LookupKey(DirectoryId Directory, OpId Op, string Name, string Version) : IQuery
+    [Message("dir.lookup-key")]
+    public sealed partial record LookupKey(
+        DirectoryId Directory,
+        OpId Op,
+        [Field(3)] string Name,
+        [Field(4)] string Version
+    ) : IQuery
     {
         IEnumerable<string> IQuery.NamesIn(DirectoryState directory) => [Name];
 
@@ -60,7 +79,8 @@ internal static class KeyCommands
     }
 
     /// <summary>Lists a range of keys. The reply is <see cref="KeyPage"/>.</summary>
-    public sealed record ReadKeys(DirectoryId Directory, OpId Op, KeyRange Range) : IQuery
+    [Message("dir.read-keys")]
+    public sealed partial record ReadKeys(DirectoryId Directory, OpId Op, [Field(3)] KeyRange Range) : IQuery
     {
         IEnumerable<string> IQuery.NamesIn(DirectoryState directory) => directory.Prepared.Keys;
 
@@ -68,65 +88,12 @@ internal static class KeyCommands
     }
 
     /// <summary>A page of keys. The key of a sub-directory is its name followed by a slash.</summary>
-    public sealed record KeyPage(
+    [Message("dir.key-page")]
+    public sealed partial record KeyPage(
         DirectoryId Directory,
         OpId Op,
-        DirectoryRecord Self,
-        ImmutableArray<KeyRow> Rows,
-        bool More
+        [Field(3)] DirectoryRecord Self,
+        [Field(4)] ImmutableArray<KeyRow> Rows,
+        [Field(5)] bool More
     ) : IReply;
-
-    public static IEnumerable<Manifest> Manifests =>
-        [
-            Command<AlterKey>(
-                "dir.alter-key",
-                (m, w) =>
-                {
-                    w.Text(3, m.Name);
-                    w.Part(4, KeyWire.Change, m.Change);
-                    w.UInt(5, m.Marker.Value);
-                    w.Part(6, HandoverWire.Displaced, m.Displaces);
-                    w.Part(7, RecordShapes.File, m.Shared);
-                },
-                r => new AlterKey(To(r), CallOf(r), r.Text(3), r.Part(4, KeyWire.Change), new FileId(r.UInt(5)))
-                {
-                    Displaces = r.OptionalPart(6, HandoverWire.Displaced),
-                    Shared = r.OptionalPart(7, RecordShapes.File),
-                }
-            ),
-            Command<MakeFolder>(
-                "dir.make-folder",
-                (m, w) =>
-                {
-                    w.Text(3, m.Name);
-                    w.UInt(4, m.Child.Value);
-                    w.Text(5, m.Note);
-                },
-                r => new MakeFolder(To(r), CallOf(r), r.Text(3), new DirectoryId(r.UInt(4)), r.Text(5))
-            ),
-            Query<LookupKey>(
-                "dir.lookup-key",
-                (m, w) =>
-                {
-                    w.Text(3, m.Name);
-                    w.Text(4, m.Version);
-                },
-                r => new LookupKey(To(r), OpOf(r), r.Text(3), r.Text(4))
-            ),
-            Query<ReadKeys>(
-                "dir.read-keys",
-                (m, w) => w.Part(3, KeyWire.Range, m.Range),
-                r => new ReadKeys(To(r), OpOf(r), r.Part(3, KeyWire.Range))
-            ),
-            Reply<KeyPage>(
-                "dir.key-page",
-                (m, w) =>
-                {
-                    w.Part(3, RecordShapes.Directory, m.Self);
-                    w.Parts(4, KeyWire.Row, m.Rows);
-                    w.Flag(5, m.More);
-                },
-                r => new KeyPage(To(r), OpOf(r), r.Part(3, RecordShapes.Directory), r.Parts(4, KeyWire.Row), r.Flag(5))
-            ),
-        ];
 }

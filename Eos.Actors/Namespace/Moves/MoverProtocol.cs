@@ -6,15 +6,17 @@ namespace Eos.Namespace;
 
 /// <summary>Describes the move of a sub-directory: its current parent and name, and the new ones.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DirectoryMove(
-    DirectoryId Source,
-    string Name,
-    DirectoryId Child,
-    DirectoryId Target,
-    string NewName
+[Wire("directory-move")]
+public sealed partial record DirectoryMove(
+    [Field(1)] DirectoryId Source,
+    [Field(2)] string Name,
+    [Field(3)] DirectoryId Child,
+    [Field(4)] DirectoryId Target,
+    [Field(5)] string NewName
 )
 {
     /// <summary>The other entry of an exchange, or null. In an exchange, <see cref="Child"/> is 0 for a file.</summary>
+    [Field(6)]
     internal DirectoryProtocol.Counterpart? Exchanges { get; init; }
 }
 
@@ -23,11 +25,12 @@ public sealed record DirectoryMove(
 /// form a cycle; renames within a directory bypass it. A gateway retries until it gets a reply.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public static class MoverProtocol
+public static partial class MoverProtocol
 {
     // Commands.
 
-    public sealed record MoveDirectory(DirectoryProtocol.Call Call, DirectoryMove Move);
+    [Message("mover.move")]
+    public sealed partial record MoveDirectory([Field(1)] DirectoryProtocol.Call Call, [Field(2)] DirectoryMove Move);
 
     // Replies.
 
@@ -36,9 +39,11 @@ public static class MoverProtocol
         OpId Op { get; }
     }
 
-    public sealed record Moved(OpId Op) : IReply;
+    [Message("mover.moved")]
+    public sealed partial record Moved([Field(1)] OpId Op) : IReply;
 
-    public sealed record NotMoved(OpId Op, Errno Why, string Text) : IReply;
+    [Message("mover.not-moved")]
+    public sealed partial record NotMoved([Field(1)] OpId Op, [Field(2)] Errno Why, [Field(3)] string Text) : IReply;
 
     // Events.
 
@@ -48,16 +53,29 @@ public static class MoverProtocol
     /// Records the start of a move. A recovered mover reruns an unfinished move, whose steps are idempotent.
     /// </summary>
     /// <param name="Number">The sequence number of the move.</param>
-    public sealed record MoveBegun(DirectoryProtocol.Call Call, DirectoryMove Move, ulong Number) : IEvent;
+    [Message("mover.e.begun")]
+    [Wire("mover-begun")]
+    public sealed partial record MoveBegun(
+        [Field(1)] DirectoryProtocol.Call Call,
+        [Field(2)] DirectoryMove Move,
+        [Field(3)] ulong Number
+    ) : IEvent;
 
     /// <param name="Why">The error, or <c>None</c> if the move succeeded.</param>
-    public sealed record MoveEnded(OpId Op, Errno Why, string Text) : IEvent;
+    [Message("mover.e.ended")]
+    [Wire("mover-ended")]
+    public sealed partial record MoveEnded([Field(1)] OpId Op, [Field(2)] Errno Why, [Field(3)] string Text) : IEvent;
 
     // State.
 
     /// <summary>The mover's state and snapshot: the current move and the most recent results.</summary>
     /// <param name="Begun">The number of moves started so far.</param>
-    public sealed record MoverState(MoveBegun? Current, ImmutableArray<MoveEnded> Ended, ulong Begun)
+    [Message("mover.snapshot")]
+    public sealed partial record MoverState(
+        [Field(1)] MoveBegun? Current,
+        [Field(2)] ImmutableArray<MoveEnded> Ended,
+        [Field(3)] ulong Begun
+    )
     {
         /// <summary>The max number of results kept for gateways that retry.</summary>
         public const int MaxEnded = 1000;

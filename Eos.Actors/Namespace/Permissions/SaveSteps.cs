@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Kernel;
-using Eos.Wire;
 using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
@@ -11,29 +10,20 @@ namespace Eos.Namespace;
 /// <param name="File">The file, with only the attributes that control access.</param>
 /// <param name="NewName">The file's new name in this directory, or empty if it has none.</param>
 /// <param name="Successor">The inode of the file that was renamed over it, or 0.</param>
-internal sealed record NameVacated(Stamp Stamp, string Name, uint Uid, FileRecord File, string NewName, ulong Successor)
-    : IRepeatableEvent
+[Message("dir.e.name-vacated")]
+[Wire("vacated-name")]
+internal sealed partial record NameVacated(
+    Stamp Stamp,
+    [Field(2)] string Name,
+    [Field(3)] uint Uid,
+    [Field(4)] FileRecord File,
+    [Field(5)] string NewName,
+    [Field(6)] ulong Successor
+) : IRepeatableEvent
 {
-    public static readonly Shape<NameVacated> Codec = new("vacated-name", Write, Read);
-
-    public static Manifest Manifest => Manifest.Create<NameVacated>("dir.e.name-vacated", Write, Read);
-
     DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory with { Saves = directory.Saves.With(this) };
 
     Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
-
-    private static void Write(NameVacated v, FieldWriter w)
-    {
-        w.Value(1, DirectoryStore.StampCodec, v.Stamp);
-        w.Text(2, v.Name);
-        w.UInt(3, v.Uid);
-        w.Part(4, RecordShapes.File, v.File);
-        w.Text(5, v.NewName);
-        w.UInt(6, v.Successor);
-    }
-
-    private static NameVacated Read(FieldReader r) =>
-        new(DirectoryStore.At(r), r.Text(2), r.UInt32(3), r.Part(4, RecordShapes.File), r.Text(5), r.UInt(6));
 }
 
 /// <summary>What a directory remembers between the steps of saves. Exceeding a limit never opens a file.</summary>

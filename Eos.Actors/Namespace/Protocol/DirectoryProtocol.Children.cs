@@ -11,9 +11,12 @@ public static partial class DirectoryProtocol
     // Commands.
 
     /// <summary>Initializes a directory from a seed record. Does nothing if it is already initialized.</summary>
-    public sealed record Begin(DirectoryId Directory, Call Call, DirectoryRecord Seed) : IWholeCommand
+    [Message("dir.begin")]
+    public sealed partial record Begin(DirectoryId Directory, Call Call, [Field(3)] DirectoryRecord Seed)
+        : IWholeCommand
     {
         /// <summary>Whether the event may wait for the first change. The target of a handover must not.</summary>
+        [Field(4)]
         internal bool MayDefer { get; init; }
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => ChildRules.Begin(directory, this, facts);
@@ -23,16 +26,25 @@ public static partial class DirectoryProtocol
     /// Creates a sub-directory, with this directory's mode if <c>Mode</c> is null. The reply is
     /// <see cref="ChildMade"/>.
     /// </summary>
-    public sealed record MakeChild(DirectoryId Directory, Call Call, string Name, DirectoryId Child, uint? Mode)
-        : INamedCommand
+    [Message("dir.make-child")]
+    public sealed partial record MakeChild(
+        DirectoryId Directory,
+        Call Call,
+        string Name,
+        [Field(4)] DirectoryId Child,
+        [Field(5)] uint? Mode
+    ) : INamedCommand
     {
         /// <summary>The directory whose owner, mode, times and attributes root wants copied, or null.</summary>
+        [Field(6)]
         internal DirectoryRecord? Template { get; init; }
 
         /// <summary>Whether to enable POSIX permissions, if the caller may change the new directory's mode.</summary>
+        [Field(7)]
         internal bool IsPosix { get; init; }
 
         /// <inheritdoc cref="Gateway.GatewayProtocol.MakeDirectory.IsModeInherited"/>
+        [Field(8)]
         internal bool IsModeInherited { get; init; }
 
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForNewEntries;
@@ -41,7 +53,13 @@ public static partial class DirectoryProtocol
     }
 
     /// <summary>Removes the entry of a sealed sub-directory.</summary>
-    public sealed record RemoveChild(DirectoryId Directory, Call Call, string Name, DirectoryId Child) : INamedCommand
+    [Message("dir.remove-child")]
+    public sealed partial record RemoveChild(
+        DirectoryId Directory,
+        Call Call,
+        string Name,
+        [Field(4)] DirectoryId Child
+    ) : INamedCommand
     {
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.Unused;
 
@@ -50,7 +68,8 @@ public static partial class DirectoryProtocol
     }
 
     /// <summary>Closes an empty directory to new entries until its removal is completed or aborted.</summary>
-    public sealed record Seal(DirectoryId Directory, Call Call) : ICommand
+    [Message("dir.seal")]
+    public sealed partial record Seal(DirectoryId Directory, Call Call) : ICommand
     {
         /// <summary>Returns all reserved names, because a directory with an incoming entry is not empty.</summary>
         IEnumerable<string> ICommand.NamesIn(DirectoryState directory) => directory.Prepared.Keys;
@@ -61,13 +80,20 @@ public static partial class DirectoryProtocol
     }
 
     /// <summary>Marks a directory as removed after its parent has removed its entry.</summary>
-    public sealed record Bury(DirectoryId Directory, Call Call) : IWholeCommand
+    [Message("dir.bury")]
+    public sealed partial record Bury(DirectoryId Directory, Call Call) : IWholeCommand
     {
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => RemovalRules.Bury(directory, this, facts);
     }
 
     /// <summary>Asks the parent for the outcome of a removal. The reply is <see cref="RemovalDecided"/>.</summary>
-    public sealed record AskRemoved(DirectoryId Directory, Call Call, DirectoryId Child, OpId Removal) : IWholeCommand
+    [Message("dir.ask-removed")]
+    public sealed partial record AskRemoved(
+        DirectoryId Directory,
+        Call Call,
+        [Field(3)] DirectoryId Child,
+        [Field(4)] OpId Removal
+    ) : IWholeCommand
     {
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
             RemovalRules.AskRemoved(directory, this, facts);
@@ -76,21 +102,32 @@ public static partial class DirectoryProtocol
     // Replies.
 
     /// <param name="Seed">The record with which to initialize the sub-directory.</param>
-    public sealed record ChildMade(DirectoryId Directory, OpId Op, DirectoryRecord Seed) : IRememberedReply;
+    [Message("dir.child-made")]
+    public sealed partial record ChildMade(DirectoryId Directory, OpId Op, [Field(3)] DirectoryRecord Seed)
+        : IRememberedReply;
 
     /// <param name="Removed">True if the entry was removed, false if the removal is aborted for good.</param>
-    public sealed record RemovalDecided(DirectoryId Directory, OpId Op, OpId Removal, bool Removed) : IReply;
+    [Message("dir.removal-decided")]
+    public sealed partial record RemovalDecided(
+        DirectoryId Directory,
+        OpId Op,
+        [Field(3)] OpId Removal,
+        [Field(4)] bool Removed
+    ) : IReply;
 
     // Events.
 
-    public sealed record Begun(Stamp Stamp, DirectoryRecord Self) : IRepeatableEvent
+    [Message("dir.e.begun")]
+    public sealed partial record Begun(Stamp Stamp, [Field(2)] DirectoryRecord Self) : IRepeatableEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory with { Life = Life.Live, Self = Self };
 
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
     }
 
-    public sealed record ChildAdded(Stamp Stamp, string Name, DirectoryRecord Seed) : IEvent
+    [Message("dir.e.child-added")]
+    public sealed partial record ChildAdded(Stamp Stamp, [Field(2)] string Name, [Field(3)] DirectoryRecord Seed)
+        : IEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
             directory.WithEntry(new ChildEntry(Name, Seed)).ModifiedAt(Stamp.At);
@@ -100,14 +137,17 @@ public static partial class DirectoryProtocol
         IRememberedReply? IEvent.ReplyOf(DirectoryId directory) => new ChildMade(directory, Stamp.Op, Seed);
     }
 
-    public sealed record ChildRemoved(Stamp Stamp, string Name, DirectoryId Child) : IDoneEvent
+    [Message("dir.e.child-removed")]
+    public sealed partial record ChildRemoved(Stamp Stamp, [Field(2)] string Name, [Field(3)] DirectoryId Child)
+        : IDoneEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithoutEntry(Name).ModifiedAt(Stamp.At);
 
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Entries(Name);
     }
 
-    public sealed record Sealed(Stamp Stamp) : IRepeatableEvent
+    [Message("dir.e.sealed")]
+    public sealed partial record Sealed(Stamp Stamp) : IRepeatableEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
             directory with
@@ -119,7 +159,8 @@ public static partial class DirectoryProtocol
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
     }
 
-    public sealed record Unsealed(Stamp Stamp) : IRepeatableEvent
+    [Message("dir.e.unsealed")]
+    public sealed partial record Unsealed(Stamp Stamp) : IRepeatableEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory with { Life = Life.Live, Removal = null };
 
@@ -127,7 +168,8 @@ public static partial class DirectoryProtocol
     }
 
     /// <summary>Ends a directory. A second one shrinks it to a tombstone.</summary>
-    public sealed record Buried(Stamp Stamp) : IRepeatableEvent
+    [Message("dir.e.buried")]
+    public sealed partial record Buried(Stamp Stamp) : IRepeatableEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
             directory.Life == Life.Gone
@@ -142,7 +184,9 @@ public static partial class DirectoryProtocol
     }
 
     /// <summary>Records that the removal of a sealed sub-directory was aborted.</summary>
-    public sealed record RemovalAborted(Stamp Stamp, DirectoryId Child, OpId Removal) : IRepeatableEvent
+    [Message("dir.e.removal-aborted")]
+    public sealed partial record RemovalAborted(Stamp Stamp, [Field(2)] DirectoryId Child, [Field(3)] OpId Removal)
+        : IRepeatableEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithAbortedRemoval(this);
 

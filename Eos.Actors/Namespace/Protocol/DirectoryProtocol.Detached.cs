@@ -20,15 +20,26 @@ public static partial class DirectoryProtocol
 
     /// <summary>Resends the deletion orders for a detached file. Fails with ENOENT if there is none.</summary>
     /// <param name="Forget">Whether to drop the record without waiting for the deletions. Root only.</param>
-    public sealed record DropDetached(DirectoryId Directory, Call Call, FileId File, bool Forget) : IDetachedCommand
+    [Message("dir.drop-detached")]
+    public sealed partial record DropDetached(
+        DirectoryId Directory,
+        Call Call,
+        [Field(3)] FileId File,
+        [Field(4)] bool Forget
+    ) : IDetachedCommand
     {
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
             DetachedRules.DropDetached(directory, this, facts);
     }
 
     /// <summary>Discards pending replica deletions without waiting for their confirmation. Root only.</summary>
-    public sealed record ForgetDeletions(DirectoryId Directory, Call Call, FsId Fs, ImmutableArray<FileId> Files)
-        : IDetachedCommand
+    [Message("dir.forget-deletions")]
+    public sealed partial record ForgetDeletions(
+        DirectoryId Directory,
+        Call Call,
+        [Field(3)] FsId Fs,
+        [Field(4)] ImmutableArray<FileId> Files
+    ) : IDetachedCommand
     {
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
             DetachedRules.ForgetDeletions(directory, this, facts);
@@ -39,7 +50,8 @@ public static partial class DirectoryProtocol
     /// <summary>
     /// Looks up a detached file, even in a removed directory. The reply is <see cref="DetachedFound"/>.
     /// </summary>
-    public sealed record LookDetached(DirectoryId Directory, OpId Op, FileId File) : IQuery
+    [Message("dir.look-detached")]
+    public sealed partial record LookDetached(DirectoryId Directory, OpId Op, [Field(3)] FileId File) : IQuery
     {
         IEnumerable<string> IQuery.NamesIn(DirectoryState directory) => [];
 
@@ -49,12 +61,25 @@ public static partial class DirectoryProtocol
     // Replies.
 
     /// <param name="File">The file under its last name, or null if it was not found.</param>
-    public sealed record DetachedFound(DirectoryId Directory, OpId Op, FileEntry? File) : IReply;
+    [Message("dir.detached-found")]
+    public sealed partial record DetachedFound(
+        DirectoryId Directory,
+        OpId Op,
+        [Field(3, As = nameof(DetachedFound.FileField))] FileEntry? File
+    ) : IReply
+    {
+        private static void FileField(FieldWriter w, int field, FileEntry? value) =>
+            w.Part(field, EntryShapes.Entry, value);
+
+        private static FileEntry? FileField(FieldReader r, int field) =>
+            r.OptionalPart(field, EntryShapes.Entry) as FileEntry;
+    }
 
     // Events.
 
     /// <summary>Records that a detached file and its pending replica deletions were discarded.</summary>
-    public sealed record DetachedDropped(Stamp Stamp, FileId File) : IDoneEvent
+    [Message("dir.e.detached-dropped")]
+    public sealed partial record DetachedDropped(Stamp Stamp, [Field(2)] FileId File) : IDoneEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithDetachedDropped(File);
 
@@ -68,39 +93,11 @@ public static class DetachedWire
 {
     public static IEnumerable<Manifest> Manifests =>
         [
-            Command<DropDetached>(
-                "dir.drop-detached",
-                (m, w) =>
-                {
-                    w.UInt(3, m.File.Value);
-                    w.Flag(4, m.Forget);
-                },
-                r => new DropDetached(To(r), CallOf(r), new FileId(r.UInt(3)), r.Flag(4))
-            ),
-            Command<ForgetDeletions>(
-                "dir.forget-deletions",
-                (m, w) =>
-                {
-                    w.UInt(3, m.Fs.Value);
-                    w.Files(4, m.Files);
-                },
-                r => new ForgetDeletions(To(r), CallOf(r), new FsId(r.UInt32(3)), r.Files(4))
-            ),
-            Query<LookDetached>(
-                "dir.look-detached",
-                (m, w) => w.UInt(3, m.File.Value),
-                r => new LookDetached(To(r), OpOf(r), new FileId(r.UInt(3)))
-            ),
-            Reply<DetachedFound>(
-                "dir.detached-found",
-                (m, w) => w.Part(3, EntryShapes.Entry, m.File),
-                r => new DetachedFound(To(r), OpOf(r), r.OptionalPart(3, EntryShapes.Entry) as FileEntry)
-            ),
-            Event<DetachedDropped>(
-                "dir.e.detached-dropped",
-                (m, w) => w.UInt(2, m.File.Value),
-                r => new DetachedDropped(At(r), new FileId(r.UInt(2)))
-            ),
+            DropDetached.Manifest,
+            ForgetDeletions.Manifest,
+            LookDetached.Manifest,
+            DetachedFound.Manifest,
+            DetachedDropped.Manifest,
         ];
 
     public static void WriteState(DirectoryState s, FieldWriter w) => w.Parts(23, PageStore.Page, s.Detached.Pages);

@@ -14,8 +14,13 @@ public static partial class DirectoryProtocol
     /// <summary>
     /// Removes the index rows of these files on a filesystem, unless the replicas are still registered. Root only.
     /// </summary>
-    public sealed record DropGhosts(DirectoryId Directory, Call Call, FsId Fs, ImmutableArray<FileId> Files)
-        : IWholeCommand
+    [Message("dir.drop-ghosts")]
+    public sealed partial record DropGhosts(
+        DirectoryId Directory,
+        Call Call,
+        [Field(3)] FsId Fs,
+        [Field(4)] ImmutableArray<FileId> Files
+    ) : IWholeCommand
     {
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
             GhostRules.DropGhosts(directory, this, facts);
@@ -24,7 +29,9 @@ public static partial class DirectoryProtocol
     // Events.
 
     /// <summary>Records the removal of ghost rows. Only the index changes.</summary>
-    public sealed record GhostsDropped(Stamp Stamp, FsId Fs, ImmutableArray<FileId> Files) : IDoneEvent
+    [Message("dir.e.ghosts-dropped")]
+    public sealed partial record GhostsDropped(Stamp Stamp, [Field(2)] FsId Fs, [Field(3)] ImmutableArray<FileId> Files)
+        : IDoneEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory;
 
@@ -32,29 +39,9 @@ public static partial class DirectoryProtocol
     }
 }
 
-/// <summary>Serializes <see cref="DropGhosts"/> and its event.</summary>
+/// <summary>Lists <see cref="DropGhosts"/> and its event.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class GhostWire
 {
-    public static IEnumerable<Manifest> Manifests =>
-        [
-            DirectoryWire.Command<DropGhosts>(
-                "dir.drop-ghosts",
-                (m, w) =>
-                {
-                    w.UInt(3, m.Fs.Value);
-                    w.Files(4, m.Files);
-                },
-                r => new DropGhosts(DirectoryWire.To(r), DirectoryWire.CallOf(r), new FsId(r.UInt32(3)), r.Files(4))
-            ),
-            DirectoryStore.Event<GhostsDropped>(
-                "dir.e.ghosts-dropped",
-                (m, w) =>
-                {
-                    w.UInt(2, m.Fs.Value);
-                    w.Files(3, m.Files);
-                },
-                r => new GhostsDropped(DirectoryStore.At(r), new FsId(r.UInt32(2)), r.Files(3))
-            ),
-        ];
+    public static IEnumerable<Manifest> Manifests => [DropGhosts.Manifest, GhostsDropped.Manifest];
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Eos.Api;
+using Eos.Identity;
 using Eos.Kernel;
 
 namespace Eos.Namespace;
@@ -22,15 +23,25 @@ public static partial class DirectoryProtocol
     /// The number of versions to keep, plus those that <see cref="VersionRules"/> retains by age, or
     /// <see cref="VersionRules.All"/> to purge nothing.
     /// </param>
-    public sealed record Adopt(DirectoryId Directory, Call Call, string Name, FileRecord File, int Keep) : INamedCommand
+    [Message("dir.adopt")]
+    public sealed partial record Adopt(
+        DirectoryId Directory,
+        Call Call,
+        string Name,
+        [Field(4)] FileRecord File,
+        [Field(5)] int Keep
+    ) : INamedCommand
     {
         /// <summary>If set, an existing file with the same name becomes a version.</summary>
+        [Field(6)]
         public VersionPlan? Versions { get; init; }
 
         /// <inheritdoc cref="Handover.Unlinked" />
+        [Field(7)]
         public ImmutableArray<FsId> Unlinked { get; init; } = [];
 
         /// <summary>Whether the target may reply first, and store the file when the command is repeated.</summary>
+        [Field(20)]
         internal bool MayDefer { get; init; }
 
         IEnumerable<string> ICommand.NamesIn(DirectoryState directory) =>
@@ -46,19 +57,22 @@ public static partial class DirectoryProtocol
     /// another file has the name now.
     /// </summary>
     /// <param name="Changes">The attributes to set. Existing <see cref="RecycleNames"/> attributes are removed.</param>
-    public sealed record HandOverFile(
+    [Message("dir.let-go")]
+    public sealed partial record HandOverFile(
         DirectoryId Directory,
         Call Call,
         string Name,
-        FileId File,
-        Destination To,
-        ImmutableSortedDictionary<string, string> Changes
+        [Field(4)] FileId File,
+        [Field(5)] Destination To,
+        [Field(6)] ImmutableSortedDictionary<string, string> Changes
     ) : IFileCommand
     {
         /// <inheritdoc cref="RemoveFile.Unwritten"/>
+        [Field(7)]
         internal OpenId? Unwritten { get; init; }
 
         /// <inheritdoc cref="Adopt.MayDefer"/>
+        [Field(20)]
         internal bool MayDefer { get; init; }
 
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.Unused;
@@ -69,12 +83,13 @@ public static partial class DirectoryProtocol
 
     /// <summary>Sets or removes an application lock on a file. Fails with EBUSY if another holds one.</summary>
     /// <param name="Audience">Who may use the locked file, or null to remove the lock.</param>
-    public sealed record LockFile(
+    [Message("dir.lock")]
+    public sealed partial record LockFile(
         DirectoryId Directory,
         Call Call,
         string Name,
-        LockRules.Audience? Audience,
-        TimeSpan Lifetime
+        [Field(4)] LockRules.Audience? Audience,
+        [Field(5)] TimeSpan Lifetime
     ) : IFileCommand
     {
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForAccess;
@@ -85,13 +100,20 @@ public static partial class DirectoryProtocol
     // Events.
 
     /// <param name="Dropped">The old versions that are purged to make way for the new one.</param>
-    public sealed record FileAdopted(Stamp Stamp, string Name, FileRecord File, ImmutableArray<string> Dropped)
-        : IDoneEvent
+    [Message("dir.e.adopted")]
+    public sealed partial record FileAdopted(
+        Stamp Stamp,
+        [Field(2)] string Name,
+        [Field(3)] FileRecord File,
+        [Field(4, As = nameof(CallerWire.NameShape))] ImmutableArray<string> Dropped
+    ) : IDoneEvent
     {
         /// <summary>The handover of the file that had the name, or null if there was none.</summary>
+        [Field(12)]
         public Handover? Leaves { get; init; }
 
         /// <inheritdoc cref="Handover.Unlinked" />
+        [Field(13)]
         public ImmutableArray<FsId> Unlinked { get; init; } = [];
 
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithAdopted(this).ModifiedAt(Stamp.At);
@@ -104,7 +126,9 @@ public static partial class DirectoryProtocol
     }
 
     /// <summary>Records that a handover has arrived, or that its file is lost with the removed target.</summary>
-    public sealed record HandoverEnded(Stamp Stamp, ulong Number, bool Lost) : IRepeatableEvent
+    [Message("dir.e.handover-ended")]
+    public sealed partial record HandoverEnded(Stamp Stamp, [Field(2)] ulong Number, [Field(3)] bool Lost)
+        : IRepeatableEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithHandoverEnded(this);
 
@@ -115,7 +139,8 @@ public static partial class DirectoryProtocol
     }
 
     /// <param name="Lock">The lock's attribute value, or empty if the lock was removed.</param>
-    public sealed record FileLocked(Stamp Stamp, string Name, string Lock) : IDoneEvent
+    [Message("dir.e.locked")]
+    public sealed partial record FileLocked(Stamp Stamp, [Field(2)] string Name, [Field(3)] string Lock) : IDoneEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithLock(this);
 
@@ -137,23 +162,27 @@ public static partial class DirectoryProtocol
     /// <param name="Op">The operation that started the handover.</param>
     /// <param name="Name">The file's name in the target directory.</param>
     /// <param name="Begins">The seed of the target directory, if it is created for this file.</param>
-    public sealed record Handover(
-        ulong Number,
-        OpId Op,
-        DirectoryId To,
-        string Name,
-        FileRecord File,
-        int Keep,
-        DirectoryRecord? Begins
+    [Wire("handover")]
+    public sealed partial record Handover(
+        [Field(1)] ulong Number,
+        [Field(2)] OpId Op,
+        [Field(3)] DirectoryId To,
+        [Field(4)] string Name,
+        [Field(5)] FileRecord File,
+        [Field(6)] int Keep,
+        [Field(7)] DirectoryRecord? Begins
     )
     {
         /// <summary>The filesystems that must delete an old replica of the file before accepting a new one.</summary>
+        [Field(10)]
         public ImmutableArray<FsId> Unlinked { get; init; } = [];
 
         /// <summary>The file that replaced this one, or 0 if none did.</summary>
+        [Field(8)]
         public FileId Successor { get; init; }
 
         /// <summary>If set, an existing file with the same name in the target becomes a version.</summary>
+        [Field(9)]
         public VersionPlan? Versions { get; init; }
     }
 
@@ -161,17 +190,25 @@ public static partial class DirectoryProtocol
     /// <param name="Versions">
     /// If set, an existing file with the name becomes a version. Otherwise the incoming file gets another name.
     /// </param>
-    public sealed record Destination(DirectoryId Directory, string Name, VersionPlan? Versions);
+    [Wire("destination")]
+    public sealed partial record Destination(
+        [Field(1)] DirectoryId Directory,
+        [Field(2)] string Name,
+        [Field(3)] VersionPlan? Versions
+    );
 
     /// <summary>Specifies what happens to a file that a rename replaces. A link never becomes a version.</summary>
     /// <param name="Versions">If set, the file becomes a version.</param>
     /// <param name="Bin">If set, the file goes to the recycle bin, unless it becomes a version.</param>
-    public sealed record Displacement(VersionPlan? Versions, BinPlan? Bin)
+    [Wire("displacement")]
+    public sealed partial record Displacement([Field(1)] VersionPlan? Versions, [Field(2)] BinPlan? Bin)
     {
         /// <summary>Whether a file from another directory becomes as private as the one that had the name.</summary>
+        [Field(5)]
         internal bool KeepsPrivacy { get; init; }
 
         /// <inheritdoc cref="OpenPlan.Bucket"/>
+        [Field(4)]
         internal BucketRules? Bucket { get; init; }
     }
 
@@ -179,10 +216,16 @@ public static partial class DirectoryProtocol
     /// <param name="File">The file that was looked up. EAGAIN if another file has the name now.</param>
     /// <param name="To">The destination, or null if there was no file.</param>
     /// <param name="Changes">The attributes to set on the file.</param>
-    public sealed record BinPlan(FileId File, Destination? To, ImmutableSortedDictionary<string, string> Changes);
+    [Wire("bin-plan")]
+    public sealed partial record BinPlan(
+        [Field(1)] FileId File,
+        [Field(2)] Destination? To,
+        [Field(3)] ImmutableSortedDictionary<string, string> Changes
+    );
 
     /// <summary>Specifies how a replaced file is kept as a version.</summary>
     /// <param name="Directory">The id for the version directory, if the file has none yet.</param>
     /// <param name="Keep">The number of versions to keep.</param>
-    public sealed record VersionPlan(DirectoryId Directory, int Keep);
+    [Wire("version-plan")]
+    public sealed partial record VersionPlan([Field(1)] DirectoryId Directory, [Field(2)] int Keep);
 }

@@ -15,28 +15,32 @@ public static partial class DirectoryProtocol
 
     /// <summary>Reserves a name for an entry from another directory. The reply is <see cref="Done"/>.</summary>
     /// <param name="Overwrite">Whether to replace an existing file instead of failing with EEXIST.</param>
-    public sealed record PrepareMove(
+    [Message("dir.prepare-move")]
+    public sealed partial record PrepareMove(
         DirectoryId Directory,
         Call Call,
-        string Name,
-        DirectoryId Source,
-        bool IsDirectory,
-        bool Overwrite
+        [Field(3)] string Name,
+        [Field(4)] DirectoryId Source,
+        [Field(5)] bool IsDirectory,
+        [Field(6)] bool Overwrite
     ) : IMove
     {
         /// <summary>Where the replaced file goes, or null if it is deleted.</summary>
+        [Field(12)]
         public Displacement? Displaces { get; init; }
 
         /// <summary>
         /// Whether the name is for a new hard link. A retry fails with ESTALE once the first attempt has ended, because
         /// it might reach another source that has no record of that attempt.
         /// </summary>
+        [Field(7)]
         internal bool IsLink { get; init; }
 
         /// <summary>
         /// The other entry of an exchange, or null. That entry leaves at once, is returned in
         /// <see cref="MoveCommitted"/>, and is restored if the move is aborted.
         /// </summary>
+        [Field(8)]
         internal Counterpart? Exchanges { get; init; }
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
@@ -48,16 +52,18 @@ public static partial class DirectoryProtocol
     /// <see cref="MoveRefused"/>, or <see cref="Done"/> if the move is already settled.
     /// </summary>
     /// <param name="Child">The expected sub-directory, or 0 for a file.</param>
-    public sealed record CommitMove(
+    [Message("dir.commit-move")]
+    public sealed partial record CommitMove(
         DirectoryId Directory,
         Call Call,
-        string Name,
-        DirectoryId Target,
-        string NewName,
-        DirectoryId Child
+        [Field(3)] string Name,
+        [Field(4)] DirectoryId Target,
+        [Field(5)] string NewName,
+        [Field(6)] DirectoryId Child
     ) : IMove
     {
         /// <summary>The entry that takes over the name in an exchange.</summary>
+        [Field(7, As = nameof(EntryShapes.Entry))]
         internal DirectoryEntry? Incoming { get; init; }
 
         IEnumerable<string> ICommand.NamesIn(DirectoryState directory) => [Name];
@@ -67,19 +73,21 @@ public static partial class DirectoryProtocol
 
     /// <summary>Delivers the outcome of a rename to the target directory.</summary>
     /// <param name="Entry">The incoming entry, or null to release the name.</param>
-    public sealed record FinishMove(
+    [Message("dir.finish-move")]
+    public sealed partial record FinishMove(
         DirectoryId Directory,
         Call Call,
-        string Name,
-        DirectoryId Source,
-        DirectoryEntry? Entry
+        [Field(3)] string Name,
+        [Field(4)] DirectoryId Source,
+        [Field(5, As = nameof(EntryShapes.Entry))] DirectoryEntry? Entry
     ) : IMove
     {
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => MoveRules.FinishMove(directory, this, facts);
     }
 
     /// <summary>Lets the source discard a rename's outcome. <see cref="Call.Op"/> is the id of the rename.</summary>
-    public sealed record SettleMove(DirectoryId Directory, Call Call) : IMove
+    [Message("dir.settle-move")]
+    public sealed partial record SettleMove(DirectoryId Directory, Call Call) : IMove
     {
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => MoveRules.SettleMove(directory, this, facts);
     }
@@ -88,14 +96,21 @@ public static partial class DirectoryProtocol
     /// Asks the source for a rename's outcome, which aborts the rename if the source has not seen it. The reply is
     /// <see cref="MoveDecided"/>.
     /// </summary>
-    public sealed record AskMove(DirectoryId Directory, Call Call, string Name) : IMove
+    [Message("dir.ask-move")]
+    public sealed partial record AskMove(DirectoryId Directory, Call Call, [Field(3)] string Name) : IMove
     {
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => MoveRules.AskMove(directory, this, facts);
     }
 
     /// <summary>Sets the parent of a moved directory.</summary>
     /// <param name="Number">The mover's sequence number, so that a delayed older command is ignored.</param>
-    public sealed record SetParent(DirectoryId Directory, Call Call, DirectoryId Parent, ulong Number) : IMove
+    [Message("dir.set-parent")]
+    public sealed partial record SetParent(
+        DirectoryId Directory,
+        Call Call,
+        [Field(3)] DirectoryId Parent,
+        [Field(4)] ulong Number
+    ) : IMove
     {
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => MoveRules.SetParent(directory, this, facts);
     }
@@ -103,12 +118,24 @@ public static partial class DirectoryProtocol
     // Replies.
 
     /// <summary>Indicates that the rename is committed, and that the target must be notified.</summary>
-    public sealed record MoveCommitted(DirectoryId Directory, OpId Op, DirectoryEntry Entry) : IReply;
+    [Message("dir.move-committed")]
+    public sealed partial record MoveCommitted(
+        DirectoryId Directory,
+        OpId Op,
+        [Field(3, As = nameof(EntryShapes.Entry))] DirectoryEntry Entry
+    ) : IReply;
 
     /// <summary>Indicates that the rename is permanently aborted.</summary>
-    public sealed record MoveRefused(DirectoryId Directory, OpId Op, Errno Why, string Text) : IRememberedReply
+    [Message("dir.move-refused")]
+    public sealed partial record MoveRefused(
+        DirectoryId Directory,
+        OpId Op,
+        [Field(3)] Errno Why,
+        [Field(4)] string Text
+    ) : IRememberedReply
     {
         [NotEncoded("remembered")]
+        [Field(5)]
         internal ErrorReason Reason { get; init; }
 
         internal Refusal Refusal => new(Why, Text) { Reason = Reason };
@@ -116,12 +143,21 @@ public static partial class DirectoryProtocol
 
     /// <param name="Name">The name that the target has reserved.</param>
     /// <param name="Entry">The incoming entry, or null if the rename was aborted.</param>
-    public sealed record MoveDecided(DirectoryId Directory, OpId Op, string Name, DirectoryEntry? Entry) : IReply;
+    [Message("dir.move-decided")]
+    public sealed partial record MoveDecided(
+        DirectoryId Directory,
+        OpId Op,
+        [Field(3)] string Name,
+        [Field(4, As = nameof(EntryShapes.Entry))] DirectoryEntry? Entry
+    ) : IReply;
 
     // Events. Each carries the operation id of its rename.
 
-    public sealed record MovePrepared(Stamp Stamp, string Name, DirectoryId Source) : IDoneEvent
+    [Message("dir.e.move-prepared")]
+    public sealed partial record MovePrepared(Stamp Stamp, [Field(2)] string Name, [Field(3)] DirectoryId Source)
+        : IDoneEvent
     {
+        [Field(12)]
         public Displacement? Displaces { get; init; }
 
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithReservedName(this);
@@ -129,7 +165,13 @@ public static partial class DirectoryProtocol
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
     }
 
-    public sealed record EntryMoved(Stamp Stamp, string Name, DirectoryId Target, string NewName) : IDoneEvent
+    [Message("dir.e.moved")]
+    public sealed partial record EntryMoved(
+        Stamp Stamp,
+        [Field(2)] string Name,
+        [Field(3)] DirectoryId Target,
+        [Field(4)] string NewName
+    ) : IDoneEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
             directory.WithMovedOut(this).WithNameChanged(Name, Stamp.At);
@@ -137,7 +179,8 @@ public static partial class DirectoryProtocol
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Entries(Name) with { Moves = [Stamp.Op] };
     }
 
-    public sealed record MoveAborted(Stamp Stamp, Errno Why, string Text) : IEvent
+    [Message("dir.e.move-aborted")]
+    public sealed partial record MoveAborted(Stamp Stamp, [Field(2)] Errno Why, [Field(3)] string Text) : IEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithMoveAborted(this);
 
@@ -146,9 +189,15 @@ public static partial class DirectoryProtocol
         IRememberedReply? IEvent.ReplyOf(DirectoryId directory) => new MoveRefused(directory, Stamp.Op, Why, Text);
     }
 
-    public sealed record MoveFinished(Stamp Stamp, string Name, DirectoryEntry Entry) : IRepeatableEvent
+    [Message("dir.e.move-finished")]
+    public sealed partial record MoveFinished(
+        Stamp Stamp,
+        [Field(2)] string Name,
+        [Field(3, As = nameof(EntryShapes.Entry))] DirectoryEntry Entry
+    ) : IRepeatableEvent
     {
         /// <summary>The handover of the replaced file, or null if it is deleted.</summary>
+        [Field(12)]
         public Handover? Leaves { get; init; }
 
         DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
@@ -162,21 +211,25 @@ public static partial class DirectoryProtocol
             };
     }
 
-    public sealed record MoveCancelled(Stamp Stamp, string Name) : IRepeatableEvent
+    [Message("dir.e.move-cancelled")]
+    public sealed partial record MoveCancelled(Stamp Stamp, [Field(2)] string Name) : IRepeatableEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithoutReservedName(Name);
 
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
     }
 
-    public sealed record MoveSettled(Stamp Stamp) : IRepeatableEvent
+    [Message("dir.e.move-settled")]
+    public sealed partial record MoveSettled(Stamp Stamp) : IRepeatableEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithoutMove(Stamp.Op);
 
         Touched IEvent.TouchedIn(DirectoryState before) => new() { Moves = [Stamp.Op] };
     }
 
-    public sealed record ParentChanged(Stamp Stamp, DirectoryId Parent, ulong Number) : IRepeatableEvent
+    [Message("dir.e.parent")]
+    public sealed partial record ParentChanged(Stamp Stamp, [Field(2)] DirectoryId Parent, [Field(3)] ulong Number)
+        : IRepeatableEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithParent(this);
 
@@ -188,25 +241,34 @@ public static partial class DirectoryProtocol
     /// <summary>The entry that moves from the target to the source in an exchange.</summary>
     /// <param name="Child">The expected sub-directory, or 0 for a file.</param>
     /// <param name="NewName">The entry's new name in the source directory.</param>
-    internal sealed record Counterpart(DirectoryId Child, string NewName);
+    [Wire("move-counterpart")]
+    internal sealed partial record Counterpart([Field(1)] DirectoryId Child, [Field(2)] string NewName);
 
     /// <summary>A name that is reserved for an entry from another directory.</summary>
-    public sealed record PreparedMove(string Name, OpId Op, DirectoryId Source, Instant At)
+    [Wire("prepared-move")]
+    public sealed partial record PreparedMove(
+        [Field(1)] string Name,
+        [Field(2)] OpId Op,
+        [Field(3)] DirectoryId Source,
+        [Field(4)] Instant At
+    )
     {
         /// <summary>Where the replaced file goes, or null if it is deleted.</summary>
+        [Field(12)]
         public Displacement? Displaces { get; init; }
     }
 
     /// <summary>The outcome of a rename, which the source keeps until the target has it.</summary>
     /// <param name="Entry">The entry that was moved out, or null if the rename was rejected.</param>
     /// <param name="HasRows">Whether this directory owns the index rows that point to the target.</param>
-    public sealed record MoveOutcome(
-        OpId Op,
-        DirectoryEntry? Entry,
-        DirectoryId Target,
-        string NewName,
-        bool HasRows,
-        Errno Why,
-        string Text
+    [Wire("move-outcome")]
+    public sealed partial record MoveOutcome(
+        [Field(1)] OpId Op,
+        [Field(2, As = nameof(EntryShapes.Entry))] DirectoryEntry? Entry,
+        [Field(3)] DirectoryId Target,
+        [Field(4)] string NewName,
+        [Field(5)] bool HasRows,
+        [Field(6)] Errno Why,
+        [Field(7)] string Text
     );
 }

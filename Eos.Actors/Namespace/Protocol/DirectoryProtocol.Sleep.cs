@@ -19,7 +19,10 @@ public static partial class DirectoryProtocol
     /// Like <see cref="ReadPage"/>, but reads a passivated directory from storage without activating it. The reply is
     /// <see cref="Page"/>, <see cref="Unborn"/> or <see cref="Gone"/>, and reflects every change acknowledged so far.
     /// </summary>
-    public sealed record Peek(DirectoryId Directory, OpId Op, string After, uint Limit) : IQuery, ISleepQuery
+    [Message("dir.peek")]
+    public sealed partial record Peek(DirectoryId Directory, OpId Op, [Field(3)] string After, [Field(4)] uint Limit)
+        : IQuery,
+            ISleepQuery
     {
         public ReadPage Question => new(Directory, Op, After, Limit);
 

@@ -9,7 +9,8 @@ public static partial class DirectoryProtocol
     /// Saves a snapshot if there are events since the last one, so that older events can be deleted. The reply is
     /// <see cref="Done"/> once saving has started.
     /// </summary>
-    public sealed record Condense(DirectoryId Directory, OpId Op) : IQuery
+    [Message("dir.condense")]
+    public sealed partial record Condense(DirectoryId Directory, OpId Op) : IQuery
     {
         IEnumerable<string> IQuery.NamesIn(DirectoryState directory) => [];
 

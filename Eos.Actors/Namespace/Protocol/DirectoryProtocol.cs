@@ -25,7 +25,12 @@ public static partial class DirectoryProtocol
     /// Identifies an operation and its caller, with the operation number below which the client has received all
     /// responses.
     /// </summary>
-    public readonly record struct Call(OpId Op, ulong AnsweredBelow, Caller Caller);
+    [Wire("call")]
+    public readonly partial record struct Call(
+        [Field(1)] OpId Op,
+        [Field(2)] ulong AnsweredBelow,
+        [Field(3)] Caller Caller
+    );
 
     // Commands.
 
@@ -36,6 +41,7 @@ public static partial class DirectoryProtocol
     /// </summary>
     public interface ICommand : IForDirectory
     {
+        [Field(2)]
         Call Call { get; }
 
         /// <summary>
@@ -66,6 +72,7 @@ public static partial class DirectoryProtocol
     /// <summary>A command that applies to one name in the directory.</summary>
     public interface INamedCommand : ICommand
     {
+        [Field(3)]
         string Name { get; }
 
         IEnumerable<string> ICommand.NamesIn(DirectoryState directory) => [Name];
@@ -87,6 +94,7 @@ public static partial class DirectoryProtocol
     /// <summary>Represents a read-only request. The reply reflects only state that is already stored.</summary>
     public interface IQuery : IForDirectory
     {
+        [Field(2)]
         OpId Op { get; }
 
         /// <summary>
@@ -103,8 +111,15 @@ public static partial class DirectoryProtocol
     /// </summary>
     /// <param name="Name">The entry to look up, or empty for none.</param>
     /// <param name="Earlier">An operation that may already have been applied to this directory.</param>
-    public sealed record Lookup(DirectoryId Directory, OpId Op, string Name, OpId? Earlier) : IQuery, ISleepQuery
+    [Message("dir.lookup")]
+    public sealed partial record Lookup(
+        DirectoryId Directory,
+        OpId Op,
+        [Field(3)] string Name,
+        [Field(4)] OpId? Earlier
+    ) : IQuery, ISleepQuery
     {
+        [Field(6)]
         internal bool InSleep { get; init; }
 
         bool ISleepQuery.InSleep => InSleep;
@@ -112,6 +127,7 @@ public static partial class DirectoryProtocol
         IQuery ISleepQuery.Waking => this with { InSleep = false };
 
         /// <summary>If set, reports a filesystem on which open writers have uncommitted data for the file.</summary>
+        [Field(5)]
         internal FsId? Writer { get; init; }
 
         /// <summary>Returns no names for a retry of the move that reserved the name, so it does not wait.</summary>
@@ -122,7 +138,13 @@ public static partial class DirectoryProtocol
     }
 
     /// <summary>Lists up to one page of entries after a name. The reply is <see cref="Page"/>.</summary>
-    public sealed record ReadPage(DirectoryId Directory, OpId Op, string After, uint Limit) : IQuery
+    [Message("dir.read-page")]
+    public sealed partial record ReadPage(
+        DirectoryId Directory,
+        OpId Op,
+        [Field(3)] string After,
+        [Field(4)] uint Limit
+    ) : IQuery
     {
         IEnumerable<string> IQuery.NamesIn(DirectoryState directory) => LookupRules.HeldNamesOnPage(directory, this);
 
@@ -134,7 +156,10 @@ public static partial class DirectoryProtocol
     /// <summary>Represents a directory's reply to a command or query.</summary>
     public interface IReply
     {
+        [Field(1)]
         DirectoryId Directory { get; }
+
+        [Field(2)]
         OpId Op { get; }
     }
 
@@ -144,85 +169,105 @@ public static partial class DirectoryProtocol
     public interface IRememberedReply : IReply;
 
     /// <summary>Indicates that a command was applied, by this attempt or an earlier one.</summary>
-    public sealed record Done(DirectoryId Directory, OpId Op) : IRememberedReply
+    [Message("dir.done")]
+    public sealed partial record Done(DirectoryId Directory, OpId Op) : IRememberedReply
     {
         /// <summary>The hidden file whose links are now all elsewhere. Empty if none, and on a retry.</summary>
         [NotEncoded("remembered")]
+        [Field(3)]
         internal string Stranded { get; init; } = "";
 
         /// <summary>Whether an adopted file is visible, but may not be stored yet.</summary>
         [NotEncoded("remembered")]
+        [Field(10)]
         internal bool IsDeferred { get; init; }
 
         /// <summary>The file that a mount has created. Null for other commands, and on a retry.</summary>
         [NotEncoded("remembered")]
+        [Field(11)]
         internal FileRecord? Created { get; init; }
 
         /// <summary>The directory's record, which comes with <see cref="Created"/>.</summary>
         [NotEncoded("remembered")]
+        [Field(12)]
         internal DirectoryRecord? Self { get; init; }
     }
 
     /// <summary>Indicates that the request was rejected and nothing was changed.</summary>
-    public sealed record Refused(DirectoryId Directory, OpId Op, Errno Why, string Text) : IReply
+    [Message("dir.refused")]
+    public sealed partial record Refused(DirectoryId Directory, OpId Op, [Field(3)] Errno Why, [Field(4)] string Text)
+        : IReply
     {
+        [Field(5)]
         internal ErrorReason Reason { get; init; }
 
         internal Refusal Refusal => new(Why, Text) { Reason = Reason };
     }
 
     /// <summary>Indicates an unknown or pending outcome. The sender retries with the same operation id.</summary>
-    public sealed record Unknown(DirectoryId Directory, OpId Op) : IReply;
+    [Message("dir.unknown")]
+    public sealed partial record Unknown(DirectoryId Directory, OpId Op) : IReply;
 
     /// <summary>
     /// Indicates an uninitialized directory. The sender sends <see cref="Begin"/> with the seed from the parent's entry
     /// and retries.
     /// </summary>
-    public sealed record Unborn(DirectoryId Directory, OpId Op) : IReply;
+    [Message("dir.unborn")]
+    public sealed partial record Unborn(DirectoryId Directory, OpId Op) : IReply;
 
     /// <summary>Indicates that the directory was removed. The sender should resolve the path again.</summary>
-    public sealed record Gone(DirectoryId Directory, OpId Op) : IReply
+    [Message("dir.gone")]
+    public sealed partial record Gone(DirectoryId Directory, OpId Op) : IReply
     {
         /// <summary>The directory's <see cref="DirectoryRecord.Snapshots"/> in the reply to a query, or 0.</summary>
+        [Field(3)]
         internal DirectoryId Snapshots { get; init; }
     }
 
     /// <summary>Carries the result of a name lookup, with the directory's own record and counts.</summary>
     /// <param name="Entry">The entry, or null if the name does not exist.</param>
     /// <param name="Earlier">The reply to an earlier attempt, if this directory has it.</param>
-    public sealed record Found(
+    [Message("dir.found")]
+    public sealed partial record Found(
         DirectoryId Directory,
         OpId Op,
-        DirectoryRecord Self,
-        DirectoryCounts Counts,
-        DirectoryEntry? Entry,
-        IReply? Earlier
+        [Field(3)] DirectoryRecord Self,
+        [Field(4)] DirectoryCounts Counts,
+        [Field(5, As = nameof(EntryShapes.Entry))] DirectoryEntry? Entry,
+        [Field(6, As = nameof(EntryShapes.Remembered))] IReply? Earlier
     ) : IReply
     {
         /// <summary>The totals of the whole tree, as last reported to the directory.</summary>
+        [Field(7)]
         public TreeCounts Tree { get; init; }
 
         /// <summary>The filesystem on which open writers recently had uncommitted data for the file, or null.</summary>
+        [Field(8)]
         internal FsId? Writer { get; init; }
 
         /// <inheritdoc cref="WriterRules.IsBeingWritten"/>
+        [Field(9)]
         internal bool IsBeingWritten { get; init; }
 
         /// <inheritdoc cref="Facts.Epoch"/>
+        [Field(10)]
         internal ulong Epoch { get; init; }
     }
 
-    public sealed record Page(
+    [Message("dir.page")]
+    public sealed partial record Page(
         DirectoryId Directory,
         OpId Op,
-        DirectoryRecord Self,
-        ImmutableArray<DirectoryEntry> Entries,
-        bool More
+        [Field(3)] DirectoryRecord Self,
+        [Field(4, As = nameof(EntryShapes.Entry))] ImmutableArray<DirectoryEntry> Entries,
+        [Field(5)] bool More
     ) : IReply
     {
+        [Field(6)]
         public DirectoryCounts Counts { get; init; }
 
         /// <summary>The totals of the whole tree, as last reported to the directory.</summary>
+        [Field(7)]
         public TreeCounts Tree { get; init; }
     }
 
@@ -234,6 +279,7 @@ public static partial class DirectoryProtocol
     /// </summary>
     public interface IEvent
     {
+        [Field(1)]
         Stamp Stamp { get; }
 
         /// <summary>Returns the state after the event. Never fails for an event that the rules produced.</summary>
@@ -263,7 +309,12 @@ public static partial class DirectoryProtocol
     /// Records the operation and time of an event, and the operation number below which the client's replies may be
     /// discarded.
     /// </summary>
-    public readonly record struct Stamp(OpId Op, ulong AnsweredBelow, Instant At);
+    [Wire("stamp")]
+    public readonly partial record struct Stamp(
+        [Field(1)] OpId Op,
+        [Field(2)] ulong AnsweredBelow,
+        [Field(3)] Instant At
+    );
 
     // Local signals, which never leave the process.
 

@@ -1,6 +1,5 @@
 using Eos.Api;
 using Eos.Kernel;
-using Eos.Wire;
 using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
@@ -11,27 +10,15 @@ namespace Eos.Namespace;
 /// </summary>
 /// <param name="Replaces">The open id that the file must still have.</param>
 /// <param name="Found">The record whose open id, content and modification time are adopted.</param>
-internal sealed record TakeVersion(DirectoryId Directory, Call Call, string Name, OpenId Replaces, FileRecord Found)
-    : INamedCommand
+[Message("dir.take-version")]
+internal sealed partial record TakeVersion(
+    DirectoryId Directory,
+    Call Call,
+    string Name,
+    [Field(4)] OpenId Replaces,
+    [Field(5)] FileRecord Found
+) : INamedCommand
 {
-    public static Manifest Manifest { get; } =
-        DirectoryWire.Command<TakeVersion>(
-            "dir.take-version",
-            (m, w) =>
-            {
-                w.Text(3, m.Name);
-                w.Value(4, KernelShapes.Open, m.Replaces);
-                w.Part(5, RecordShapes.File, m.Found);
-            },
-            r => new TakeVersion(
-                DirectoryWire.To(r),
-                DirectoryWire.CallOf(r),
-                r.Text(3),
-                r.Part(4, KernelShapes.Open),
-                r.Part(5, RecordShapes.File)
-            )
-        );
-
     LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.Unused;
 
     Decision ICommand.Decide(DirectoryState directory, Facts facts)

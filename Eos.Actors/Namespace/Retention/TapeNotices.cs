@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Eos.Api;
 using Eos.Kernel;
-using Eos.Wire;
 using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
@@ -20,15 +19,9 @@ internal sealed record TapeNotice(OpId Op, DirectoryRecord Directory, string Nam
 }
 
 /// <summary>Records that a tape copy is no longer needed. The notice stays in the outbox until delivered.</summary>
-internal sealed record TapeCopyDropped(Stamp Stamp, Handover Notice) : IRepeatableEvent
+[Message("dir.e.tape-copy-dropped")]
+internal sealed partial record TapeCopyDropped(Stamp Stamp, [Field(2)] Handover Notice) : IRepeatableEvent
 {
-    public static Manifest Manifest =>
-        DirectoryStore.Event<TapeCopyDropped>(
-            "dir.e.tape-copy-dropped",
-            (m, w) => w.Part(2, HandoverWire.Shape, m.Notice),
-            r => new TapeCopyDropped(DirectoryStore.At(r), r.Part(2, HandoverWire.Shape))
-        );
-
     DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithOutboxEntry(Notice);
 
     Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;

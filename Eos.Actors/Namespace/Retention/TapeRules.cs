@@ -3,52 +3,29 @@ using System.Globalization;
 using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
-using Eos.Wire;
 using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
 /// <summary>Changes the tape state of a file. See <see cref="TapeCopy"/>.</summary>
 /// <param name="File">The id of the file that must have the name.</param>
-internal sealed record ChangeTape(
+[Message("dir.change-tape")]
+internal sealed partial record ChangeTape(
     DirectoryId Directory,
     Call Call,
     string Name,
-    FileId File,
-    TapeStep Step,
-    string Text
+    [Field(4)] FileId File,
+    [Field(5)] TapeStep Step,
+    [Field(6)] string Text
 ) : INamedCommand
 {
     /// <summary>The filesystem to evict from, or null for all.</summary>
+    [Field(7)]
     public FsId? Fs { get; init; }
 
     LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForAccess;
 
     Decision ICommand.Decide(DirectoryState directory, Facts facts) => TapeRules.Decide(directory, this, facts);
-
-    public static Manifest Manifest =>
-        DirectoryWire.Command<ChangeTape>(
-            "dir.change-tape",
-            (m, w) =>
-            {
-                w.Text(3, m.Name);
-                w.UInt(4, m.File.Value);
-                w.UInt(5, (ulong)m.Step);
-                w.Text(6, m.Text);
-                w.Optional(7, m.Fs?.Value);
-            },
-            r => new ChangeTape(
-                DirectoryWire.To(r),
-                DirectoryWire.CallOf(r),
-                r.Text(3),
-                new FileId(r.UInt(4)),
-                (TapeStep)r.UInt(5),
-                r.Text(6)
-            )
-            {
-                Fs = r.Optional(7) is { } fs ? new FsId((uint)fs) : null,
-            }
-        );
 }
 
 /// <summary>Decides on tape operations. Data is evicted from disk only if the same data is on tape.</summary>

@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using Eos.Api;
 using Eos.Kernel;
 using Eos.Kv;
-using Eos.Wire;
 using static Eos.Kv.SystemProtocol;
 using static Eos.Namespace.DirectoryProtocol;
 
@@ -11,29 +10,15 @@ namespace Eos.Namespace;
 /// <summary>Records that an entry was moved, renamed, replaced or removed, with its permissions at that time.</summary>
 /// <param name="Last">The entry's new name, or the one under which it ended.</param>
 /// <param name="Mover">The user who moved the entry, or 0 if it has not left its directory.</param>
-internal sealed record Departure(DirectoryId From, TreeName Last, uint Mover)
+[Wire("departure")]
+internal sealed partial record Departure([Field(1)] DirectoryId From, [Field(2)] TreeName Last, [Field(3)] uint Mover)
 {
-    public static readonly Shape<Departure> Codec = new(
-        "departure",
-        (v, w) =>
-        {
-            w.UInt(1, v.From.Value);
-            w.Value(2, TreeName.Codec, v.Last);
-            w.UInt(3, v.Mover);
-            w.Part(4, RecordShapes.File, v.File);
-            w.Part(5, RecordShapes.Directory, v.Directory);
-        },
-        r => new Departure(new(r.UInt(1)), r.Part(2, TreeName.Codec), r.UInt32(3))
-        {
-            File = r.OptionalPart(4, RecordShapes.File),
-            Directory = r.OptionalPart(5, RecordShapes.Directory),
-        }
-    );
-
     /// <summary>The permissions of a file, with its inode as the id. Null for a directory.</summary>
+    [Field(4)]
     public FileRecord? File { get; init; }
 
     /// <summary>The record of a removed directory, or null.</summary>
+    [Field(5)]
     public DirectoryRecord? Directory { get; init; }
 
     /// <summary>The directory to which the entry has moved, or 0.</summary>

@@ -1,26 +1,17 @@
 using Eos.Api;
 using Eos.Kernel;
-using Eos.Wire;
 
 namespace Eos.Namespace;
 
 /// <summary>The physical bytes that the snapshots of one tree hold for a quota node.</summary>
 /// <param name="Owner">The ids of the home's user or of the team, whose limits are charged.</param>
-internal sealed record HistoryCharge(DirectoryId Mark, Owner Owner, ulong Bytes, HistoryAllowance Allowance)
-{
-    public static readonly Shape<HistoryCharge> Codec = new(
-        "history-charge",
-        (v, w) =>
-        {
-            w.UInt(1, v.Mark.Value);
-            w.Value(2, RecordShapes.Owner, v.Owner);
-            w.UInt(3, v.Bytes);
-            w.UInt(4, v.Allowance.Bytes);
-            w.UInt(5, v.Allowance.Percent);
-        },
-        r => new(new(r.UInt(1)), r.Part(2, RecordShapes.Owner), r.UInt(3), new(r.UInt(4), r.UInt32(5)))
-    );
-}
+[Wire("history-charge")]
+internal sealed partial record HistoryCharge(
+    [Field(1)] DirectoryId Mark,
+    [Field(2)] Owner Owner,
+    [Field(3)] ulong Bytes,
+    [Field(4, 5)] HistoryAllowance Allowance
+) { }
 
 /// <summary>The history under one volume limit, in bytes.</summary>
 /// <param name="Excess">The part that counts as used.</param>

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
-using Eos.Wire;
 using static Eos.Namespace.DirectoryProtocol;
 using static Eos.Namespace.DirectoryWire;
 
@@ -13,51 +12,37 @@ namespace Eos.Namespace;
 /// them to what the caller may set.
 /// </summary>
 /// <param name="Properties">The owner, mode and time, and the attributes to set.</param>
-internal sealed record RestoreEntry(DirectoryId Directory, Call Call, string Name, FileImport Properties) : ICommand
+[Message("dir.restore-entry")]
+internal sealed partial record RestoreEntry(
+    DirectoryId Directory,
+    Call Call,
+    [Field(3)] string Name,
+    [Field(4)] FileImport Properties
+) : ICommand
 {
-    public static Manifest Manifest =>
-        Command<RestoreEntry>(
-            "dir.restore-entry",
-            (m, w) =>
-            {
-                w.Text(3, m.Name);
-                w.Part(4, FileImport.Codec, m.Properties);
-                w.UInt(5, m.SetIds);
-                w.Parts(6, CallerWire.NameShape, m.Removed);
-                w.Text(7, m.Holes);
-                w.Text(8, m.Contents);
-                w.Text(9, m.NewName);
-                w.UInt(10, m.Replaces.Value);
-                w.Part(11, HandoverWire.Displaced, m.Displaces);
-            },
-            r => new RestoreEntry(To(r), CallOf(r), r.Text(3), r.Part(4, FileImport.Codec))
-            {
-                SetIds = r.UInt32(5),
-                Removed = r.Parts(6, CallerWire.NameShape),
-                Holes = r.Text(7),
-                Contents = r.Text(8),
-                NewName = r.Text(9),
-                Replaces = new(r.UInt(10)),
-                Displaces = r.OptionalPart(11, HandoverWire.Displaced),
-            }
-        );
-
+    [Field(5)]
     public uint SetIds { get; init; }
 
     /// <summary>The attributes to remove.</summary>
+    [Field(6, As = nameof(CallerWire.NameShape))]
     public ImmutableArray<string> Removed { get; init; } = [];
 
+    [Field(7)]
     public string Holes { get; init; } = "";
 
     /// <summary>The expected <see cref="ContentsOf"/>, so that nobody's own data gets another's properties.</summary>
+    [Field(8)]
     public string Contents { get; init; } = "";
 
     /// <summary>The name that a staged file gets, or empty if the name stays.</summary>
+    [Field(9)]
     public string NewName { get; init; } = "";
 
     /// <summary>The file that has the new name, or 0 if the name must be free.</summary>
+    [Field(10)]
     public FileId Replaces { get; init; }
 
+    [Field(11)]
     public Displacement? Displaces { get; init; }
 
     LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForAccess;

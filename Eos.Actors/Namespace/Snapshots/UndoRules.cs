@@ -1,26 +1,19 @@
 using Eos.Api;
 using Eos.Kernel;
 using Eos.Kv;
-using Eos.Wire;
 using static Eos.Kv.SystemProtocol;
 using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
 /// <summary>The parts of a directory that change with its entries.</summary>
-internal sealed record DirectorySummary(Times Times, DirectoryCounts Counts, TreeCounts Tree)
+[Wire("directory-summary")]
+internal sealed partial record DirectorySummary(
+    [Field(1)] Times Times,
+    [Field(2)] DirectoryCounts Counts,
+    [Field(3)] TreeCounts Tree
+)
 {
-    public static readonly Shape<DirectorySummary> Codec = new(
-        "directory-summary",
-        (v, w) =>
-        {
-            w.Value(1, RecordShapes.Times, v.Times);
-            w.Value(2, RecordShapes.Counts, v.Counts);
-            w.Value(3, RecordShapes.Tree, v.Tree);
-        },
-        r => new(r.Part(1, RecordShapes.Times), r.Part(2, RecordShapes.Counts), r.Part(3, RecordShapes.Tree))
-    );
-
     public static DirectorySummary Of(DirectoryState s) => new(s.Self!.Times, s.Counts, s.TreeCounts);
 }
 

@@ -19,7 +19,12 @@ public enum Life
 
 /// <summary>A removal that was aborted after the subdirectory had been sealed for it.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct AbortedRemoval(DirectoryId Child, OpId Removal, Instant At);
+[Wire("aborted-removal")]
+public readonly partial record struct AbortedRemoval(
+    [Field(1)] DirectoryId Child,
+    [Field(2)] OpId Removal,
+    [Field(3)] Instant At
+);
 
 /// <summary>
 /// Holds the complete state of a directory and defines how each event changes it. The state is immutable, so a

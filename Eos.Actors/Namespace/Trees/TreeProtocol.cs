@@ -1,6 +1,5 @@
 using Eos.Api;
 using Eos.Kernel;
-using Eos.Wire;
 using static Eos.Namespace.DirectoryProtocol;
 using static Eos.Namespace.DirectoryStore;
 using static Eos.Namespace.DirectoryWire;
@@ -8,14 +7,21 @@ using static Eos.Namespace.DirectoryWire;
 namespace Eos.Namespace;
 
 /// <summary>The directory commands and events for tracked trees and mirrors.</summary>
-internal static class TreeProtocol
+internal static partial class TreeProtocol
 {
     /// <summary>Directs the changes of the directory and its new subdirectories to a tree's change feed.</summary>
     /// <param name="Tree">The tree, or 0 for none.</param>
     /// <param name="IsArrival">Whether the feed already has readers, which must then list the directory.</param>
-    public sealed record MarkTree(DirectoryId Directory, Call Call, DirectoryId Tree, bool IsArrival) : IWholeCommand
+    [Message("dir.mark-tree")]
+    public sealed partial record MarkTree(
+        DirectoryId Directory,
+        Call Call,
+        [Field(3)] DirectoryId Tree,
+        [Field(4)] bool IsArrival
+    ) : IWholeCommand
     {
         /// <inheritdoc cref="DirectoryRecord.HoldsProc"/>
+        [Field(5)]
         public bool HoldsProc { get; init; }
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
@@ -29,12 +35,13 @@ internal static class TreeProtocol
 
     /// <summary>Gives an entry the properties of its original. An empty file is created if the name is free.</summary>
     /// <param name="Original">The original entry; an empty name means the directory itself.</param>
-    public sealed record CopyEntry(
+    [Message("dir.copy-entry")]
+    public sealed partial record CopyEntry(
         DirectoryId Directory,
         Call Call,
-        TreeEntry Original,
-        FileId NewFile,
-        LayoutId Layout
+        [Field(3)] TreeEntry Original,
+        [Field(4)] FileId NewFile,
+        [Field(5)] LayoutId Layout
     ) : INamedCommand
     {
         public string Name => Original.Name;
@@ -44,9 +51,12 @@ internal static class TreeProtocol
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => MirrorRules.Copy(directory, this, facts);
     }
 
-    public sealed record TreeMarked(Stamp Stamp, DirectoryId Tree, bool IsArrival) : IDoneEvent
+    [Message("dir.e.tree-marked")]
+    public sealed partial record TreeMarked(Stamp Stamp, [Field(2)] DirectoryId Tree, [Field(3)] bool IsArrival)
+        : IDoneEvent
     {
         /// <summary>Whether to set <see cref="DirectoryRecord.HoldsProc"/>, which is never cleared.</summary>
+        [Field(4)]
         public bool HoldsProc { get; init; }
 
         DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
@@ -58,7 +68,8 @@ internal static class TreeProtocol
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
     }
 
-    public sealed record DirectoryCopied(Stamp Stamp, FileImport Properties) : IDoneEvent
+    [Message("dir.e.directory-copied")]
+    public sealed partial record DirectoryCopied(Stamp Stamp, [Field(2)] FileImport Properties) : IDoneEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
             directory with
@@ -68,49 +79,4 @@ internal static class TreeProtocol
 
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
     }
-
-    public static IEnumerable<Manifest> Manifests =>
-        [
-            Command<MarkTree>(
-                "dir.mark-tree",
-                (m, w) =>
-                {
-                    w.UInt(3, m.Tree.Value);
-                    w.Flag(4, m.IsArrival);
-                    w.Flag(5, m.HoldsProc);
-                },
-                r => new MarkTree(To(r), CallOf(r), new DirectoryId(r.UInt(3)), r.Flag(4)) { HoldsProc = r.Flag(5) }
-            ),
-            Command<CopyEntry>(
-                "dir.copy-entry",
-                (m, w) =>
-                {
-                    w.Part(3, TreeEntry.Codec, m.Original);
-                    w.UInt(4, m.NewFile.Value);
-                    w.UInt(5, m.Layout.Value);
-                },
-                r => new CopyEntry(
-                    To(r),
-                    CallOf(r),
-                    r.Part(3, TreeEntry.Codec),
-                    new FileId(r.UInt(4)),
-                    new LayoutId(r.UInt32(5))
-                )
-            ),
-            Event<TreeMarked>(
-                "dir.e.tree-marked",
-                (m, w) =>
-                {
-                    w.UInt(2, m.Tree.Value);
-                    w.Flag(3, m.IsArrival);
-                    w.Flag(4, m.HoldsProc);
-                },
-                r => new TreeMarked(At(r), new DirectoryId(r.UInt(2)), r.Flag(3)) { HoldsProc = r.Flag(4) }
-            ),
-            Event<DirectoryCopied>(
-                "dir.e.directory-copied",
-                (m, w) => w.Part(2, FileImport.Codec, m.Properties),
-                r => new DirectoryCopied(At(r), r.Part(2, FileImport.Codec))
-            ),
-        ];
 }

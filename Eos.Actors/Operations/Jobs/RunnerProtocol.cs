@@ -1,12 +1,11 @@
 using System.Collections.Immutable;
 using Eos.Kernel;
 using Eos.Master;
-using Eos.Wire;
 
 namespace Eos.Operations;
 
 /// <summary>Messages from commands to the service runner. All nodes get them; only the master has a runner.</summary>
-internal static class RunnerProtocol
+internal static partial class RunnerProtocol
 {
     /// <summary>The runner's name among the master's services.</summary>
     public const string Name = "jobs";
@@ -20,13 +19,20 @@ internal static class RunnerProtocol
     public const string Lru = "lru";
 
     /// <summary>Changes a service's queue. Once stored, the reply is <see cref="JobsChanged"/>.</summary>
-    public sealed record ChangeJobs(string Service, ImmutableArray<StoredJob> Added, ImmutableArray<StoredJob> Removed)
+    [Message("jobs.change")]
+    public sealed partial record ChangeJobs(
+        [Field(1)] string Service,
+        [Field(2)] ImmutableArray<StoredJob> Added,
+        [Field(3)] ImmutableArray<StoredJob> Removed
+    )
     {
         /// <summary>Whether the service also cancels its running jobs and clears its list of files to skip.</summary>
+        [Field(4)]
         public bool Releases { get; init; }
     }
 
-    public sealed record JobsChanged(string Node) : INodeReply;
+    [Message("jobs.changed")]
+    public sealed partial record JobsChanged(string Node) : INodeReply;
 
     /// <summary>Sends a queue change. Returns false if no master replied in time; retrying is safe.</summary>
     public static async Task<bool> SendAsync(IOperationContext context, ChangeJobs change, TimeSpan timeout) =>
@@ -47,31 +53,4 @@ internal static class RunnerProtocol
             return true;
         return await SendAsync(context, new ChangeJobs(service, [job], []), timeout);
     }
-}
-
-/// <summary>Serialization of the <see cref="RunnerProtocol"/> messages.</summary>
-internal static class RunnerWire
-{
-    public static IEnumerable<Manifest> Manifests =>
-        [
-            Manifest.Create<RunnerProtocol.ChangeJobs>(
-                "jobs.change",
-                (m, w) =>
-                {
-                    w.Text(1, m.Service);
-                    w.Parts(2, StoredJob.Codec, m.Added);
-                    w.Parts(3, StoredJob.Codec, m.Removed);
-                    w.Flag(4, m.Releases);
-                },
-                r => new RunnerProtocol.ChangeJobs(r.Text(1), r.Parts(2, StoredJob.Codec), r.Parts(3, StoredJob.Codec))
-                {
-                    Releases = r.Flag(4),
-                }
-            ),
-            Manifest.Create<RunnerProtocol.JobsChanged>(
-                "jobs.changed",
-                (m, w) => w.Text(1, m.Node),
-                r => new RunnerProtocol.JobsChanged(r.Text(1))
-            ),
-        ];
 }

@@ -7,7 +7,7 @@ using Eos.Wire;
 namespace Eos.Transfers;
 
 /// <summary>A batch of small uploads that one node forwards to a filesystem on another node.</summary>
-internal static class ReplicaBatch
+internal static partial class ReplicaBatch
 {
     public const string MediaType = "application/x-eos-replicas";
 
@@ -20,47 +20,17 @@ internal static class ReplicaBatch
     /// <summary>More than a full batch can hold, since each entry includes a capability.</summary>
     private const int MaxEntries = 8192;
 
-    private static readonly Shape<Entry> EntryCodec = new(
-        "batch-entry",
-        (v, w) =>
-        {
-            w.Text(1, v.Capability);
-            w.UInt(2, (ulong)v.Position);
-            w.Optional(3, (ulong?)v.Settlement);
-            w.At(4, v.Modified);
-            w.Bytes(5, v.Bytes.Span);
-        },
-        r => new Entry(r.Text(1), (int)r.UInt(2), (Settlement?)r.Optional(3), r.At(4), r.Bytes(5))
-    );
-
-    private static readonly Shape<Outcome> OutcomeCodec = new(
-        "batch-outcome",
-        (v, w) =>
-        {
-            w.UInt(1, (ulong)v.Why);
-            w.Text(2, v.Text);
-            w.UInt(3, v.Stored.Size);
-            w.Part(4, KernelShapes.Sum, v.Stored.Checksum);
-            w.Filesystems(5, v.Stored.Lost);
-        },
-        r => new Outcome(
-            (Errno)r.UInt(1),
-            r.Text(2),
-            new PeerReplica(r.UInt(3), r.OptionalPart(4, KernelShapes.Sum)) { Lost = r.Filesystems(5) }
-        )
-    );
-
     public static readonly Shape<ImmutableArray<Entry>> Entries = new(
         "batch",
-        (v, w) => w.Parts(1, EntryCodec, v),
-        r => r.Parts(1, EntryCodec)
+        (v, w) => w.Parts(1, Entry.Codec, v),
+        r => r.Parts(1, Entry.Codec)
     );
 
     /// <summary>The codec for the outcomes, which are in entry order.</summary>
     public static readonly Shape<ImmutableArray<Outcome>> Outcomes = new(
         "batch-outcomes",
-        (v, w) => w.Parts(1, OutcomeCodec, v),
-        r => r.Parts(1, OutcomeCodec)
+        (v, w) => w.Parts(1, Outcome.Codec, v),
+        r => r.Parts(1, Outcome.Codec)
     );
 
     /// <exception cref="EosException">EINVAL if the batch is malformed.</exception>
@@ -120,16 +90,22 @@ internal static class ReplicaBatch
 
     /// <summary>An upload's data for one location, or the decision to keep or drop data held there.</summary>
     /// <param name="Settlement">Null if the entry carries data to store.</param>
-    public sealed record Entry(
-        string Capability,
-        int Position,
-        Settlement? Settlement,
-        Instant Modified,
-        ReadOnlyMemory<byte> Bytes
+    [Wire("batch-entry")]
+    public sealed partial record Entry(
+        [Field(1)] string Capability,
+        [Field(2)] int Position,
+        [Field(3)] Settlement? Settlement,
+        [Field(4)] Instant Modified,
+        [Field(5)] ReadOnlyMemory<byte> Bytes
     );
 
     /// <param name="Why">The errno, or <c>None</c> on success.</param>
-    public sealed record Outcome(Errno Why, string Text, PeerReplica Stored)
+    [Wire("batch-outcome")]
+    public sealed partial record Outcome(
+        [Field(1)] Errno Why,
+        [Field(2)] string Text,
+        [Field(3, 4, 5)] PeerReplica Stored
+    )
     {
         public static Outcome Of(TransferRefusal refusal) => new(refusal.Why, refusal.Text, new PeerReplica(0, null));
     }

@@ -62,7 +62,7 @@ internal sealed class PackBench : IDisposable
         index.Write(rows);
 
         static byte[]? WithoutTag(byte[] use) =>
-            PackRows.Use.Encode(PackRows.Use.Decode(use) with { Tag = 0, Frames = 0 });
+            PackUse.Codec.Encode(PackUse.Codec.Decode(use) with { Tag = 0, Frames = 0 });
     }
 
     /// <summary>Stores a new file, or replaces a file's contents as a conversion does.</summary>

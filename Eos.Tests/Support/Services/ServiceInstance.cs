@@ -193,7 +193,7 @@ public class ServiceInstance : IAsyncLifetime
             );
 
         static bool IsTotalsEvent(ReadOnlyMemory<byte> bytes) =>
-            Manifests.Named(JournalWire.Stored.Decode(bytes).SerializerManifest)?.Type.DeclaringType
+            Manifests.Named(StoredEvent.Codec.Decode(bytes).SerializerManifest)?.Type.DeclaringType
             == typeof(TotalsProtocol);
     }
 

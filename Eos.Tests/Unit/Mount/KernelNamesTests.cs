@@ -77,7 +77,7 @@ public sealed class KernelNamesTests
     private void StartWorker()
     {
         _journal = new(_journalFile, file => _journalFile = file);
-        _names = new(null!, _journal, TimeSpan.FromMinutes(1), BootClock.Instance, _ => false);
+        _names = new(null!, _journal, TimeSpan.FromMinutes(1), BootClock.Instance, (_, _) => { }, _ => false);
         _nodes.OnNameChanged = _names.OnNameChanged;
     }
 
