@@ -42,7 +42,7 @@ public sealed class ProxyTests : IDisposable
     [Fact]
     public async Task Uploads_downloads_and_node_probes_bypass_the_default_proxy()
     {
-        await using var ports = await DataPorts.StartAsync(2);
+        await using var ports = await Support.DataPorts.StartAsync(2);
         await using var client = ports.Client();
         var bytes = HttpFiles.Bytes(1, 100_000);
         await client.PutAsync("/eos/dev/x", new MemoryStream(bytes)); // The head forwards the data.
