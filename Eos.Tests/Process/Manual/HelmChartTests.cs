@@ -12,9 +12,10 @@ public sealed class HelmChartTests : IAsyncLifetime
     public Task DisposeAsync() => _site.DisposeAsync();
 
     [SiteFact("helm", "curl")]
-    public Task Three_pods_serve_an_outside_client_during_a_rolling_update() =>
+    public Task Three_pods_with_an_assigned_uid_serve_an_outside_client_during_a_rolling_update() =>
         RunWithPodsAsync(
             diskPods: 0,
+            runAsUser: "platform",
             """
             soon grep -q 'admin is set up' host1/log
             link=$(grep -o 'https://localhost:8443/console/#invitation=\S*' host1/log)
@@ -50,6 +51,7 @@ public sealed class HelmChartTests : IAsyncLifetime
     public Task A_pod_with_a_new_volume_votes_again_but_two_empty_pods_wait_for_a_restore() =>
         RunWithPodsAsync(
             diskPods: 1,
+            runAsUser: "990",
             """
             three() { [ "$(admin qdb ls | grep -cE '(voter|leader) +up-to-date')" = 3 ]; }
             soon three; soon healthy
@@ -101,6 +103,11 @@ public sealed class HelmChartTests : IAsyncLifetime
               is 2 "$(grep -cF "$text" <<<"$manifests")"
             done
             has 'name: SITE, value: "geneva"' "$(render --set settings.eos.node.geotag=geneva)"
+            is 4 "$(grep -cE '(runAsUser|fsGroup): 990$' <<<"$manifests")"
+            has 'runAsUser: 990' "$(render --set runAsUser=null)"
+            has 'fsGroup: 1000650000' "$(render --set runAsUser=1000650000)"
+            for key in runAsUser: fsGroup:; do lacks $key render --set runAsUser=platform; done
+            fails runAsUser render --set runAsUser=0
             fails nodeSelecter render --set nodeSelecter.pool=a
             fails count render --set diskPods.count=-1
             fails size render --set storage.size=100GB
@@ -203,10 +210,11 @@ public sealed class HelmChartTests : IAsyncLifetime
         );
 
     /// <summary>Starts the chart's pods, and runs a script once they are ready.</summary>
-    private Task<string> RunWithPodsAsync(int diskPods, string script) =>
+    private Task<string> RunWithPodsAsync(int diskPods, string runAsUser, string script) =>
         _site.RunAsync(
             $$"""
             cat >values.yaml <<'END'
+            runAsUser: {{runAsUser}}
             service:
               tlsOnly: true
             diskPods:

@@ -25,7 +25,8 @@ import yaml
 objects = list(yaml.safe_load_all(Path(sys.argv[1]).read_text()))
 secrets = {one["metadata"]["name"]: one["data"] for one in objects if one["kind"] == "Secret"}
 sets = sorted((one for one in objects if one["kind"] == "StatefulSet"), key=lambda one: one["metadata"]["name"])
-user = str(sets[0]["spec"]["template"]["spec"]["securityContext"]["runAsUser"])
+# Without a uid in the manifests, the pods get one that has no name, as on OpenShift.
+user = str(sets[0]["spec"]["template"]["spec"]["securityContext"].get("runAsUser", 1000650000))
 machines = iter(["host1", "host2", "host3", "box"])
 addresses = (f"10.9.0.{number}" for number in itertools.count(101))
 
@@ -36,12 +37,12 @@ class Pod:
         self.spec = stateful["spec"]["template"]["spec"]
         (self.container,) = self.spec["containers"]
         self.address, self.process, self.is_ready, self.is_ending = "", None, False, False
+        self.as_root("install -d -o eos /run/eos")  # As in the image.
         for mount in self.container["volumeMounts"]:
-            volume = next((one for one in self.spec["volumes"] if one["name"] == mount["name"]), None)
+            volume = next((one for one in self.spec["volumes"] if one["name"] == mount["name"]), {})
             self.as_root(f"install -d -m 2775 -g {user} {mount['mountPath']}")
-            for key, data in secrets[volume["secret"]["secretName"]].items() if volume else ():
+            for key, data in secrets[volume["secret"]["secretName"]].items() if "secret" in volume else ():
                 self.as_root(f"cat >{mount['mountPath']}/{key}", base64.b64decode(data))
-        self.as_root(f"install -d -o {user} /run/eos")
 
     def as_root(self, line, data=b""):
         subprocess.run(["on", self.machine, "sh", "-ec", line], input=data, check=True)
