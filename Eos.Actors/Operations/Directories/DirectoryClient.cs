@@ -173,9 +173,6 @@ public class DirectoryClient
     protected Task<DirectoryProtocol.IReply?> AskAsync(IForDirectory message, TimeSpan? patience = null) =>
         _session.AskAsync(message, patience);
 
-    private protected IAsyncEnumerable<DirectoryProtocol.Page?> ReadPagesAsync(DirectoryId directory) =>
-        _session.ReadPagesAsync(directory);
-
     protected Task<IReadOnlyList<DirectoryProtocol.IReply?>> AskAllAsync(IEnumerable<IForDirectory> messages) =>
         _session.AskAllAsync(messages);
 

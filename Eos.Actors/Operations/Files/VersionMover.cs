@@ -60,7 +60,7 @@ internal sealed class VersionMover(OperationFacts facts, IOperationContext conte
 
     private async Task MergeAsync(DirectoryId from, DirectoryId to)
     {
-        await foreach (var page in ReadPagesAsync(from))
+        await foreach (var page in Session.ReadPagesAsync(from))
         {
             if (page is null)
                 return;

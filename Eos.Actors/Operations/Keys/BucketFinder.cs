@@ -59,7 +59,7 @@ internal sealed class BucketFinder(OperationFacts facts, IOperationContext conte
 
     public async IAsyncEnumerable<DirectoryEntry> ReadAsync(DirectoryId directory)
     {
-        await foreach (var page in ReadPagesAsync(directory))
+        await foreach (var page in Session.ReadPagesAsync(directory))
         foreach (var entry in page?.Entries ?? [])
             yield return entry;
     }

@@ -75,7 +75,7 @@ internal abstract class RecycleWalk(
     {
         if (IsDone)
             yield break;
-        await foreach (var page in ReadPagesAsync(directory))
+        await foreach (var page in Session.ReadPagesAsync(directory))
         {
             Context.NoteProgress();
             if (page is { Entries.IsEmpty: false })
