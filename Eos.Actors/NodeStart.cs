@@ -185,7 +185,7 @@ internal sealed class NodeStart(ActorSystem system, Func<CapabilityKey> key, ICl
     }
 
     /// <summary>
-    /// Starts the actor for the instance configuration, which is stored in the metadata group or, without one, by an
+    /// Starts the actor for the instance configuration, which is stored in the metadata store or, without one, by an
     /// actor on an mgm node.
     /// </summary>
     private IActorRef StartInstance(bool isMgm)

@@ -42,7 +42,7 @@ public sealed partial class NamespaceInMemory : IClock
     /// <summary>Whether notices of removed hard links and dropped tape copies are lost, until resent.</summary>
     public bool LosesNotices { get; set; }
 
-    /// <summary>Whether all directories can be listed. False simulates having no metadata group.</summary>
+    /// <summary>Whether all directories can be listed. False simulates having no metadata store.</summary>
     public bool HasSlots { get; set; } = true;
 
     /// <summary>The users and groups of the gateway's node.</summary>
