@@ -64,7 +64,7 @@ internal static class FilesystemStart
             Instance = handles.Instance,
             ReadInline = InlineReads.Of(system).RespondAsync,
             Admission = packed is null ? null : AdmissionOf(system, handles, packed, lane),
-            System = () => ProcessGauge.Measure(NodeVersion.Server, NodeVersion.Engine),
+            System = ProcessGauge.Recent,
             Find = index is null ? null : file => FileIndex.OwnerOf(ReadIndexAsync, file),
             List = index is null ? null : (first, last) => FileIndex.FilesOn(ReadIndexAsync, identity.Id, first, last),
             Scanner = index is null ? null : ScanActor.Props(ScanPartsOf(index)),

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
+using Eos.Api;
 using Eos.Kernel;
 
 namespace Eos.Fst;
@@ -9,6 +10,10 @@ namespace Eos.Fst;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ProcessGauge
 {
+    private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(1);
+    private static readonly Lock Gate = new();
+    private static (long Timestamp, FstProtocol.FsSystem Usage)? _last;
+
     /// <summary>Returns the current resource usage. Reads files in <c>/proc</c>.</summary>
     public static FstProtocol.FsSystem Measure(string version, string engine)
     {
@@ -24,6 +29,20 @@ public static class ProcessGauge
             Instant.From(self.StartTime.ToUniversalTime()),
             Uptime()
         );
+    }
+
+    /// <summary>
+    /// Returns a measurement that is at most a second old. All disks of a node share it, because measuring takes system
+    /// calls for each descriptor and thread.
+    /// </summary>
+    internal static FstProtocol.FsSystem Recent()
+    {
+        lock (Gate)
+        {
+            if (_last is not { } last || Stopwatch.GetElapsedTime(last.Timestamp) > MaxAge)
+                _last = (Stopwatch.GetTimestamp(), Measure(NodeVersion.Server, NodeVersion.Engine));
+            return _last.Value.Usage;
+        }
     }
 
     private static uint Sockets() =>
