@@ -11,7 +11,6 @@ using AkkaCluster = Akka.Cluster.Cluster;
 namespace Eos.Tests.Cluster;
 
 /// <summary>Tests a client outside the cluster: key authentication, retries and failover between gateways.</summary>
-[Collection(ClustersCollection.Name)]
 public sealed class ClusterLinkTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

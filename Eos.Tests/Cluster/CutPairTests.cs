@@ -6,7 +6,6 @@ namespace Eos.Tests.Cluster;
 /// Tests a partition between two of three nodes. Both still reach the third, which is the Raft leader, so no session
 /// expires.
 /// </summary>
-[Collection(ClustersCollection.Name)]
 public sealed class CutPairTests
 {
     [Fact]

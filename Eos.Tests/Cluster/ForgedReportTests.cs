@@ -11,7 +11,6 @@ using AkkaCluster = Akka.Cluster.Cluster;
 namespace Eos.Tests.Cluster;
 
 /// <summary>A client can publish to any cluster topic, but must not be able to forge filesystems that way.</summary>
-[Collection(ClustersCollection.Name)]
 public sealed class ForgedReportTests
 {
     [Fact]

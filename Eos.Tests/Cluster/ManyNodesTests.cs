@@ -9,7 +9,6 @@ namespace Eos.Tests.Cluster;
 /// Tests three nodes with all roles and one shared journal, as <see cref="EosNode"/> starts them. Any node serves any
 /// request and can be lost safely.
 /// </summary>
-[Collection(ClustersCollection.Name)]
 public sealed class ManyNodesTests : IAsyncLifetime
 {
     private const int Nodes = 3;

@@ -8,7 +8,6 @@ using static Eos.Master.MasterProtocol;
 namespace Eos.Tests.Cluster;
 
 /// <summary>Checks, with in-process nodes, that the master's services run only on the current master.</summary>
-[Collection(ClustersCollection.Name)]
 public sealed class MasterServicesTests
 {
     private static readonly string Master = $"/user/{MasterProtocol.Name}";

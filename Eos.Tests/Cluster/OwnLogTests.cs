@@ -6,7 +6,6 @@ using static Eos.Raft.RaftNodeProtocol;
 namespace Eos.Tests.Cluster;
 
 /// <summary>Tests a node that restarts while its previous incarnation is still closing its files.</summary>
-[Collection(ClustersCollection.Name)]
 public sealed class OwnLogTests
 {
     [Fact]

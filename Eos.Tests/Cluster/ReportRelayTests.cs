@@ -8,7 +8,6 @@ using static Eos.Fst.FstProtocol;
 namespace Eos.Tests.Cluster;
 
 /// <summary>Checks that a newly joined gateway can place files without waiting for the next reports.</summary>
-[Collection(ClustersCollection.Name)]
 public sealed class ReportRelayTests
 {
     [Fact]

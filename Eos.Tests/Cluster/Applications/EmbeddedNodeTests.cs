@@ -14,7 +14,6 @@ using static Eos.Tests.Support.Application;
 namespace Eos.Tests.Cluster;
 
 /// <summary>Checks that an embedded node has all the features of a standalone node.</summary>
-[Collection(ClustersCollection.Name)]
 public sealed class EmbeddedNodeTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

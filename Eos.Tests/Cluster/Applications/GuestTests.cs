@@ -14,7 +14,6 @@ namespace Eos.Tests.Cluster;
 /// <summary>
 /// Checks that an embedded node does not interfere with the application's actor names, settings, startup or shutdown.
 /// </summary>
-[Collection(ClustersCollection.Name)]
 public sealed class GuestTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

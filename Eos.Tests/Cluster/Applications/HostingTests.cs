@@ -15,7 +15,6 @@ using static Eos.Tests.Support.Application;
 namespace Eos.Tests.Cluster;
 
 /// <summary>Tests Eos in applications that use Akka.Hosting.</summary>
-[Collection(ClustersCollection.Name)]
 public sealed class HostingTests : IDisposable
 {
     private const string File = "/eos/dev/letters/first";

@@ -5,7 +5,6 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Cluster;
 
 /// <summary>Checks that a failed or canceled write leaves the file unchanged.</summary>
-[Collection(ClustersCollection.Name)]
 public sealed class AbortedWriteTests(ReplicaNodes nodes) : IClassFixture<ReplicaNodes>, IAsyncLifetime
 {
     private const string Old = "old and whole";

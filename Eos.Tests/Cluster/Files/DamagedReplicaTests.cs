@@ -7,7 +7,6 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Cluster;
 
 /// <summary>Tests the commands that drop and move replicas when one of two has undetected damage.</summary>
-[Collection(ClustersCollection.Name)]
 public sealed class DamagedReplicaTests(ReplicaNodes nodes) : IClassFixture<ReplicaNodes>
 {
     private static readonly byte[] Bytes = HttpFiles.Bytes(3, 5000);

@@ -58,7 +58,6 @@ public sealed class ReplicaNodes : IAsyncLifetime
 }
 
 /// <summary>Tests a file's replicas under disk and node failures. Each test uses its own file.</summary>
-[Collection(ClustersCollection.Name)]
 public sealed class ReplicaTests(ReplicaNodes shared) : IClassFixture<ReplicaNodes>, IAsyncLifetime
 {
     private static readonly byte[] Bytes = HttpFiles.Bytes(9, 300_000);

@@ -8,7 +8,6 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Cluster;
 
 /// <summary>Tests disk failures and layout conversion for a six-stripe file on seven filesystems.</summary>
-[Collection(ClustersCollection.Name)]
 public sealed class StripedFileTests : IAsyncLifetime
 {
     private const string Path = "/eos/dev/e/f";

@@ -11,7 +11,6 @@ using Settings = Eos.Kernel.Settings;
 namespace Eos.Tests.Cluster;
 
 /// <summary>Tests <c>ns compact</c> on a complete node.</summary>
-[Collection(ClustersCollection.Name)]
 public sealed class CompactionTests
 {
     private const int Directories = 5;

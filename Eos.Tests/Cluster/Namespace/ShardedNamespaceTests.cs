@@ -8,7 +8,6 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Tests.Cluster;
 
 /// <summary>Tests the namespace's guarantees across directories that are sharded over several nodes.</summary>
-[Collection(ClustersCollection.Name)]
 public sealed class ShardedNamespaceTests
 {
     private const string Top = "/eos/dev/t";

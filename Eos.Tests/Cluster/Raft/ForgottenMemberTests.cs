@@ -7,7 +7,6 @@ using static Eos.Raft.RaftNodeProtocol;
 namespace Eos.Tests.Cluster;
 
 /// <summary>Tests Raft members that restart with lost or outdated files.</summary>
-[Collection(ClustersCollection.Name)]
 public class ForgottenMemberTests
 {
     [Fact]

@@ -5,7 +5,6 @@ using static Eos.Raft.RaftNodeProtocol;
 namespace Eos.Tests.Cluster;
 
 /// <summary>Checks that a stopping member first transfers leadership, and answers all waiting requests.</summary>
-[Collection(ClustersCollection.Name)]
 public class HandOverTests
 {
     [Fact]

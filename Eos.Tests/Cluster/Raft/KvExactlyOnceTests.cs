@@ -6,7 +6,6 @@ using static Eos.Raft.RaftNodeProtocol;
 namespace Eos.Tests.Cluster;
 
 /// <summary>Checks that each client request is applied exactly once and answered, despite leader changes.</summary>
-[Collection(ClustersCollection.Name)]
 public sealed class KvExactlyOnceTests
 {
     private const int Numbers = 4_000;

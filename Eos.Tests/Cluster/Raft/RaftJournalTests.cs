@@ -13,7 +13,6 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Tests.Cluster;
 
 /// <summary>Tests journal fencing and leases between several nodes that share a Raft group.</summary>
-[Collection(ClustersCollection.Name)]
 public sealed class RaftJournalTests
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);

@@ -7,7 +7,6 @@ using static Eos.Raft.RaftNodeProtocol;
 namespace Eos.Tests.Cluster;
 
 /// <summary>Tests Raft members as actors, with their rules, on-disk logs and remoting.</summary>
-[Collection(ClustersCollection.Name)]
 public class RaftNodeTests
 {
     [Fact]

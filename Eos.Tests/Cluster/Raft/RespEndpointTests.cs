@@ -3,7 +3,6 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Cluster;
 
 /// <summary>Tests the Redis endpoints of a real Raft group: leader, followers and membership commands.</summary>
-[Collection(ClustersCollection.Name)]
 public class RespEndpointTests
 {
     [Fact]

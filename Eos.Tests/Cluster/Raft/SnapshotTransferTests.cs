@@ -3,7 +3,6 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Cluster;
 
 /// <summary>Checks that a member that needs trimmed log entries receives a snapshot, and can then lead.</summary>
-[Collection(ClustersCollection.Name)]
 public sealed class SnapshotTransferTests
 {
     private const int Keys = 300;

@@ -12,6 +12,8 @@ namespace Eos.Tests.Support;
 /// <summary>Support for tree walks, where several queries are in flight and replies come in any order.</summary>
 public sealed partial class NamespaceInMemory
 {
+    private static readonly GatewaySettings DefaultSettings = SettingsOf("");
+
     private readonly Unanswered _unanswered = new();
     private OwnOperationIds _ownIds = new();
     private readonly ShardLocations _locations = new(Shards);
@@ -19,7 +21,7 @@ public sealed partial class NamespaceInMemory
     /// <summary>The number of shards, enough for twenty nodes.</summary>
     public static int Shards => 256;
 
-    public GatewaySettings Settings { get; private set; } = SettingsOf("");
+    public GatewaySettings Settings { get; private set; } = DefaultSettings;
 
     /// <summary>The partial results that walks have sent.</summary>
     public List<TreePart> Parts { get; } = [];

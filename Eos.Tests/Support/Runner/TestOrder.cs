@@ -5,19 +5,21 @@ using Xunit.Abstractions;
 namespace Eos.Tests.Support;
 
 /// <summary>
-/// Orders the test collections; three run at a time. The cluster collection is first, because it uses little CPU.
-/// Collections that start processes are last, and <see cref="SuiteRunner"/> gives them their turns.
+/// Orders the test collections by layer, so that those that wait or take long start first, and short ones fill the end
+/// of the run. <see cref="SuiteRunner"/> gives them their turns.
 /// </summary>
 public sealed class TestOrder : ITestCollectionOrderer
 {
-    public IEnumerable<ITestCollection> OrderTestCollections(IEnumerable<ITestCollection> testCollections) =>
-        testCollections.OrderBy(Turn).ThenByDescending(collection => collection.DisplayName, StringComparer.Ordinal);
+    private static readonly string[] Layers = ["Cluster", "Simulation", "Unit", "Properties"];
 
-    private static int Turn(ITestCollection collection)
+    public IEnumerable<ITestCollection> OrderTestCollections(IEnumerable<ITestCollection> testCollections) =>
+        testCollections.OrderBy(RankOf).ThenByDescending(collection => collection.DisplayName, StringComparer.Ordinal);
+
+    /// <summary>Ranks by layer. A collection with a definition has several classes, and so leads its layer.</summary>
+    internal static int RankOf(ITestCollection collection)
     {
         var type = collection.CollectionDefinition?.Name ?? collection.DisplayName;
-        if (type == typeof(ClustersCollection).FullName)
-            return 0;
-        return Suites.StartsProcesses(type) ? 2 : 1;
+        var layer = Layers.TakeWhile(name => !type.Contains($"Eos.Tests.{name}.", StringComparison.Ordinal)).Count();
+        return 2 * layer + (collection.CollectionDefinition is null ? 1 : 0);
     }
 }
