@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using Akka.Configuration;
 
 namespace Eos.Kernel;
@@ -9,6 +10,9 @@ namespace Eos.Kernel;
 /// </summary>
 public sealed class Settings
 {
+    /// <summary>Adding the defaults compares every key, and a node reads many sections of one configuration.</summary>
+    private static readonly ConditionalWeakTable<Config, Config> WithDefaults = [];
+
     private readonly Config _config;
     private readonly string _path;
     private readonly ICollection<string>? _reads;
@@ -16,7 +20,9 @@ public sealed class Settings
     /// <param name="reads">Collects the full name of every key that is read.</param>
     public Settings(Config config, string path, ICollection<string>? reads = null)
     {
-        _config = ReferenceEquals(config, Reference) ? config : config.WithFallback(Reference);
+        _config = ReferenceEquals(config, Reference)
+            ? config
+            : WithDefaults.GetValue(config, given => given.WithFallback(Reference));
         _path = path;
         _reads = reads;
     }

@@ -33,9 +33,10 @@ public sealed class BodyLimitTests
     [MemberData(nameof(BodyKinds))]
     public void Malicious_xml_is_rejected_with_little_memory_use(string kind)
     {
+        var text = $"<Delete>{Bodies[kind]()}</Delete>";
         foreach (var encoding in new[] { Encoding.UTF8, Encoding.BigEndianUnicode, Encoding.UTF32 })
         {
-            byte[] body = [.. encoding.Preamble, .. encoding.GetBytes($"<Delete>{Bodies[kind]()}</Delete>")];
+            byte[] body = [.. encoding.Preamble, .. encoding.GetBytes(text)];
             var before = GC.GetAllocatedBytesForCurrentThread();
             var error = Assert.Throws<EosException>(() => LimitedXml.ParseBare(body, MaxNodes, "Delete"));
 

@@ -24,6 +24,7 @@ public sealed partial class NamespaceInMemory : IClock
     private ulong _number = 1;
     private ViewState _view = ViewState.Empty;
     private (object? From, ViewConfiguration Parsed) _configured;
+    private (ViewState? From, ViewConfiguration? Parsed, ViewState Result) _applied;
     private ulong _client = 1;
     private ulong _reports;
 
@@ -58,7 +59,11 @@ public sealed partial class NamespaceInMemory : IClock
         {
             if (!ReferenceEquals(_configured.From, Instance.State))
                 _configured = (Instance.State, ViewConfiguration.Parse(Instance.State));
-            return ReferenceEquals(_view.Configuration, _configured.Parsed) ? _view : _view.Apply(_configured.Parsed);
+            if (ReferenceEquals(_view.Configuration, _configured.Parsed))
+                return _view;
+            if (!ReferenceEquals(_applied.From, _view) || !ReferenceEquals(_applied.Parsed, _configured.Parsed))
+                _applied = (_view, _configured.Parsed, _view.Apply(_configured.Parsed));
+            return _applied.Result;
         }
         set => _view = value;
     }

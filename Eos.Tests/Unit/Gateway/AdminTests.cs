@@ -166,8 +166,14 @@ public sealed class AdminTests
     [Fact]
     public void A_long_report_comes_in_parts()
     {
-        for (var i = 0; i < 2000; i++)
-            _eos.Instance.Set("test", $"{i:d4}", new string('x', 100));
+        foreach (var keys in Enumerable.Range(0, 2000).Chunk(100))
+        {
+            var revision = keys.Aggregate(Revision.None, (some, i) =>
+                some.And("test", $"{i:d4}", new string('x', 100))
+            );
+            var change = new InstanceProtocol.Change(_eos.Head().Op, _ => revision);
+            Assert.IsType<InstanceProtocol.Changed>(_eos.Instance.Answer(change, _eos.Now));
+        }
         var lines = new List<string>();
         var next = 0ul;
         var parts = 0;

@@ -16,19 +16,22 @@ public sealed class VomsTests : IDisposable, IClock
     /// </summary>
     private const string ForAnotherHost = "2.5.29.55/true~300f300da00b8609656c73657768657265";
 
-    private readonly GridFiles _files = new();
+    private GridFiles? _files;
 
     public Instant Now => SystemClock.Instance.Now + Ahead;
 
     private TimeSpan Ahead { get; set; }
 
-    public void Dispose() => _files.Dispose();
+    /// <summary>Created on first use, because generating its keys is slow.</summary>
+    private GridFiles Files => _files ??= new();
+
+    public void Dispose() => _files?.Dispose();
 
     [GridFact]
     public async Task Attributes_are_valid_only_from_a_listed_server_for_their_holder_and_until_they_expire()
     {
         using var elsewhere = new TemporaryFolder();
-        _files.Write("forged", new GridAuthority(elsewhere.Path).Sign("voms"));
+        Files.Write("forged", new GridAuthority(elsewhere.Path).Sign("voms"));
         var genuine = await ProxyAsync("-fqan /atlas/Role=pilot -fqan /atlas -vomslife 1");
 
         Assert.Equal(["/atlas/Role=pilot", "/atlas"], Read(genuine));
@@ -36,7 +39,7 @@ public sealed class VomsTests : IDisposable, IClock
         Assert.Empty(Read(await ProxyAsync("-fqan /atlas", signer: "forged")));
         Assert.Empty(Read(await ProxyAsync("-fqan /atlas -fqan /cms")));
         Assert.Empty(Read(await ProxyAsync($"-fqan /atlas -acextension {ForAnotherHost}")));
-        Assert.Empty(Signers.AttributesOf(_files.Authority.Sign("Ann Lee").Certificate, genuine));
+        Assert.Empty(Signers.AttributesOf(Files.Authority.Sign("Ann Lee").Certificate, genuine));
         Ahead = TimeSpan.FromMinutes(61);
         Assert.Empty(Read(genuine));
     }
@@ -67,14 +70,14 @@ public sealed class VomsTests : IDisposable, IClock
         Assert.Equal(patterns.Split(' '), new Endorsement(attributes).RulesFor("/CN=Ann").Select(rule => rule.Pattern));
 
     private VomsSigners Signers =>
-        new(_files.VomsFolder, new ClientAuthorities(_files.Authorities, this), this, NullLogger.Instance);
+        new(Files.VomsFolder, new ClientAuthorities(Files.Authorities, this), this, NullLogger.Instance);
 
     private IReadOnlyList<string> Read(X509Certificate2Collection proxy) => Signers.AttributesOf(proxy[1], proxy);
 
     private async Task<X509Certificate2Collection> ProxyAsync(string options, string signer = "voms")
     {
         var all = new X509Certificate2Collection();
-        all.ImportFromPemFile(await _files.MakeProxyAsync("proxy", options, signer));
+        all.ImportFromPemFile(await Files.MakeProxyAsync("proxy", options, signer));
         return all;
     }
 }

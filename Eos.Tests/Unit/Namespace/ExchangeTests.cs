@@ -21,12 +21,13 @@ public class ExchangeTests
     public void An_exchange_swaps_both_names_or_neither_wherever_it_is_interrupted(string one, string other)
     {
         var ends = new HashSet<bool>();
-        for (var cut = 0; cut < 150; cut++)
+        var isAnswered = false;
+        for (var cut = 0; !isAnswered || cut % 3 != 0; cut++)
         {
             Fill();
             var before = (SizeOf(one), SizeOf(other));
             var request = Exchange(_eos.HeadOfAnother(), one, other);
-            _eos.DoUntil(request, cut / 3);
+            isAnswered = _eos.DoUntil(request, cut / 3) is not null;
             var seen = (SizeOf(one), SizeOf(other));
             Assert.False(seen.Item1 is not null && seen.Item1 == seen.Item2);
 
