@@ -2,7 +2,6 @@ using System.Buffers;
 using Eos.Api;
 using Eos.Gateway;
 using Eos.Kernel;
-using static Eos.Api.MountProtocol;
 
 namespace Eos.Mount;
 

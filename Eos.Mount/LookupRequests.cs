@@ -3,7 +3,6 @@ using Eos.Client;
 using Eos.Kernel;
 using static Eos.Api.HoldProtocol;
 using static Eos.Api.MountProtocol;
-using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
 

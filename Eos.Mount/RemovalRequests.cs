@@ -1,6 +1,5 @@
 using Eos.Api;
 using Eos.Kernel;
-using static Eos.Api.MountProtocol;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;

@@ -5,7 +5,6 @@ using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
 using Eos.Operations;
-using Eos.Transfers;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Gateway;

@@ -28,8 +28,6 @@ internal static class Keys
     public static byte[] Locality(ReadOnlySpan<byte> key, ReadOnlySpan<byte> hint, ReadOnlySpan<byte> field) =>
         [.. LengthPrefixed('d', key), .. EncodeHintAndField(hint, field)];
 
-    public static byte[] Hints(ReadOnlySpan<byte> key) => LengthPrefixed('i', key);
-
     public static byte[] Hint(ReadOnlySpan<byte> key, ReadOnlySpan<byte> field) =>
         [.. LengthPrefixed('i', key), .. field];
 

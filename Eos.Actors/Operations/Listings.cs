@@ -1,4 +1,3 @@
-using Eos.Api;
 using Eos.Kernel;
 using Eos.Namespace;
 using static Eos.Kv.SystemProtocol;

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using Eos.Api;
-using Eos.Fst;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Eos.Cli.Commands;
-using Eos.Client;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 

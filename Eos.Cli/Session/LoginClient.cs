@@ -6,7 +6,6 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Eos.Client;
 using Eos.Kernel;
 
 namespace Eos.Cli;

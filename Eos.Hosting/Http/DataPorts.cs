@@ -1,18 +1,10 @@
 using System.Net;
-using Eos.Api;
 using Eos.Client;
-using Eos.Host.Authentication;
 using Eos.Host.Callers;
 using Eos.Host.XRootD;
-using Eos.Host.XRootD.Commands;
-using Eos.Identity;
 using Eos.Kernel;
 using Eos.Transfers;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Eos.Host.Http;
 

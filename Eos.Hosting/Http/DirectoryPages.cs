@@ -5,7 +5,6 @@ using System.Text;
 using System.Text.Json;
 using Eos.Api;
 using Eos.Kernel;
-using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using static Eos.Gateway.GatewayProtocol;
 

@@ -1,4 +1,3 @@
-using System.Net;
 using Eos.Api;
 using Eos.Client;
 using Eos.Host.Authentication;
@@ -10,7 +9,6 @@ using Eos.Kernel;
 using Eos.Transfers;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -2,7 +2,6 @@ using Eos.Client;
 using Eos.Gateway;
 using Eos.Host.Callers;
 using Eos.Kernel;
-using Eos.Namespace;
 using Eos.Scheduling;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;

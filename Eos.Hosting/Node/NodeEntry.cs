@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Cluster;
-using Akka.Event;
 using Eos.Fst;
 using Eos.Journal;
 using Eos.Kernel;

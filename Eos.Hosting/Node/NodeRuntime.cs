@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Configuration;
 using Akka.Event;
-using Eos.Api;
 using Eos.Cli;
 using Eos.Client;
 using Eos.Fst;

@@ -4,7 +4,6 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using Eos.Host.Authentication;
 using Eos.Host.Callers;
-using Eos.Kernel;
 using Microsoft.Extensions.Logging;
 
 namespace Eos.Host.XRootD;

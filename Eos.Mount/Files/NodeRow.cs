@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Eos.Api;
 using Eos.Kernel;
 using Eos.Wire;
 using static Eos.Gateway.GatewayProtocol;

@@ -4,10 +4,7 @@ using Eos.Api;
 using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
-using Eos.Namespace;
 using Eos.Operations;
-using static Eos.Admin.AdminVerdict;
-using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 

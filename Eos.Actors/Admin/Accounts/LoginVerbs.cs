@@ -1,10 +1,6 @@
-using System.Collections.Immutable;
-using System.Globalization;
-using Eos.Api;
 using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
-using Eos.Namespace;
 using Eos.Operations;
 using static Eos.Admin.AdminVerdict;
 using static Eos.Gateway.GatewayProtocol;

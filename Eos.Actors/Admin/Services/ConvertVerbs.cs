@@ -1,6 +1,5 @@
 using Eos.Api;
 using Eos.Kernel;
-using Eos.Kv;
 using Eos.Operations;
 using Eos.Scheduling;
 using Eos.Views;

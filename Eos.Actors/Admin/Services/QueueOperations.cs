@@ -1,10 +1,8 @@
 using System.Globalization;
 using Eos.Api;
 using Eos.Kernel;
-using Eos.Namespace;
 using Eos.Operations;
 using Eos.Scheduling;
-using Eos.Services;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;

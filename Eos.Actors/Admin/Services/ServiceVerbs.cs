@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Eos.Instance;
 using Eos.Kernel;
-using Eos.Namespace;
 using Eos.Operations;
 using Eos.Views;
 using static Eos.Admin.AdminVerdict;

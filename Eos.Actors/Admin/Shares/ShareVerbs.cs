@@ -1,4 +1,3 @@
-using Eos.Identity;
 using Eos.Kernel;
 using Eos.Operations;
 using static Eos.Admin.AdminVerdict;

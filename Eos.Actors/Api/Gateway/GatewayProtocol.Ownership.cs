@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
-using Eos.Api;
 using Eos.Kernel;
 using Eos.Wire;
 using static Eos.Gateway.GatewayProtocol;

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Eos.Kernel;
 using Eos.Wire;
 using static Eos.Gateway.GatewayProtocol;
 

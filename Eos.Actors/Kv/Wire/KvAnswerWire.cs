@@ -1,4 +1,3 @@
-using Eos.Kernel;
 using Eos.Wire;
 using static Eos.Kv.KvProtocol;
 using static Eos.Kv.SystemProtocol;

@@ -1,6 +1,5 @@
 using Eos.Api;
 using Eos.Fst;
-using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;

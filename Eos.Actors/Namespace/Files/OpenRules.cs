@@ -39,7 +39,7 @@ public static class OpenRules
             { } error
         )
             return c.Refuse(error);
-        if (OpenStateRules.AwaitDelegation(s, c, entry as FileEntry, facts) is { } wait)
+        if (OpenStateRules.AwaitDelegation(c, entry as FileEntry, facts) is { } wait)
             return wait;
 
         c = c with { Plan = SaveRules.PlanUpload(s, c, entry as FileEntry, facts) };

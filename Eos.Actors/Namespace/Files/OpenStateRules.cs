@@ -63,7 +63,7 @@ internal static class OpenStateRules
     }
 
     /// <summary>Defers a write while another mount has a delegation. Returns null if it can proceed.</summary>
-    public static Decision? AwaitDelegation(DirectoryState s, OpenFile c, FileEntry? entry, Facts facts)
+    public static Decision? AwaitDelegation(OpenFile c, FileEntry? entry, Facts facts)
     {
         var mount = MountIds.Of(c.Call.Op);
         if (entry?.File.Opened is not { } before || c.Plan.Converts is not null)

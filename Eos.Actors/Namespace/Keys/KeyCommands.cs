@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
-using static Eos.Namespace.DirectoryWire;
 
 namespace Eos.Namespace;
 

@@ -1,5 +1,4 @@
 using Eos.Api;
-using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;

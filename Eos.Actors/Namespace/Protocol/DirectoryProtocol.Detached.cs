@@ -3,8 +3,6 @@ using System.ComponentModel;
 using Eos.Kernel;
 using Eos.Wire;
 using static Eos.Namespace.DirectoryProtocol;
-using static Eos.Namespace.DirectoryStore;
-using static Eos.Namespace.DirectoryWire;
 
 namespace Eos.Namespace;
 

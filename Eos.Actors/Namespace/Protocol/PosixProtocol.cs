@@ -2,8 +2,6 @@ using Eos.Api;
 using Eos.Kernel;
 using Eos.Wire;
 using static Eos.Namespace.DirectoryProtocol;
-using static Eos.Namespace.DirectoryStore;
-using static Eos.Namespace.DirectoryWire;
 
 namespace Eos.Namespace;
 

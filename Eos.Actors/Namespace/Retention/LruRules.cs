@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Eos.Kernel;
-using Eos.Kv;
 
 namespace Eos.Namespace;
 

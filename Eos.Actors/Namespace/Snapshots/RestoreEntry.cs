@@ -3,7 +3,6 @@ using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
-using static Eos.Namespace.DirectoryWire;
 
 namespace Eos.Namespace;
 

@@ -5,7 +5,6 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
 using Eos.Journal;
-using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;

@@ -1,8 +1,6 @@
 using Eos.Api;
 using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
-using static Eos.Namespace.DirectoryStore;
-using static Eos.Namespace.DirectoryWire;
 
 namespace Eos.Namespace;
 

@@ -5,9 +5,7 @@ using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
-using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;
-using static Eos.Operations.DirectoryClient;
 
 namespace Eos.Operations;
 

@@ -1,10 +1,8 @@
 using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Identity;
-using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
-using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;
 using static Eos.Operations.DirectoryClient;
 

@@ -1,7 +1,4 @@
-using System.Collections.Immutable;
-using Akka.Actor;
 using Eos.Api;
-using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;

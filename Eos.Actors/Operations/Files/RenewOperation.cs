@@ -1,7 +1,6 @@
 using Eos.Api;
 using Eos.Fst;
 using Eos.Identity;
-using Eos.Kernel;
 using Eos.Namespace;
 using static Eos.Gateway.GatewayProtocol;
 

@@ -1,4 +1,3 @@
-using Eos.Api;
 using Eos.Identity;
 using Eos.Namespace;
 using Eos.Scheduling;

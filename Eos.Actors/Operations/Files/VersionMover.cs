@@ -1,5 +1,4 @@
 using Eos.Api;
-using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
-using Eos.Namespace;
 using Eos.Scheduling;
 using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;

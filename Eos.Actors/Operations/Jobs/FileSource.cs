@@ -1,5 +1,4 @@
 using Eos.Kernel;
-using Eos.Kv;
 using Eos.Namespace;
 
 namespace Eos.Operations;

@@ -3,7 +3,6 @@ using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Scheduling;
 using Eos.Views;
-using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 

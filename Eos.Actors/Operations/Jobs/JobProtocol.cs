@@ -3,7 +3,6 @@ using Akka.Actor;
 using Eos.Api;
 using Eos.Kernel;
 using Eos.Namespace;
-using Eos.Raft;
 using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;
 

@@ -6,7 +6,6 @@ using Eos.Fst;
 using Eos.Kernel;
 using Eos.Kv;
 using Eos.Namespace;
-using Eos.Services;
 using Eos.Views;
 
 namespace Eos.Operations;

@@ -2,7 +2,6 @@ using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Namespace;
-using Eos.Scheduling;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;

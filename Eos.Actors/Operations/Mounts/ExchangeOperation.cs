@@ -2,7 +2,6 @@ using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
-using Eos.Roster;
 using Eos.Workflows;
 using static Eos.Gateway.GatewayProtocol;
 

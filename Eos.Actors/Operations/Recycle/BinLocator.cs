@@ -1,6 +1,5 @@
 using Eos.Api;
 using Eos.Identity;
-using Eos.Kernel;
 using Eos.Namespace;
 using static Eos.Gateway.GatewayProtocol;
 

@@ -4,9 +4,7 @@ using Eos.Api;
 using Eos.Fst;
 using Eos.Identity;
 using Eos.Kernel;
-using Eos.Namespace;
 using Eos.Scheduling;
-using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;

@@ -1,5 +1,4 @@
 using Eos.Api;
-using Eos.Kernel;
 using Eos.Namespace;
 using static Eos.Namespace.DirectoryProtocol;
 

@@ -3,7 +3,6 @@ using Eos.Fst;
 using Eos.Instance;
 using Eos.Kernel;
 using Eos.Operations;
-using Eos.Raft;
 using Eos.Scheduling;
 using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;

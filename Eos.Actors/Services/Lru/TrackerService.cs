@@ -1,4 +1,3 @@
-using Eos.Instance;
 using Eos.Operations;
 using Eos.Views;
 

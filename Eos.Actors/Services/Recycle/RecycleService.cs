@@ -1,7 +1,6 @@
 using System.Globalization;
 using Eos.Admin;
 using Eos.Identity;
-using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Operations;

@@ -1,5 +1,4 @@
 using Eos.Admin;
-using Eos.Api;
 using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;

@@ -45,7 +45,7 @@ internal sealed class TreeMaintainer(TreeDependencies dependencies, DirectoryId 
             await FollowMovesAsync(cancel);
         if (dependencies.Now - _trimmedAt >= TrimInterval)
         {
-            await TrimAsync(cancel);
+            await TrimAsync();
             await EndIfTopIsRemovedAsync(cancel);
         }
         return _mirror is null ? Interval : await _mirror.RunRoundAsync(cancel);
@@ -149,7 +149,7 @@ internal sealed class TreeMaintainer(TreeDependencies dependencies, DirectoryId 
         await SaveAsync(Status with { Marking = 0 });
     }
 
-    private async Task TrimAsync(CancellationToken cancel)
+    private async Task TrimAsync()
     {
         var oldest = dependencies.Pause.ExpiryTime(dependencies.Now) - dependencies.Feed.Keep;
         for (var limit = 1; ; limit = FeedProtocol.MaxNames)

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using Eos.Fst;
-using Eos.Kernel;
 
 namespace Eos.Transfers;
 

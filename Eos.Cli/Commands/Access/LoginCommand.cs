@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Web;
-using Eos.Client;
 using Eos.Kernel;
 
 namespace Eos.Cli.Commands;

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Eos.Client;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Eos.Client;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 

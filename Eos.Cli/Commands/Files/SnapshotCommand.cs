@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Eos.Cli.Render;
-using Eos.Client;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 

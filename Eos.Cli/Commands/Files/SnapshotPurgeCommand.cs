@@ -1,6 +1,4 @@
 using System.CommandLine;
-using Eos.Cli.Render;
-using Eos.Client;
 
 namespace Eos.Cli.Commands;
 

@@ -1,6 +1,4 @@
 using System.CommandLine;
-using Eos.Cli;
-using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Reflection;
-using Eos.Client;
 using Eos.Kernel;
 
 namespace Eos.Cli.Commands;

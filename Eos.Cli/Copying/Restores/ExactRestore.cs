@@ -1,6 +1,5 @@
 using Eos.Api;
 using Eos.Cli.Render;
-using Eos.Client;
 using Eos.Kernel;
 
 namespace Eos.Cli.Copying;

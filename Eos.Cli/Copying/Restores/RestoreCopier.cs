@@ -1,4 +1,3 @@
-using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;

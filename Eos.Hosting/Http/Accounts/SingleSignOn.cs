@@ -1,7 +1,6 @@
 using System.Security.Claims;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Eos.Host.Authentication;
 using Eos.Host.XRootD;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Authentication;

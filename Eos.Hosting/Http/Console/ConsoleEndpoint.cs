@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Eos.Client;
 using Eos.Fst;
-using Eos.Identity;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
 

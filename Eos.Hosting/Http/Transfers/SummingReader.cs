@@ -1,5 +1,4 @@
 using System.IO.Pipelines;
-using Eos.Kernel;
 
 namespace Eos.Host.Http;
 

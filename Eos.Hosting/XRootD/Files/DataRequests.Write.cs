@@ -1,5 +1,4 @@
 using System.Buffers;
-using Eos.Kernel;
 using Eos.Transfers;
 
 namespace Eos.Host.XRootD;

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using Eos.Api;
 using Eos.Client;
 using Eos.Gateway;

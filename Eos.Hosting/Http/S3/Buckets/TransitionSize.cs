@@ -1,6 +1,5 @@
 using System.Xml.Linq;
 using Eos.Api;
-using Eos.Kernel;
 
 namespace Eos.Host.Http;
 
