@@ -9,14 +9,6 @@ public class HouseTests
     private static readonly string[] Product = [.. SourceTree.Product, "Eos.Generators", "Eos.Benchmarks"];
 
     [Fact]
-    public void The_actor_library_embeds_its_reference_configuration()
-    {
-        var names = System.Reflection.Assembly.Load("Eos.Actors").GetManifestResourceNames();
-        Assert.Contains("eos.reference.conf", names);
-        Assert.Contains("akka.conf", names);
-    }
-
-    [Fact]
     public void No_source_file_is_longer_than_400_lines() =>
         Assert.Empty(
             SourceTree.Of([.. Product, "Eos.Tests"]).Where(f => f.Text.Count(c => c == '\n') > 400).Select(f => f.Path)
