@@ -38,7 +38,7 @@ public sealed class BackgroundLoopTests : IDisposable
     [Fact]
     public async Task A_stopped_loop_ends_without_a_log_message()
     {
-        var running = BackgroundLoop.RunAsync("the poll", () => Task.Delay(-1, _limit.Token), Log, _limit.Token);
+        var running = BackgroundLoop.RunAsync("the poll", () => WaitForeverAsync(_limit.Token), Log, _limit.Token);
 
         await _limit.CancelAsync();
         await running;
@@ -101,11 +101,13 @@ public sealed class BackgroundLoopTests : IDisposable
         node.Run(async http =>
         {
             using var socket = await http.WebSockets.AcceptWebSocketAsync();
-            await Task.Delay(-1, http.RequestAborted).WhenEndedAsync();
+            await WaitForeverAsync(http.RequestAborted).WhenEndedAsync();
         });
         await node.StartAsync();
         return node;
     }
+
+    private static Task WaitForeverAsync(CancellationToken cancel) => new TaskCompletionSource().Task.WaitAsync(cancel);
 
     private void Log(Exception error, string text) => _log.Add($"{text}: {error.Message}");
 
