@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
-using Eos.Api;
 using Eos.Client;
 using Eos.Fst;
 using Eos.Journal;

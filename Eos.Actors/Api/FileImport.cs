@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Api;
 
-/// <summary>The metadata that is applied to a file when its upload commits. Requires format 5.</summary>
+/// <summary>The metadata that is applied to a file when its upload commits.</summary>
 /// <param name="Owner">The owner, or null for the default. Only root may specify an owner.</param>
 /// <param name="Mode">The permission bits, including the set-ID bits.</param>
 /// <param name="Attributes">

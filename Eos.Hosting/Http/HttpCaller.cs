@@ -2,7 +2,6 @@ using System.Net;
 using Eos.Host.Authentication;
 using Eos.Host.Callers;
 using Eos.Host.XRootD;
-using Eos.Identity;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;

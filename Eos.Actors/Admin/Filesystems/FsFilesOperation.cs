@@ -4,7 +4,6 @@ using Eos.Identity;
 using Eos.Kernel;
 using Eos.Operations;
 using Eos.Scheduling;
-using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;

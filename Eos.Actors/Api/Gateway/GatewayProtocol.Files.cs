@@ -24,7 +24,7 @@ public static partial class GatewayProtocol
         [Field(5)]
         internal bool IsModeForParents { get; init; }
 
-        /// <summary>Whether to use POSIX permissions regardless of the parent. Requires format 5.</summary>
+        /// <summary>Whether to use POSIX permissions regardless of the parent.</summary>
         [Field(6)]
         internal bool IsPosix { get; init; }
 
@@ -96,7 +96,7 @@ public static partial class GatewayProtocol
         [Field(6)]
         internal bool IsTrial { get; init; }
 
-        /// <summary>Whether to swap two existing entries. Requires format 5.</summary>
+        /// <summary>Whether to swap two existing entries.</summary>
         [Field(7)]
         internal bool IsExchange { get; init; }
 

@@ -60,7 +60,7 @@ internal sealed partial record FileSettings([Field(1)] uint? Mode, [Field(2)] In
         };
 }
 
-/// <summary>The requests with which mounts maintain a file's <see cref="OpenState"/>. Requires format 5.</summary>
+/// <summary>The requests with which mounts maintain a file's <see cref="OpenState"/>.</summary>
 internal static partial class HoldProtocol
 {
     /// <summary>Returns <see cref="FileHeld"/>, ESTALE if the file is gone, or EIO if the mount is fenced.</summary>

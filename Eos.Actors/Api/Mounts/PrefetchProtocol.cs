@@ -5,7 +5,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Api;
 
-/// <summary>Lets a mount open small files ahead of the programs that read them. Requires format 5.</summary>
+/// <summary>Lets a mount open small files ahead of the programs that read them.</summary>
 internal static partial class PrefetchProtocol
 {
     public const int MaxFiles = 64,

@@ -4,7 +4,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Api;
 
-/// <summary>The requests with which clients and mirrors read a tree and its change feed. Requires format 5.</summary>
+/// <summary>The requests with which clients and mirrors read a tree and its change feed.</summary>
 internal static partial class FeedProtocol
 {
     public const int MaxNames = 256;

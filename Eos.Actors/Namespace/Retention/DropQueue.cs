@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Eos.Fst;
 using Eos.Kernel;
 

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;

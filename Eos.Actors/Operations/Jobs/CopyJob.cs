@@ -1,7 +1,6 @@
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Scheduling;
-using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
