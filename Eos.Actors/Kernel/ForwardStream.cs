@@ -1,6 +1,6 @@
 namespace Eos.Kernel;
 
-/// <summary>The base class of streams that cannot seek. By default, a stream is only read, and asynchronously.</summary>
+/// <summary>The base class of streams that cannot seek. By default, they support only asynchronous reads.</summary>
 internal abstract class ForwardStream : Stream
 {
     public override bool CanRead => true;

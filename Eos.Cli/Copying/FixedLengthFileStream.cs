@@ -6,7 +6,7 @@ namespace Eos.Cli.Copying;
 /// Reads a local file up to the length that it had when opened, because an upload declares its length in advance. Data
 /// appended later is ignored, and reading fails if the file shrinks.
 /// </summary>
-internal sealed class FixedLengthFileStream : Stream
+internal sealed class FixedLengthFileStream : ForwardStream
 {
     private readonly FileStream _file;
     private readonly long? _length;
@@ -30,8 +30,6 @@ internal sealed class FixedLengthFileStream : Stream
     /// <summary>Whether disposing this stream also closes the file.</summary>
     public bool OwnsFile { get; init; }
 
-    public override bool CanRead => true;
-    public override bool CanWrite => false;
     public override bool CanSeek => _length is not null;
     public override long Length => _length ?? throw new NotSupportedException();
 
@@ -57,21 +55,10 @@ internal sealed class FixedLengthFileStream : Stream
         return read;
     }
 
-    public override int Read(byte[] buffer, int offset, int count) =>
-        throw new NotSupportedException("this stream supports only asynchronous reads");
-
-    public override void Flush() => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
     protected override void Dispose(bool disposing)
     {
         if (disposing && OwnsFile)
             _file.Dispose();
         base.Dispose(disposing);
     }
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 }
