@@ -53,7 +53,7 @@ internal static class AccessCommand
                 "ls",
                 "List all access rules.",
                 [],
-                [new Option<bool>("-n") { Description = "Show numeric user and group ids." }]
+                [Symbols.Flag("-n", "Show numeric user and group ids.")]
             ),
         };
 

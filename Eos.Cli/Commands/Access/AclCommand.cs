@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Eos.Cli.Render;
 using Eos.Kernel;
+using static Eos.Cli.Commands.Symbols;
 
 namespace Eos.Cli.Commands;
 
@@ -12,25 +13,19 @@ internal static class AclCommand
 {
     public static Command Build(Session session)
     {
-        var recursive = new Option<bool>("-R", "--recursive")
-        {
-            Description = "Apply to all subdirectories recursively.",
-        };
-        var list = new Option<bool>("-l", "--list") { Description = "List the ACL entries." };
-        var sys = new Option<bool>("--sys") { Description = "Use sys.acl (the default for sudoers)." };
-        var user = new Option<bool>("--user")
-        {
-            Description = "Use user.acl (the default for users who are not sudoers).",
-        };
-        var front = new Option<bool>("-f", "--front") { Description = "Insert the entry at the start of the ACL." };
+        var recursive = Flag("-R", "--recursive", "Apply to all subdirectories recursively.");
+        var list = Flag("-l", "--list", "List the ACL entries.");
+        var sys = Flag("--sys", "Use sys.acl (the default for sudoers).");
+        var user = Flag("--user", "Use user.acl (the default for users who are not sudoers).");
+        var front = Flag("-f", "--front", "Insert the entry at the start of the ACL.");
         var position = new Option<uint?>("-p", "--position")
         {
             Description = "Insert the entry at this position, starting at 1.",
         };
-        var locked = new Option<bool>("--with-synchronous-write-lock")
-        {
-            Description = "Accepted for compatibility with CERN EOS; changes are always synchronous.",
-        };
+        var locked = Flag(
+            "--with-synchronous-write-lock",
+            "Accepted for compatibility with CERN EOS; changes are always synchronous."
+        );
         var arguments = new Argument<string[]>("rule path")
         {
             Arity = new ArgumentArity(1, 2),

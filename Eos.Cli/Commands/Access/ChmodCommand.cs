@@ -11,11 +11,8 @@ internal static class ChmodCommand
 {
     public static Command Build(Session session)
     {
-        var recursive = new Option<bool>("-r", "--recursive")
-        {
-            Description = "Apply to all subdirectories recursively.",
-        };
-        var files = new Option<bool>("--files") { Description = "With -r, also change the files." };
+        var recursive = Symbols.Flag("-r", "--recursive", "Apply to all subdirectories recursively.");
+        var files = Symbols.Flag("--files", "With -r, also change the files.");
         var mode = new Argument<string>("mode")
         {
             Description =

@@ -9,14 +9,12 @@ internal static class ChownCommand
 {
     public static Command Build(Session session)
     {
-        var recursive = new Option<bool>("-r", "--recursive")
-        {
-            Description = "Apply recursively. Symbolic links are skipped; with -h, the links themselves are changed.",
-        };
-        var ofLink = new Option<bool>("-h", "--nodereference")
-        {
-            Description = "Change a symbolic link instead of its target.",
-        };
+        var recursive = Symbols.Flag(
+            "-r",
+            "--recursive",
+            "Apply recursively. Symbolic links are skipped; with -h, the links themselves are changed."
+        );
+        var ofLink = Symbols.Flag("-h", "--nodereference", "Change a symbolic link instead of its target.");
         var owner = new Argument<string>("owner[:group]")
         {
             Description = "The new owner as user, user:group or :group, by name or id.",

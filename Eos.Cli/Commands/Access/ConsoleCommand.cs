@@ -10,12 +10,12 @@ internal static class ConsoleCommand
 {
     public static Command Build(Session session)
     {
-        var url = new Option<string>("--url")
-        {
-            Description = "The base URL for the link, if the browser connects through an alias or a tunnel.",
-            HelpName = "http[s]://host:port",
-        };
-        var all = new Option<bool>("--all") { Description = "Log out all users (root only)." };
+        var url = Symbols.Value(
+            "--url",
+            "The base URL for the link, if the browser connects through an alias or a tunnel.",
+            "http[s]://host:port"
+        );
+        var all = Symbols.Flag("--all", "Log out all users (root only).");
         var command = new Command(
             "console",
             "Print a single-use login link for the web console. The link expires after ten minutes."

@@ -24,11 +24,11 @@ internal static class LoginCommand
                 "An invitation link, or the address of a node, such as https://host:8443. "
                 + "With -, it is the first line of standard input.",
         };
-        var user = new Option<string>("--user") { Description = "The user name.", HelpName = "name" };
-        var sso = new Option<bool>("--sso")
-        {
-            Description = "Use single sign-on (the default without --user, if the instance supports it).",
-        };
+        var user = Symbols.Value("--user", "The user name.", "name");
+        var sso = Symbols.Flag(
+            "--sso",
+            "Use single sign-on (the default without --user, if the instance supports it)."
+        );
         var command = new Command(
             "login",
             "Log in, and store a credential for later commands and mounts. Without a terminal, the password "

@@ -27,7 +27,7 @@ internal static class PasswordCommand
         {
             Description = "A label that identifies the password, such as `laptop`.",
         };
-        var user = new Option<string>("--user") { Description = "Create the password for this user (root only)." };
+        var user = Symbols.Value("--user", "Create the password for this user (root only).");
         var command = new Command("new", "Generate a password. It is shown only once.") { label, user };
         Printing.SetAction(command, session, async (parsed, form, cancel) =>
         {

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using static Eos.Cli.Commands.Symbols;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
@@ -15,8 +16,8 @@ internal static class PermissionsCommand
     public static Command Build(Session session)
     {
         var path = new Argument<string>("path");
-        var dryRun = new Option<bool>("--dry-run") { Description = "Only list whose access would change." };
-        var yes = new Option<bool>("--yes") { Description = "Do not ask for confirmation." };
+        var dryRun = Flag("--dry-run", "Only list whose access would change.");
+        var yes = Flag("--yes", "Do not ask for confirmation.");
         var posix = new Command("posix", "List whose access would change, then switch a tree to POSIX permissions.")
         {
             path,
@@ -46,7 +47,7 @@ internal static class PermissionsCommand
                 Reports.WriteLines(session.Out, done.Lines);
             return 0;
         });
-        var user = new Option<string>("--user") { Description = "The user's name or uid (default: you)." };
+        var user = Value("--user", "The user's name or uid (default: you).");
         return new Command("permissions", "Show who has access and why, or choose the permission rules of a tree.")
         {
             Query(session, "who", "List everybody who can read or write a file or directory, and why."),

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Security.Cryptography;
+using static Eos.Cli.Commands.Symbols;
 
 namespace Eos.Cli.Commands;
 
@@ -25,16 +26,13 @@ internal static class S3Command
 
     private static Command Add(Session session)
     {
-        var user = new Option<string>("--user") { Description = "Create the key for this user (root only)." };
-        var group = new Option<string>("--group") { Description = "The group that owns objects written with the key." };
-        var id = new Option<string>("--id") { Description = "The access key id, to import a key from another server." };
-        var secret = new Option<string>("--secret")
-        {
-            Description = "The secret access key, to import a key from another server.",
-        };
-        var bucket = new Option<string>("--bucket") { Description = "Limit the key to this bucket." };
-        var prefix = new Option<string>("--prefix") { Description = "Limit the key to this prefix in the bucket." };
-        var readOnly = new Option<bool>("--read-only") { Description = "Make the key read-only." };
+        var user = Value("--user", "Create the key for this user (root only).");
+        var group = Value("--group", "The group that owns objects written with the key.");
+        var id = Value("--id", "The access key id, to import a key from another server.");
+        var secret = Value("--secret", "The secret access key, to import a key from another server.");
+        var bucket = Value("--bucket", "Limit the key to this bucket.");
+        var prefix = Value("--prefix", "Limit the key to this prefix in the bucket.");
+        var readOnly = Flag("--read-only", "Make the key read-only.");
         var expires = new Option<string>("--expires") { Description = Expiry.Description };
         var command = new Command("add", "Create an access key and print it as environment variables for AWS clients.")
         {

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Eos.Api;
 using Eos.Kernel;
+using static Eos.Cli.Commands.Symbols;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
@@ -20,11 +21,11 @@ internal static class ShareCommand
                 With("The users or teams to share with. Separate them by commas, or repeat the option."),
                 Flag("--link", "Create a link for people without an account. It is read-only by default."),
                 Flag("--password", "Ask for a password for the link, or read it from standard input."),
-                new Option<string>("--upload")
-                {
-                    Description = "Let the link only add files to the directory, up to this total, such as 10G.",
-                    HelpName = "size",
-                },
+                Value(
+                    "--upload",
+                    "Let the link only add files to the directory, up to this total, such as 10G.",
+                    "size"
+                ),
                 Flag("--write", "Also allow creating, changing and deleting."),
                 new Option<string>("--expires")
                 {
@@ -70,8 +71,6 @@ internal static class ShareCommand
                 new("path")
             ),
         };
-
-    private static Option<bool> Flag(string name, string description) => new(name) { Description = description };
 
     private static Option<string[]> With(string description) =>
         new("--with") { Description = description, HelpName = "name" };

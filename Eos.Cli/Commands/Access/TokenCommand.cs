@@ -16,7 +16,7 @@ internal static class TokenCommand
         var permission = Text("--permission", "The permissions to grant, as ACL flags (default: rx).");
         var owner = Text("--owner", "The user that the bearer acts as (root only).");
         var group = Text("--group", "The group that the bearer acts as (root only).");
-        var tree = new Option<bool>("--tree") { Description = "Grant access to the whole directory tree." };
+        var tree = Symbols.Flag("--tree", "Grant access to the whole directory tree.");
         var origins = new Option<string[]>("--origin")
         {
             Description = "Restrict the token to clients that match host#name#protocol (regular expressions).",

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Eos.Kernel;
+using static Eos.Cli.Commands.Symbols;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
@@ -22,7 +23,7 @@ internal static class UserCommand
                     Value("--gid", "The gid of the primary group (default: as for the uid).", "number"),
                     Email(),
                     ReuseName(),
-                    new Option<bool>("--admin") { Description = "Make the user a sudoer." },
+                    Flag("--admin", "Make the user a sudoer."),
                 ]
             ),
             InvitationCommand(
@@ -58,7 +59,7 @@ internal static class UserCommand
                 [OptionalUser()],
                 [
                     Value("--id", "The id of one credential, from `user credentials`.", "id"),
-                    new Option<bool>("--all") { Description = "Revoke all credentials." },
+                    Flag("--all", "Revoke all credentials."),
                 ]
             ),
         };
@@ -212,10 +213,7 @@ internal static class UserCommand
     private static Option[] RemovalOptions(string files) =>
         [
             Value("--to", $"Give {files} to this user. Also works after the removal.", "user"),
-            new Option<bool>("--archive")
-            {
-                Description = "Move the files to /eos/INSTANCE/archive, for root only. Also works after the removal.",
-            },
+            Flag("--archive", "Move the files to /eos/INSTANCE/archive, for root only. Also works after the removal."),
         ];
 
     private static Option<bool> ReuseName() =>
@@ -223,7 +221,4 @@ internal static class UserCommand
 
     private static Option<string> Email() =>
         Value("--email", "The email address that identifies the user in single sign-on.", "address");
-
-    private static Option<string> Value(string name, string description, string value) =>
-        new(name) { Description = description, HelpName = value };
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using static Eos.Cli.Commands.Symbols;
 
 namespace Eos.Cli.Commands;
 
@@ -77,6 +78,4 @@ internal static class VidCommand
             description,
             [new Argument<string[]>("arguments") { Arity = ArgumentArity.OneOrMore, Description = usage }]
         );
-
-    private static Option<bool> Flag(string name, string description) => new(name) { Description = description };
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using static Eos.Cli.Commands.Symbols;
 
 namespace Eos.Cli.Commands;
 
@@ -58,6 +59,4 @@ internal static class WhoCommands
         );
         return command;
     }
-
-    private static Option<bool> Flag(string name, string description) => new(name) { Description = description };
 }

@@ -86,7 +86,7 @@ internal static class AttrCommand
     private static Command Set(Session session)
     {
         var recursive = Recursive();
-        var onlyNew = new Option<bool>("-c") { Description = "Fail with EEXIST if the attribute is already set." };
+        var onlyNew = Symbols.Flag("-c", "Fail with EEXIST if the attribute is already set.");
         var pair = new Argument<string>("key=value")
         {
             Description =

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Eos.Cli.Render;
 using Eos.Kernel;
+using static Eos.Cli.Commands.Symbols;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
@@ -13,16 +14,10 @@ internal static class DuCommand
 {
     public static Command Build(Session session)
     {
-        var files = new Option<bool>("-a", "--all") { Description = "List files as well as directories." };
-        var human = new Option<bool>("-h")
-        {
-            Description = "Print human-readable sizes in powers of 1000, such as 12.35 kB.",
-        };
-        var si = new Option<bool>("--si")
-        {
-            Description = "Print human-readable sizes in powers of 1024, such as 12.06 kiB.",
-        };
-        var summary = new Option<bool>("-s", "--summarize") { Description = "Print only the total." };
+        var files = Flag("-a", "--all", "List files as well as directories.");
+        var human = Flag("-h", "Print human-readable sizes in powers of 1000, such as 12.35 kB.");
+        var si = Flag("--si", "Print human-readable sizes in powers of 1024, such as 12.06 kiB.");
+        var summary = Flag("-s", "--summarize", "Print only the total.");
         var path = new Argument<string?>("path") { Arity = ArgumentArity.ZeroOrOne };
         var command = new Command("du", "Print the size of directory trees.") { files, human, si, summary, path };
         Printing.SetAction(command, session, async (parsed, form, cancel) =>

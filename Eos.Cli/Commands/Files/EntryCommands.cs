@@ -3,6 +3,7 @@ using System.Globalization;
 using Eos.Api;
 using Eos.Gateway;
 using Eos.Kernel;
+using static Eos.Cli.Commands.Symbols;
 
 namespace Eos.Cli.Commands;
 
@@ -23,7 +24,7 @@ internal static class EntryCommands
                 "The link target: an absolute path, a path relative to the link, or a "
                 + "file or directory id (fid:, cid:).",
         };
-        var replace = new Option<bool>("-f") { Description = "Replace an existing file or link." };
+        var replace = Flag("-f", "Replace an existing file or link.");
         var command = new Command(arg, "Create a symbolic link.") { replace, link, target };
         command.SetAction(
             async (parsed, cancel) =>
@@ -63,18 +64,15 @@ internal static class EntryCommands
     public static Command Touch(Session session)
     {
         var paths = new Argument<string[]>("path") { Arity = ArgumentArity.OneOrMore };
-        var unplaced = new Option<bool>("-n")
-        {
-            Description = "Create the file with one replica, ignoring the directory's layout.",
-        };
-        var truncate = new Option<bool>("-0") { Description = "Truncate an existing file to zero bytes." };
+        var unplaced = Flag("-n", "Create the file with one replica, ignoring the directory's layout.");
+        var truncate = Flag("-0", "Truncate an existing file to zero bytes.");
         var locks = new Option<bool>("-l")
         {
             Description =
                 "Lock PATH for the current user and application (eos -a). PATH can be followed by a lifetime "
                 + "in seconds (default: one day), and by `user` or `app` to tie the lock to only one of them.",
         };
-        var unlocks = new Option<bool>("-u") { Description = "Unlock the file." };
+        var unlocks = Flag("-u", "Unlock the file.");
         var command = new Command(
             "touch",
             "Update the modification time of a file, create an empty file, or lock a file."

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Eos.Cli.Render;
 using Eos.Client;
 using Eos.Kernel;
+using static Eos.Cli.Commands.Symbols;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
@@ -45,21 +46,15 @@ internal static class FileCommand
         var path = new Argument<string>("path");
         var only = new (Option<bool> Option, Func<IFinal, IEnumerable<string>> Lines)[]
         {
-            (new Option<bool>("--path") { Description = "Print only the path." }, i => [FileFields.Path(i)]),
-            (new Option<bool>("--fid") { Description = "Print only the decimal id." }, i => [FileFields.Fid(i)]),
-            (new Option<bool>("--fxid") { Description = "Print only the hexadecimal id." }, i => [FileFields.Fxid(i)]),
-            (new Option<bool>("--size") { Description = "Print only the size." }, i => [FileFields.Size(i)]),
-            (new Option<bool>("--checksum") { Description = "Print only the checksum." }, FileFields.Checksum),
+            (Flag("--path", "Print only the path."), i => [FileFields.Path(i)]),
+            (Flag("--fid", "Print only the decimal id."), i => [FileFields.Fid(i)]),
+            (Flag("--fxid", "Print only the hexadecimal id."), i => [FileFields.Fxid(i)]),
+            (Flag("--size", "Print only the size."), i => [FileFields.Size(i)]),
+            (Flag("--checksum", "Print only the checksum."), FileFields.Checksum),
         };
-        var fullPath = new Option<bool>("--fullpath")
-        {
-            Description = "Include the physical path of each replica (PACK@OFFSET for a packed file).",
-        };
+        var fullPath = Flag("--fullpath", "Include the physical path of each replica (PACK@OFFSET for a packed file).");
         command.Add(path);
-        var proxy = new Option<bool>("--proxy")
-        {
-            Description = "Include the proxy group of each replica's filesystem.",
-        };
+        var proxy = Flag("--proxy", "Include the proxy group of each replica's filesystem.");
         command.Add(fullPath);
         command.Add(proxy);
         foreach (var (option, _) in only)

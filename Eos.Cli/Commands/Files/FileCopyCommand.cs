@@ -2,6 +2,7 @@ using System.CommandLine;
 using Eos.Cli.Copying;
 using Eos.Client;
 using Eos.Kernel;
+using static Eos.Cli.Commands.Symbols;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
@@ -15,9 +16,9 @@ internal static class FileCopyCommand
     {
         var source = new Argument<string>("source");
         var target = new Argument<string>("target");
-        var force = new Option<bool>("-f") { Description = "Overwrite an existing file." };
-        var silent = new Option<bool>("-s") { Description = "Suppress output." };
-        var clone = new Option<bool>("-c") { Description = "Preserve the modification time." };
+        var force = Flag("-f", "Overwrite an existing file.");
+        var silent = Flag("-s", "Suppress output.");
+        var clone = Flag("-c", "Preserve the modification time.");
         var command = new Command("copy", "Copy a file within Eos.") { source, target, force, silent, clone };
         command.SetAction(
             async (parsed, cancel) =>

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Eos.Cli.Copying;
 using Eos.Cli.Render;
 using Eos.Kernel;
+using static Eos.Cli.Commands.Symbols;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
@@ -26,7 +27,7 @@ internal static class LsCommand
         var recursive = Flag("-R", "List subdirectories recursively.");
         var reverse = Flag("-r", ArgumentTexts.NoEffect);
         var byTime = Flag("-t", ArgumentTexts.NoEffect);
-        var literal = new Option<bool>("-N", "--no-globbing") { Description = "Do not treat * ? [ ] as wildcards." };
+        var literal = Flag("-N", "--no-globbing", "Do not treat * ? [ ] as wildcards.");
         var path = new Argument<string[]>("path") { Arity = ArgumentArity.ZeroOrMore };
         var command = new Command("ls", "List directories.")
         {
@@ -201,6 +202,4 @@ internal static class LsCommand
                 Name = "..",
             },
         ];
-
-    private static Option<bool> Flag(string name, string description) => new(name) { Description = description };
 }

@@ -7,10 +7,11 @@ internal static class MkdirCommand
 {
     public static Command Build(Session session)
     {
-        var parents = new Option<bool>("-p", "--parents")
-        {
-            Description = "Create missing parent directories, and do not fail if a directory exists.",
-        };
+        var parents = Symbols.Flag(
+            "-p",
+            "--parents",
+            "Create missing parent directories, and do not fail if a directory exists."
+        );
         var paths = new Argument<string[]>("path") { Arity = ArgumentArity.OneOrMore };
         var command = new Command("mkdir", "Create directories.") { parents, paths };
         command.SetAction(

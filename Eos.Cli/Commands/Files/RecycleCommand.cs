@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Eos.Cli.Render;
 using Eos.Kernel;
+using static Eos.Cli.Commands.Symbols;
 
 namespace Eos.Cli.Commands;
 
@@ -46,24 +47,11 @@ internal static class RecycleCommand
 
     private static Option[] SelectionOptions() =>
         [
-            new Option<bool>("--all")
-            {
-                Description = "Select the entries of all users (root and administrators only).",
-            },
-            new Option<string>("--team")
-            {
-                Description = "Select the entries that were deleted in this team's directory.",
-            },
-            new Option<string>("--home")
-            {
-                Description = "Select the entries that were deleted in this user's home.",
-                HelpName = "user",
-            },
-            new Option<string>("--rid") { Description = "Select the entries of the project with this id." },
-            new Option<string>("--project")
-            {
-                Description = "Select the entries of the project that contains this directory.",
-            },
+            Flag("--all", "Select the entries of all users (root and administrators only)."),
+            Value("--team", "Select the entries that were deleted in this team's directory."),
+            Value("--home", "Select the entries that were deleted in this user's home.", "user"),
+            Value("--rid", "Select the entries of the project with this id."),
+            Value("--project", "Select the entries of the project that contains this directory."),
         ];
 
     /// <summary>
@@ -110,11 +98,11 @@ internal static class RecycleCommand
 
     private static Command Config(Session session)
     {
-        var add = new Option<string>("--add-bin") { Description = "Enable the recycle bin for this directory tree." };
-        var remove = new Option<string>("--remove-bin") { Description = "Undo --add-bin." };
+        var add = Value("--add-bin", "Enable the recycle bin for this directory tree.");
+        var remove = Value("--remove-bin", "Undo --add-bin.");
         Option[] settings =
         [
-            new Option<bool>("--dump") { Description = "Show all settings." },
+            Flag("--dump", "Show all settings."),
             Setting(
                 "lifetime",
                 "The retention time, after which entries are purged: a number followed by s, "

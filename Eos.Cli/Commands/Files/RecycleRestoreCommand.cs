@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Eos.Api;
 using Eos.Kernel;
+using static Eos.Cli.Commands.Symbols;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
@@ -22,12 +23,9 @@ internal static class RecycleRestoreCommand
         };
         Option[] flags =
         [
-            new Option<bool>("--force", "-f")
-            {
-                Description = "If the original path is in use, rename the existing entry.",
-            },
-            new Option<bool>("--parents", "-p") { Description = "Create missing parent directories." },
-            new Option<bool>("--versions", "-r") { Description = "Also restore the file's versions." },
+            Flag("--force", "-f", "If the original path is in use, rename the existing entry."),
+            Flag("--parents", "-p", "Create missing parent directories."),
+            Flag("--versions", "-r", "Also restore the file's versions."),
         ];
         var command = new Command("restore", "Restore a deleted file or directory tree.") { entry };
         Array.ForEach(flags, command.Add);

@@ -6,6 +6,7 @@ using Eos.Cli.Render;
 using Eos.Client;
 using Eos.Fst;
 using Eos.Kernel;
+using static Eos.Cli.Commands.Symbols;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
@@ -27,17 +28,14 @@ internal static class ReplicaCommands
     private static Command Adjust(Session session)
     {
         var path = new Argument<string>("path");
-        var keepsAll = new Option<bool>("--nodrop") { Description = "Only create missing replicas." };
+        var keepsAll = Flag("--nodrop", "Only create missing replicas.");
         var excluded = new Option<uint[]>("--exclude-fs")
         {
             Description = "Do not place replicas on this filesystem.",
             HelpName = "fsid",
             AllowMultipleArgumentsPerToken = false,
         };
-        var recursive = new Option<bool>("-r", "--recursive")
-        {
-            Description = "Process all files in a directory tree.",
-        };
+        var recursive = Flag("-r", "--recursive", "Process all files in a directory tree.");
         var command = new Command("adjustreplica", "Create missing replicas, and remove surplus and lost ones.")
         {
             recursive,
@@ -79,11 +77,8 @@ internal static class ReplicaCommands
     {
         var path = new Argument<string>("path");
         var fs = new Argument<uint?>("fsid") { Arity = ArgumentArity.ZeroOrOne };
-        var checksum = new Option<bool>("-checksum")
-        {
-            Description = "Accepted for compatibility with CERN EOS; all data is read by default.",
-        };
-        var resync = new Option<bool>("-resync") { Description = "Only check that the replicas exist." };
+        var checksum = Flag("-checksum", "Accepted for compatibility with CERN EOS; all data is read by default.");
+        var resync = Flag("-resync", "Only check that the replicas exist.");
         var commits = new (Option<bool> Option, FstProtocol.Correction What)[]
         {
             (
@@ -246,11 +241,10 @@ internal static class ReplicaCommands
     {
         var path = new Argument<string>("path");
         var fs = new Argument<uint>("fsid");
-        var force = new Option<bool>("-f")
-        {
-            Description =
-                "Unregister the replica immediately, even if it is the last one. The data remains on the disk.",
-        };
+        var force = Flag(
+            "-f",
+            "Unregister the replica immediately, even if it is the last one. The data remains on the disk."
+        );
         var command = new Command("drop", "Remove a replica from a filesystem.") { path, fs, force };
         command.SetAction(
             async (parsed, cancel) =>

@@ -33,11 +33,8 @@ internal static class RmCommand
         {
             Description = "Delete permanently, bypassing the recycle bin (root only).",
         };
-        var noWorkflow = new Option<bool>("-n", "--no-workflow")
-        {
-            Description = "Do not trigger workflow events (sudoers only).",
-        };
-        var literal = new Option<bool>("--no-globbing") { Description = "Do not treat * ? [ ] as wildcards." };
+        var noWorkflow = Symbols.Flag("-n", "--no-workflow", "Do not trigger workflow events (sudoers only).");
+        var literal = Symbols.Flag("--no-globbing", "Do not treat * ? [ ] as wildcards.");
         var paths = new Argument<string[]>("path") { Arity = ArgumentArity.OneOrMore };
         var command = new Command("rm", "Remove files or directory trees.")
         {

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Eos.Cli.Render;
 using Eos.Kernel;
+using static Eos.Cli.Commands.Symbols;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
@@ -85,7 +86,7 @@ internal static class SnapshotCommand
                 "history",
                 "List the earlier states of a file or directory, newest first.",
                 [Path()],
-                new Option<bool>("--all") { Description = "Also list the snapshots in which nothing differs." }
+                Flag("--all", "Also list the snapshots in which nothing differs.")
             ),
             SnapshotRestoreCommand.Build(session, Path(), Name()),
         };
@@ -139,11 +140,11 @@ internal static class SnapshotCommand
     private static Command Enable(Session session)
     {
         var directory = TreeCommand.Directory();
-        var limit = new Option<string>("--limit")
-        {
-            Description = "Create no snapshot while the preserved files have this size (default: 0, no limit).",
-            HelpName = "bytes",
-        };
+        var limit = Value(
+            "--limit",
+            "Create no snapshot while the preserved files have this size (default: 0, no limit).",
+            "bytes"
+        );
         var command = new Command(
             "enable",
             "Prepare a directory for snapshots, or change its limit. Renames across its border then fail with EXDEV."
@@ -175,11 +176,11 @@ internal static class SnapshotCommand
             Arity = ArgumentArity.OneOrMore,
         };
         var locked = Lock("Prevent the removal of each scheduled snapshot for this time, such as 7d.");
-        var allowance = new Option<string>("--allowance")
-        {
-            Description = "Also set the allowance of history, as 'snapshot allowance' does.",
-            HelpName = "size",
-        };
+        var allowance = Value(
+            "--allowance",
+            "Also set the allowance of history, as 'snapshot allowance' does.",
+            "size"
+        );
         var command = new Command(
             "schedule",
             "Create snapshots from now on, and remove the older ones. Enables snapshots if necessary."

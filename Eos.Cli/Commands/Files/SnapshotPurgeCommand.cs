@@ -7,8 +7,8 @@ internal static class SnapshotPurgeCommand
 {
     public static Command Build(Session session, Argument<string> path)
     {
-        var dryRun = new Option<bool>("--dry-run") { Description = "Only show what would be purged." };
-        var yes = new Option<bool>("--yes") { Description = "Do not ask for confirmation." };
+        var dryRun = Symbols.Flag("--dry-run", "Only show what would be purged.");
+        var yes = Symbols.Flag("--yes", "Do not ask for confirmation.");
         var command = new Command("purge", "Take a file or directory out of all unlocked snapshots, for good.")
         {
             path,

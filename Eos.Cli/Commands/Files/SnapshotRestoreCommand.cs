@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Eos.Cli.Copying;
 using Eos.Kernel;
+using static Eos.Cli.Commands.Symbols;
 
 namespace Eos.Cli.Commands;
 
@@ -9,18 +10,14 @@ internal static class SnapshotRestoreCommand
 {
     public static Command Build(Session session, Argument<string> path, Argument<string> name)
     {
-        var to = new Option<string>("--to")
-        {
-            Description = "The path of the copy (default: the original path).",
-            HelpName = "path",
-        };
-        var force = new Option<bool>("--force") { Description = "Overwrite files that have changed since." };
-        var exact = new Option<bool>("--exact")
-        {
-            Description = "Make the path as it was, even if that widens access. What is newer goes to the recycle bin.",
-        };
-        var dryRun = new Option<bool>("--dry-run") { Description = "With --exact, only show the plan." };
-        var yes = new Option<bool>("--yes") { Description = "With --exact, do not ask for confirmation." };
+        var to = Value("--to", "The path of the copy (default: the original path).", "path");
+        var force = Flag("--force", "Overwrite files that have changed since.");
+        var exact = Flag(
+            "--exact",
+            "Make the path as it was, even if that widens access. What is newer goes to the recycle bin."
+        );
+        var dryRun = Flag("--dry-run", "With --exact, only show the plan.");
+        var yes = Flag("--yes", "With --exact, do not ask for confirmation.");
         var command = new Command(
             "restore",
             "Copy a file or directory back from a snapshot, with its metadata and ACLs. Only --exact removes anything."

@@ -14,11 +14,8 @@ internal static class StatCommand
 {
     public static Command Build(Session session)
     {
-        var file = new Option<bool>("-f") { Description = "Exit with 0 if the path is a file, and 1 otherwise." };
-        var directory = new Option<bool>("-d")
-        {
-            Description = "Exit with 0 if the path is a directory, and 1 otherwise.",
-        };
+        var file = Symbols.Flag("-f", "Exit with 0 if the path is a file, and 1 otherwise.");
+        var directory = Symbols.Flag("-d", "Exit with 0 if the path is a directory, and 1 otherwise.");
         var path = new Argument<string>("path");
         var command = new Command("stat", "Print the type and size of a file or directory.") { file, directory, path };
         Printing.SetAction(command, session, async (parsed, form, cancel) =>

@@ -4,6 +4,7 @@ using Eos.Api;
 using Eos.Cli.Copying;
 using Eos.Cli.Sync;
 using Eos.Kernel;
+using static Eos.Cli.Commands.Symbols;
 
 namespace Eos.Cli.Commands;
 
@@ -23,46 +24,31 @@ internal static class SyncCommand
         {
             Description = "The target directory. It is created if it is missing.",
         };
-        var delete = new Option<bool>("--delete")
-        {
-            Description = "After copying, remove entries that do not exist in the source.",
-        };
-        var checksum = new Option<bool>("--checksum")
-        {
-            Description = "Compare files by checksum instead of modification time.",
-        };
-        var dryRun = new Option<bool>("--dry-run") { Description = "Only list the differences." };
-        var verbose = new Option<bool>("--verbose", "-v") { Description = "List each change." };
-        var widen = new Option<bool>("--widen")
-        {
-            Description = "Allow copies that more users can access than their source, and open existing directories.",
-        };
-        var map = new Option<string>("--map")
-        {
-            Description =
-                "Map user and group ids using a file with lines such as 'user 1000 5001' and 'group 100 500'.",
-            HelpName = "file",
-        };
+        var delete = Flag("--delete", "After copying, remove entries that do not exist in the source.");
+        var checksum = Flag("--checksum", "Compare files by checksum instead of modification time.");
+        var dryRun = Flag("--dry-run", "Only list the differences.");
+        var verbose = Flag("--verbose", "-v", "List each change.");
+        var widen = Flag(
+            "--widen",
+            "Allow copies that more users can access than their source, and open existing directories."
+        );
+        var map = Value(
+            "--map",
+            "Map user and group ids using a file with lines such as 'user 1000 5001' and 'group 100 500'.",
+            "file"
+        );
         var jobs = new Option<int>("--jobs")
         {
             Description = "The number of files to copy in parallel. The limit for small files is four times as high.",
             DefaultValueFactory = _ => 32,
             HelpName = "n",
         };
-        var endpoint = new Option<string>("--endpoint")
-        {
-            Description = "The URL of the S3 server. The default is AWS_ENDPOINT_URL.",
-            HelpName = "url",
-        };
-        var opaqueETags = new Option<bool>("--opaque-etags")
-        {
-            Description = "Accept an S3 object that does not match its ETag if two downloads are equal.",
-        };
-        var owner = new Option<string>("--owner")
-        {
-            Description = "The owner of entries copied from S3 or XRootD (root only).",
-            HelpName = "uid:gid",
-        };
+        var endpoint = Value("--endpoint", "The URL of the S3 server. The default is AWS_ENDPOINT_URL.", "url");
+        var opaqueETags = Flag(
+            "--opaque-etags",
+            "Accept an S3 object that does not match its ETag if two downloads are equal."
+        );
+        var owner = Value("--owner", "The owner of entries copied from S3 or XRootD (root only).", "uid:gid");
         var exclude = new Option<string[]>("--exclude")
         {
             Description =
@@ -74,15 +60,12 @@ internal static class SyncCommand
             Description = "Remove nothing, and fail, if --delete would remove more than this number of entries.",
             HelpName = "n",
         };
-        var bandwidth = new Option<string>("--bwlimit")
-        {
-            Description = "Limit the total rate, in bytes per second, such as 20M. A number without a unit means KiB.",
-            HelpName = "rate",
-        };
-        var exitCode = new Option<bool>("--exit-code")
-        {
-            Description = "With --dry-run, exit with 1 if anything would change.",
-        };
+        var bandwidth = Value(
+            "--bwlimit",
+            "Limit the total rate, in bytes per second, such as 20M. A number without a unit means KiB.",
+            "rate"
+        );
+        var exitCode = Flag("--exit-code", "With --dry-run, exit with 1 if anything would change.");
         var command = new Command("sync", Description)
         {
             source,

@@ -10,10 +10,7 @@ internal static class TapeCommands
     public static Command Evict(Session session)
     {
         var paths = new Argument<string[]>("path") { Arity = ArgumentArity.OneOrMore };
-        var atOnce = new Option<bool>("--ignore-evict-counter")
-        {
-            Description = "Evict the file even if others have staged it.",
-        };
+        var atOnce = Symbols.Flag("--ignore-evict-counter", "Evict the file even if others have staged it.");
         var only = new Option<uint?>("--fsid")
         {
             Description = "Evict only from this filesystem. Requires --ignore-evict-counter.",

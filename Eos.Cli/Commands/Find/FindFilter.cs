@@ -16,11 +16,14 @@ internal sealed class FindFilter
     /// <inheritdoc cref="Changed"/>
     public const string Modified = "--mtime-days";
 
-    private readonly Option<bool> _files = Flag("-f", "Match only files.");
-    private readonly Option<bool> _directories = Flag("-d", "Match only directories.");
-    private readonly Option<bool> _empty = Flag("-0", "Match empty files.");
-    private readonly Option<bool> _mixed = Flag("-g", "Match files with replicas in more than one scheduling group.");
-    private readonly Option<bool> _hour = Flag("-1", "Match entries older than one hour.");
+    private readonly Option<bool> _files = Symbols.Flag("-f", "Match only files.");
+    private readonly Option<bool> _directories = Symbols.Flag("-d", "Match only directories.");
+    private readonly Option<bool> _empty = Symbols.Flag("-0", "Match empty files.");
+    private readonly Option<bool> _mixed = Symbols.Flag(
+        "-g",
+        "Match files with replicas in more than one scheduling group."
+    );
+    private readonly Option<bool> _hour = Symbols.Flag("-1", "Match entries older than one hour.");
     private readonly Option<string?> _uid = Value("-uid", "user", "Match entries owned by this user.");
     private readonly Option<string?> _notUid = Value("-nuid", "user", "Match entries not owned by this user.");
     private readonly Option<string?> _gid = Value("-gid", "group", "Match entries owned by this group.");
@@ -56,12 +59,12 @@ internal sealed class FindFilter
         Description = "The maximum depth to search; 0 selects only the path itself.",
         HelpName = "n",
     };
-    private readonly Option<bool> _faultyAcl = Flag("--faultyacl", "Match entries with an invalid ACL.");
-    private readonly Option<bool> _stripes = Flag(
+    private readonly Option<bool> _faultyAcl = Symbols.Flag("--faultyacl", "Match entries with an invalid ACL.");
+    private readonly Option<bool> _stripes = Symbols.Flag(
         "--stripediff",
         "Match files whose replica count differs from their layout."
     );
-    private readonly Option<bool> _noVersions = Flag("--skip-version-dirs", "Skip version directories.");
+    private readonly Option<bool> _noVersions = Symbols.Flag("--skip-version-dirs", "Skip version directories.");
     private readonly Names _names;
 
     public FindFilter(Command command, Names names)
@@ -176,8 +179,6 @@ internal sealed class FindFilter
     }
 
     private static Instant Earlier(Instant? one, Instant other) => one is { } known && known < other ? known : other;
-
-    private static Option<bool> Flag(string name, string description) => new(name) { Description = description };
 
     private static Option<string?> Value(string name, string help, string description) =>
         new(name) { Description = description, HelpName = help };

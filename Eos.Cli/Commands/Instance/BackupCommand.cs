@@ -27,11 +27,11 @@ internal static class BackupCommand
     /// <summary>Makes a command start a backup job and poll the node until the job finishes.</summary>
     private static Command Job(Session session, Command command, string verb)
     {
-        var folder = new Option<string>("--folder")
-        {
-            Description = "The backup directory on the node's host (default: eos.backup.folder).",
-            HelpName = "path",
-        };
+        var folder = Symbols.Value(
+            "--folder",
+            "The backup directory on the node's host (default: eos.backup.folder).",
+            "path"
+        );
         var node = new Option<string>("--node")
         {
             Description =

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using static Eos.Cli.Commands.Symbols;
 
 namespace Eos.Cli.Commands;
 
@@ -184,8 +185,4 @@ internal static class IoCommand
             Value("--uid", "The user that the policy applies to."),
             Value("--gid", "The group that the policy applies to."),
         ];
-
-    private static Option<bool> Flag(string name, string description) => new(name) { Description = description };
-
-    private static Option<string> Value(string name, string description) => new(name) { Description = description };
 }

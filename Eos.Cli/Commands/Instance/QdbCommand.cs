@@ -17,10 +17,10 @@ internal static class QdbCommand
                     + "in an odd number of voters, up to eos.qdb.voters.",
                 [new Argument<string>("host:port") { Description = "The remoting address of the node." }],
                 [
-                    new Option<bool>("--observer")
-                    {
-                        Description = "Add the node as an observer, which replicates the metadata but does not vote.",
-                    },
+                    Symbols.Flag(
+                        "--observer",
+                        "Add the node as an observer, which replicates the metadata but does not vote."
+                    ),
                 ]
             ),
             Reports.Verb(session, "qdb", "promote", "Promote an observer to voter.", [Member]),

@@ -51,10 +51,10 @@ internal static class RosterCommands
             "drain",
             "Direct clients away from a node and wait until it can be stopped safely. Its files are not moved.",
             Node(),
-            new Option<bool>("--force")
-            {
-                Description = "Drain even if another node is drained or offline, or if files would become unreadable.",
-            }
+            Symbols.Flag(
+                "--force",
+                "Drain even if another node is drained or offline, or if files would become unreadable."
+            )
         );
 
     public static Command Resume(Session session) =>
@@ -64,7 +64,7 @@ internal static class RosterCommands
             "resume",
             "Wait for a drained node to come online and return it to service.",
             Node(),
-            new Option<bool>("--force") { Description = "Do not wait for the node." }
+            Symbols.Flag("--force", "Do not wait for the node.")
         );
 
     public static Command Forget(Session session) =>

@@ -15,7 +15,7 @@ internal static class VersionCommand
     public static Command Build(Session session)
     {
         var optional = new Option<bool>(InstanceIsOptional) { Hidden = true };
-        var features = new Option<bool>("-f", "--features") { Description = "Also list the server's libraries." };
+        var features = Symbols.Flag("-f", "--features", "Also list the server's libraries.");
         var command = new Command("version", "Print the versions of the instance and of this client.")
         {
             features,

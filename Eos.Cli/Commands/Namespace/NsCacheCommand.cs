@@ -33,14 +33,16 @@ internal static class NsCacheCommand
                 "Evict idle directories from memory on all nodes.",
                 [],
                 [
-                    new Option<bool>("--directories", "-d")
-                    {
-                        Description = "Accepted for compatibility with CERN EOS; the result is the same without it.",
-                    },
-                    new Option<bool>("--files", "-f")
-                    {
-                        Description = "Accepted for compatibility with CERN EOS; the result is the same without it.",
-                    },
+                    Symbols.Flag(
+                        "--directories",
+                        "-d",
+                        "Accepted for compatibility with CERN EOS; the result is the same without it."
+                    ),
+                    Symbols.Flag(
+                        "--files",
+                        "-f",
+                        "Accepted for compatibility with CERN EOS; the result is the same without it."
+                    ),
                 ]
             ),
             Verb(

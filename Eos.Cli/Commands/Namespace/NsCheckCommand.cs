@@ -4,6 +4,7 @@ using Eos.Api;
 using Eos.Cli.Render;
 using Eos.Gateway;
 using Eos.Kernel;
+using static Eos.Cli.Commands.Symbols;
 
 namespace Eos.Cli.Commands;
 
@@ -12,26 +13,18 @@ internal static class NsCheckCommand
 {
     public static Command Build(Session session)
     {
-        var after = new Option<string>("--after")
-        {
-            Description = "Resume an interrupted check from this position.",
-            HelpName = "position",
-        };
-        var restart = new Option<bool>("--restart", "--anew")
-        {
-            Description = "Start from the root instead of resuming an interrupted check.",
-        };
-        var slots = new Option<string>("--slots")
-        {
-            Description =
-                "Check only the directories in this slot range, within 0-4095. Different ranges can run in parallel.",
-            HelpName = "first-last",
-        };
-        var sample = new Option<string>("--sample")
-        {
-            Description = "Check a random sample of the directories, without reading the indexes in full.",
-            HelpName = "percent",
-        };
+        var after = Value("--after", "Resume an interrupted check from this position.", "position");
+        var restart = Flag("--restart", "--anew", "Start from the root instead of resuming an interrupted check.");
+        var slots = Value(
+            "--slots",
+            "Check only the directories in this slot range, within 0-4095. Different ranges can run in parallel.",
+            "first-last"
+        );
+        var sample = Value(
+            "--sample",
+            "Check a random sample of the directories, without reading the indexes in full.",
+            "percent"
+        );
         var storeEvery = new Option<uint?>("--store-every")
         {
             Description = "The interval at which progress is saved (default: 10).",

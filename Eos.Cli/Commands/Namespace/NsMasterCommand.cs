@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Eos.Kernel;
+using static Eos.Cli.Commands.Symbols;
 
 namespace Eos.Cli.Commands;
 
@@ -15,13 +16,10 @@ internal static class NsMasterCommand
             Description = "The name or host:port of the new master.",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var log = new Option<bool>("--log") { Description = "Print the log of master changes." };
-        var clear = new Option<bool>("--log-clear") { Description = "Clear the log of master changes." };
-        var enable = new Option<bool>("--enable") { Description = "Enable automatic master failover (the default)." };
-        var disable = new Option<bool>("--disable")
-        {
-            Description = "Disable automatic master failover. `ns master NODE` can still move the role.",
-        };
+        var log = Flag("--log", "Print the log of master changes.");
+        var clear = Flag("--log-clear", "Clear the log of master changes.");
+        var enable = Flag("--enable", "Enable automatic master failover (the default).");
+        var disable = Flag("--disable", "Disable automatic master failover. `ns master NODE` can still move the role.");
         var command = new Command("master", "Show or move the master role.") { node, log, clear, enable, disable };
         command.SetAction(
             async (parsed, cancel) =>

@@ -12,7 +12,7 @@ internal static class NsSalvageCommand
 {
     public static Command Build(Session session)
     {
-        var dry = new Option<bool>("--dry-run") { Description = "Report the findings without changing anything." };
+        var dry = Symbols.Flag("--dry-run", "Report the findings without changing anything.");
         var gone = new Option<uint[]>("--gone")
         {
             Description = "Treat this offline filesystem as permanently lost. Can be repeated.",

@@ -44,10 +44,10 @@ internal static class NsStatCommand
 
     public static Command Build(Session session)
     {
-        var all = new Option<bool>("-a", "--all") { Description = "Also break down by user and group." };
-        var apps = new Option<bool>("-x", "--apps") { Description = "Also break down by application." };
-        var numeric = new Option<bool>("-n", "--numeric") { Description = "Show numeric user and group ids." };
-        var reset = new Option<bool>("--reset") { Description = "Reset the counters after printing them." };
+        var all = Symbols.Flag("-a", "--all", "Also break down by user and group.");
+        var apps = Symbols.Flag("-x", "--apps", "Also break down by application.");
+        var numeric = Symbols.Flag("-n", "--numeric", "Show numeric user and group ids.");
+        var reset = Symbols.Flag("--reset", "Reset the counters after printing them.");
         var command = new Command("stat", "Print call counts and execution times for each command.")
         {
             all,

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Eos.Cli.Render;
 using Eos.Kernel;
+using static Eos.Cli.Commands.Symbols;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
@@ -56,21 +57,17 @@ internal static class MirrorCommand
     /// <summary>Returns the options that decide how a mirror copies. They stay set until they are changed.</summary>
     private static Option[] CopyOptions() =>
         [
-            new Option<bool>("--accounts")
-            {
-                Description = "Also follow the other site's users, teams, quotas and recycle bin settings.",
-            },
-            new Option<string>("--bwlimit")
-            {
-                Description = "The max download rate in bytes per second, such as 50M (default: 0, no limit).",
-                HelpName = "rate",
-            },
-            new Option<string>("--max-replaced")
-            {
-                Description =
-                    "Pause when the replaced files reach this size (default: 0, a quarter of the site's capacity).",
-                HelpName = "bytes",
-            },
+            Flag("--accounts", "Also follow the other site's users, teams, quotas and recycle bin settings."),
+            Value(
+                "--bwlimit",
+                "The max download rate in bytes per second, such as 50M (default: 0, no limit).",
+                "rate"
+            ),
+            Value(
+                "--max-replaced",
+                "Pause when the replaced files reach this size (default: 0, a quarter of the site's capacity).",
+                "bytes"
+            ),
         ];
 
     private static Command Set(Session session)
@@ -80,11 +77,7 @@ internal static class MirrorCommand
         {
             directory,
         };
-        Option[] flags =
-        [
-            .. CopyOptions(),
-            new Option<bool>("--no-accounts") { Description = "Stop following accounts." },
-        ];
+        Option[] flags = [.. CopyOptions(), Flag("--no-accounts", "Stop following accounts.")];
         foreach (var flag in flags)
             command.Options.Add(flag);
         command.SetAction(
@@ -134,11 +127,11 @@ internal static class MirrorCommand
             HelpName = "file",
             Required = verb == "add",
         };
-        var authority = new Option<string>("--authority")
-        {
-            Description = "A PEM file with the certificate of the other site's certificate authority.",
-            HelpName = "file",
-        };
+        var authority = Value(
+            "--authority",
+            "A PEM file with the certificate of the other site's certificate authority.",
+            "file"
+        );
         var command = new Command(verb, description) { directory, source, from, token, authority };
         var force = new Option<bool>("--force")
         {
@@ -238,11 +231,10 @@ internal static class MirrorCommand
     private static Command Promote(Session session)
     {
         var directory = TreeCommand.Directory();
-        var force = new Option<bool>("--force")
-        {
-            Description =
-                "Do not wait for the source, and accept that users it has locked out keep their access here. The mirror will lack any changes that have not been copied yet.",
-        };
+        var force = Flag(
+            "--force",
+            "Do not wait for the source, and accept that users it has locked out keep their access here. The mirror will lack any changes that have not been copied yet."
+        );
         var command = new Command("promote", "Make a mirror writable once it has all changes from its demoted source.")
         {
             directory,

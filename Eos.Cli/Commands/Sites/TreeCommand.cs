@@ -3,6 +3,7 @@ using Eos.Api;
 using Eos.Cli.Render;
 using Eos.Client;
 using Eos.Kernel;
+using static Eos.Cli.Commands.Symbols;
 
 namespace Eos.Cli.Commands;
 
@@ -27,7 +28,7 @@ internal static class TreeCommand
         )
         {
             directory,
-            new Option<bool>("--feed") { Description = "Keep a change feed (the default)." },
+            Flag("--feed", "Keep a change feed (the default)."),
         };
         add.SetAction(
             async (parsed, cancel) =>
@@ -59,12 +60,8 @@ internal static class TreeCommand
         {
             Description = "The root directory of a tree, or a directory in the tree.",
         };
-        var since = new Option<string>("--since")
-        {
-            Description = "A cursor, or 'now' (default: the oldest change in the feed).",
-            HelpName = "cursor",
-        };
-        var follow = new Option<bool>("--follow", "-f") { Description = "Wait for further changes." };
+        var since = Value("--since", "A cursor, or 'now' (default: the oldest change in the feed).", "cursor");
+        var follow = Flag("--follow", "-f", "Wait for further changes.");
         var command = new Command("changes", "Print the changes in a tree, and the cursor to continue from.")
         {
             directory,
@@ -166,11 +163,7 @@ internal static class TreeCommand
     {
         var name = WebhookName();
         var url = new Argument<string>("url") { Description = "The URL to which events are posted." };
-        var tokenFile = new Option<string>("--token-file")
-        {
-            Description = "A file with a bearer token to send with each event.",
-            HelpName = "file",
-        };
+        var tokenFile = Value("--token-file", "A file with a bearer token to send with each event.", "file");
         var command = new Command("add", "Add a webhook, or replace its URL and token.") { name, url, tokenFile };
         Printing.SetAction(command, session, async (parsed, form, cancel) =>
         {

@@ -17,10 +17,7 @@ internal static class AccountingCommand
     {
         var report = new Command("report", "Print the capacity and usage of each quota node as JSON.")
         {
-            new Option<bool>("-f")
-            {
-                Description = "Accepted for compatibility with CERN EOS; the report is never cached.",
-            },
+            Symbols.Flag("-f", "Accepted for compatibility with CERN EOS; the report is never cached."),
         };
         report.SetAction(
             async (_, cancel) =>

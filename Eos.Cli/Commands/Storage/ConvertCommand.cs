@@ -48,11 +48,8 @@ internal static class ConvertCommand
                 "The target layout (replica:2, raid6, rs:8+3 or a hexadecimal id), space or "
                 + "group, placement policy and checksum type.",
         };
-        var waits = new Option<bool>("--sync") { Description = "Wait for the conversion to finish." };
-        var rewrites = new Option<bool>("--rewrite")
-        {
-            Description = "Rewrite the file in its current layout if no layout is specified.",
-        };
+        var waits = Symbols.Flag("--sync", "Wait for the conversion to finish.");
+        var rewrites = Symbols.Flag("--rewrite", "Rewrite the file in its current layout if no layout is specified.");
         var command = new Command(
             name,
             "Convert a file to another layout or location, preserving its id, timestamps and attributes."

@@ -23,11 +23,8 @@ internal static class DfCommand
     public static Command Build(Session session)
     {
         var path = new Argument<string?>("path") { Arity = ArgumentArity.ZeroOrOne, Description = "An existing path." };
-        var human = new Option<bool>("-H")
-        {
-            Description = "Print human-readable sizes in powers of 1000 (the default).",
-        };
-        var bytes = new Option<bool>("-b") { Description = "Print sizes in bytes." };
+        var human = Symbols.Flag("-H", "Print human-readable sizes in powers of 1000 (the default).");
+        var bytes = Symbols.Flag("-b", "Print sizes in bytes.");
         var command = new Command("df", "Show the capacity and usage of each space.") { path, human, bytes };
         Printing.SetAction(command, session, async (parsed, form, cancel) =>
         {

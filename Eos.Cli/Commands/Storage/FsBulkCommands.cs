@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Eos.Kernel;
+using static Eos.Cli.Commands.Symbols;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
@@ -10,19 +11,15 @@ internal static class FsBulkCommands
     public static Command Boot(Session session)
     {
         var which = FilesystemArgument("fsid|uuid|host:port/path|*");
-        var disk = new Option<bool>("--syncdisk")
-        {
-            Description = "Also check every file on the disk, reporting unknown files and purging deleted ones.",
-        };
-        var namespaces = new Option<bool>("--syncmgm")
-        {
-            Description =
-                "Also check that every replica in the namespace exists, and rebuild missing ones from other replicas.",
-        };
-        var replaced = new Option<bool>("--replaced")
-        {
-            Description = "Label an empty replacement disk and rebuild its files.",
-        };
+        var disk = Flag(
+            "--syncdisk",
+            "Also check every file on the disk, reporting unknown files and purging deleted ones."
+        );
+        var namespaces = Flag(
+            "--syncmgm",
+            "Also check that every replica in the namespace exists, and rebuild missing ones from other replicas."
+        );
+        var replaced = Flag("--replaced", "Label an empty replacement disk and rebuild its files.");
         var command = new Command("boot", "Recheck the mount of a filesystem, or of all filesystems with *.")
         {
             which,
@@ -76,11 +73,10 @@ internal static class FsBulkCommands
     public static Command DropFiles(Session session)
     {
         var which = FilesystemArgument("fsid");
-        var force = new Option<bool>("-f")
-        {
-            Description =
-                "Unregister the replicas immediately, even the last replica of a file. The data remains on the disk.",
-        };
+        var force = Flag(
+            "-f",
+            "Unregister the replicas immediately, even the last replica of a file. The data remains on the disk."
+        );
         var command = new Command(
             "dropfiles",
             "Remove all replicas from a filesystem, except the last replica of any file."

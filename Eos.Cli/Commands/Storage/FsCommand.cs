@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Eos.Api;
 using Eos.Cli.Render;
+using static Eos.Cli.Commands.Symbols;
 
 namespace Eos.Cli.Commands;
 
@@ -28,7 +29,7 @@ internal static class FsCommand
                     new Argument<string?>("space|group") { Arity = ArgumentArity.ZeroOrOne },
                     new Argument<string?>("status") { Arity = ArgumentArity.ZeroOrOne },
                 ],
-                [new Option<string>("-m") { Description = "The id to assign to the filesystem.", HelpName = "fsid" }]
+                [Value("-m", "The id to assign to the filesystem.", "fsid")]
             ),
             Reports.Verb(
                 session,
@@ -45,7 +46,7 @@ internal static class FsCommand
                 "retire",
                 "Drain a filesystem and then remove it.",
                 [FilesystemArgument],
-                [new Option<bool>("--dead") { Description = "Do not read from the filesystem, even if it is online." }]
+                [Flag("--dead", "Do not read from the filesystem, even if it is online.")]
             ),
             Reports.Verb(session, "fs", "rm", "Remove a filesystem whose status is `empty`.", [FilesystemArgument]),
             Reports.Verb(
@@ -96,7 +97,7 @@ internal static class FsCommand
     public static IEnumerable<Option> CompatibilityOptions() =>
         [
             new Option<int?>("-g") { Description = ArgumentTexts.NoEffect, HelpName = "depth" },
-            new Option<bool>("-b") { Description = "Print short names." },
+            Flag("-b", "Print short names."),
         ];
 
     private static Argument<string> FilesystemArgument => new("fsid|uuid|host:port/path");
@@ -114,8 +115,8 @@ internal static class FsCommand
             (new("--io") { Description = "Show I/O load and stream counts." }, FsTables.Kind.Io),
             (new("--fsck", "-F") { Description = "Show fsck error counts." }, FsTables.Kind.Fsck),
         };
-        var silent = new Option<bool>("-s") { Description = "Suppress output." };
-        var brief = new Option<bool>("-b") { Description = "Print host names without the domain." };
+        var silent = Flag("-s", "Suppress output.");
+        var brief = Flag("-b", "Print host names without the domain.");
         var match = new Argument<string[]>("match")
         {
             Arity = ArgumentArity.ZeroOrMore,

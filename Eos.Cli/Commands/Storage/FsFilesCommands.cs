@@ -11,8 +11,8 @@ internal static class FsFilesCommands
     public static Command Status(Session session)
     {
         var which = new Argument<string>("fsid|uuid|host:port/path");
-        var onlyRisk = new Option<bool>("-r") { Description = "Print only the risk analysis." };
-        var list = new Option<bool>("-l") { Description = "Also list the files at risk." };
+        var onlyRisk = Symbols.Flag("-r", "Print only the risk analysis.");
+        var list = Symbols.Flag("-l", "Also list the files at risk.");
         var command = new Command("status", "Show the status of a filesystem and the files at risk if it fails.")
         {
             which,

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.CommandLine;
 using Eos.Cli;
 using Eos.Kernel;
+using static Eos.Cli.Commands.Symbols;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
@@ -65,9 +66,9 @@ internal static class FsckCommand
 
     private static Command Report(Session session)
     {
-        var byFilesystem = new Option<bool>("-a") { Description = "Print one line per filesystem." };
-        var ids = new Option<bool>("-i") { Description = "Include file ids." };
-        var paths = new Option<bool>("-l") { Description = "Include file paths." };
+        var byFilesystem = Flag("-a", "Print one line per filesystem.");
+        var ids = Flag("-i", "Include file ids.");
+        var paths = Flag("-l", "Include file paths.");
         var only = new Option<string[]>("--error")
         {
             Description = "Report only these error categories.",
@@ -136,19 +137,13 @@ internal static class FsckCommand
             HelpName = "fxid",
             Required = true,
         };
-        var returns = new Option<bool>("--async") { Description = "Do not wait for the result." };
+        var returns = Flag("--async", "Do not wait for the result.");
         var command = new Command("repair", "Verify all replicas of a file and repair it to match its layout.")
         {
             fxid,
             returns,
-            new Option<string>("--fsid")
-            {
-                Description = "Accepted for compatibility with CERN EOS; all replicas are read.",
-            },
-            new Option<string>("--error")
-            {
-                Description = "Accepted for compatibility with CERN EOS; all categories are repaired.",
-            },
+            Value("--fsid", "Accepted for compatibility with CERN EOS; all replicas are read."),
+            Value("--error", "Accepted for compatibility with CERN EOS; all categories are repaired."),
         };
         command.SetAction(
             async (parsed, cancel) =>

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Eos.Api;
 using Eos.Cli.Render;
+using static Eos.Cli.Commands.Symbols;
 using static Eos.Cli.Render.ViewFields;
 
 namespace Eos.Cli.Commands;
@@ -80,9 +81,9 @@ internal static class GroupCommand
             Arity = ArgumentArity.ZeroOrMore,
             Description = "Filter by a substring of the name.",
         };
-        var io = new Option<bool>("--io", "--IO") { Description = "Show I/O load and stream counts." };
-        var filesystems = new Option<bool>("-l") { Description = "Also list the filesystems." };
-        var silent = new Option<bool>("-s") { Description = "Suppress output." };
+        var io = Flag("--io", "--IO", "Show I/O load and stream counts.");
+        var filesystems = Flag("-l", "Also list the filesystems.");
+        var silent = Flag("-s", "Suppress output.");
         var list = new Command("ls", "List groups.") { arguments, io, filesystems, silent };
         foreach (var option in FsCommand.CompatibilityOptions())
             list.Add(option);

@@ -29,14 +29,12 @@ internal static class InspectorCommand
         {
             Description = "The space whose prices are used to calculate costs.",
         };
-        var prints = new Option<bool>("--print", "-p")
-        {
-            Description = "List files that currently have too few or too many replicas.",
-        };
-        var exports = new Option<bool>("--export", "-e")
-        {
-            Description = "Write the list of --print to FileInspector.TIME.list in the current directory.",
-        };
+        var prints = Symbols.Flag("--print", "-p", "List files that currently have too few or too many replicas.");
+        var exports = Symbols.Flag(
+            "--export",
+            "-e",
+            "Write the list of --print to FileInspector.TIME.list in the current directory."
+        );
         var flags = Array.ConvertAll(Flags, flag => new Option<bool>($"--{flag.Name}", $"-{flag.Letter}")
         {
             Description = flag.About,

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Eos.Api;
 using Eos.Cli.Render;
+using static Eos.Cli.Commands.Symbols;
 using static Eos.Cli.Render.ViewFields;
 
 namespace Eos.Cli.Commands;
@@ -49,14 +50,7 @@ internal static class NodeCommand
                 "node",
                 "token",
                 "Print a join token for one new node.",
-                flags:
-                [
-                    new Option<string>("--host")
-                    {
-                        Description = "Join through any node that has this DNS name.",
-                        HelpName = "name",
-                    },
-                ]
+                flags: [Value("--host", "Join through any node that has this DNS name.", "name")]
             ),
             Reports.Verb(
                 session,
@@ -170,12 +164,12 @@ internal static class NodeCommand
             Arity = ArgumentArity.ZeroOrMore,
             Description = "Filter by a substring of host:port.",
         };
-        var io = new Option<bool>("--io") { Description = "Show I/O load and stream counts." };
-        var filesystems = new Option<bool>("-l") { Description = "Also list the filesystems." };
-        var silent = new Option<bool>("-s") { Description = "Suppress output." };
-        var brief = new Option<bool>("-b") { Description = "Print host names without the domain." };
-        var system = new Option<bool>("--sys") { Description = "Show process and host statistics." };
-        var faults = new Option<bool>("--fsck") { Description = "Show fsck error counts." };
+        var io = Flag("--io", "Show I/O load and stream counts.");
+        var filesystems = Flag("-l", "Also list the filesystems.");
+        var silent = Flag("-s", "Suppress output.");
+        var brief = Flag("-b", "Print host names without the domain.");
+        var system = Flag("--sys", "Show process and host statistics.");
+        var faults = Flag("--fsck", "Show fsck error counts.");
         var list = new Command("ls", "List nodes.") { arguments, io, system, faults, filesystems, silent, brief };
         Printing.SetAction(list, session, async (parsed, form, cancel) =>
         {

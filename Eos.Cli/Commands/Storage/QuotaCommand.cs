@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Eos.Cli.Render;
+using static Eos.Cli.Commands.Symbols;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
@@ -101,12 +102,7 @@ internal static class QuotaCommand
                 "recompute_tree_size",
                 "Recompute the size of a directory tree.",
                 [new Argument<string>("path")],
-                [
-                    new Option<string>("--depth")
-                    {
-                        Description = "The maximum depth below the path (default: unlimited).",
-                    },
-                ]
+                [Value("--depth", "The maximum depth below the path (default: unlimited).")]
             ),
             Reports.Verb(
                 session,
@@ -167,10 +163,7 @@ internal static class QuotaCommand
     private static Command RemoveNode(Session session)
     {
         var (path, last) = (Path(), LastPath());
-        var sure = new Option<bool>("--really-want")
-        {
-            Description = "Do not ask for confirmation. Required without a terminal.",
-        };
+        var sure = Flag("--really-want", "Do not ask for confirmation. Required without a terminal.");
         var command = new Command(
             "rmnode",
             "Remove a quota node. Its usage is then charged to the enclosing quota node."
@@ -269,9 +262,4 @@ internal static class QuotaCommand
 
     private static Option<string> Group() =>
         Value("-g", "A group name or gid. Group 99 is the project quota, which all users share.", "group");
-
-    private static Option<string> Value(string name, string description, string value) =>
-        new(name) { Description = description, HelpName = value };
-
-    private static Option<bool> Flag(string name, string description) => new(name) { Description = description };
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Eos.Api;
 using Eos.Cli.Render;
+using static Eos.Cli.Commands.Symbols;
 using static Eos.Cli.Render.ViewFields;
 
 namespace Eos.Cli.Commands;
@@ -105,15 +106,15 @@ internal static class SpaceCommand
                 "Reload cached state on all nodes. Without options, everything is reloaded.",
                 [Name],
                 [
-                    new Option<bool>("--ns") { Description = "Reload directories." },
-                    new Option<bool>("--nsfilesystemview") { Description = "Same as --ns." },
-                    new Option<bool>("--nsfilemap") { Description = "Same as --ns." },
-                    new Option<bool>("--nsdirectorymap") { Description = "Same as --ns." },
-                    new Option<bool>("--mapping") { Description = "Reload the system users and groups." },
-                    new Option<bool>("--egroup") { Description = "Not supported." },
-                    new Option<bool>("--drain") { Description = "Not supported." },
-                    new Option<bool>("--scheduledrain") { Description = "Not supported." },
-                    new Option<bool>("--schedulebalance") { Description = "Not supported." },
+                    Flag("--ns", "Reload directories."),
+                    Flag("--nsfilesystemview", "Same as --ns."),
+                    Flag("--nsfilemap", "Same as --ns."),
+                    Flag("--nsdirectorymap", "Same as --ns."),
+                    Flag("--mapping", "Reload the system users and groups."),
+                    Flag("--egroup", "Not supported."),
+                    Flag("--drain", "Not supported."),
+                    Flag("--scheduledrain", "Not supported."),
+                    Flag("--schedulebalance", "Not supported."),
                 ]
             ),
             InspectorCommand.Build(session),
@@ -140,7 +141,7 @@ internal static class SpaceCommand
             description,
             [new Argument<string[]>("arguments") { Arity = ArgumentArity.ZeroOrMore, Description = args }],
             [
-                new Option<bool>("--detail") { Description = "Print one line per group or filesystem." },
+                Flag("--detail", "Print one line per group or filesystem."),
                 new Option<bool>("--all", "--failed") { Description = ArgumentTexts.NoEffect },
             ]
         );
@@ -215,9 +216,9 @@ internal static class SpaceCommand
             Arity = ArgumentArity.ZeroOrMore,
             Description = "Filter by a substring of the name.",
         };
-        var io = new Option<bool>("--io") { Description = "Show I/O load and stream counts." };
-        var filesystems = new Option<bool>("-l") { Description = "Also list the filesystems." };
-        var silent = new Option<bool>("-s") { Description = "Suppress output." };
+        var io = Flag("--io", "Show I/O load and stream counts.");
+        var filesystems = Flag("-l", "Also list the filesystems.");
+        var silent = Flag("-s", "Suppress output.");
         var list = new Command("ls", "List spaces.") { arguments, io, filesystems, silent };
         foreach (var option in FsCommand.CompatibilityOptions())
             list.Add(option);
