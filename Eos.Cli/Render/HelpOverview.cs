@@ -57,7 +57,7 @@ internal static class HelpOverview
         foreach (var option in root.Options.Where(one => !one.Hidden))
         {
             var aliases = string.Join(", ", option.Aliases.Append(option.Name).Distinct());
-            output.WriteLine($"  {aliases + CommandReference.ValueOf(option), -30} {option.Description}");
+            output.WriteLine($"  {aliases + UsageText.ValueOf(option), -30} {option.Description}");
         }
     }
 }

@@ -40,7 +40,7 @@ internal static class CommandSyntaxErrors
             return DescribeUnmatched(arg, result, verb);
         if (result.Command.Action is null)
             return $"{verb} requires a subcommand: {SubcommandNames(result.Command)}";
-        return $"usage: {CommandReference.Usage(result.Command, verb)}";
+        return $"usage: {UsageText.Usage(result.Command, verb)}";
     }
 
     /// <summary>Reports a mistyped command, which the parser skips, so that its other errors would mislead.</summary>
@@ -62,7 +62,7 @@ internal static class CommandSyntaxErrors
             return $"unknown command '{arg}'; run 'eos help' for a list of commands";
         return result.Command.Subcommands.Count > 0 && result.Command.Action is null
             ? $"{verb} has no command '{arg}'; use one of {SubcommandNames(result.Command)}"
-            : $"{verb}: unexpected argument '{arg}'; usage: {CommandReference.Usage(result.Command, verb)}";
+            : $"{verb}: unexpected argument '{arg}'; usage: {UsageText.Usage(result.Command, verb)}";
     }
 
     private static string? DescribeSymbolError(SymbolResult? symbol, string verb) =>

@@ -36,7 +36,7 @@ internal static class ManPage
     private static IEnumerable<string> Describe(Command command, string name) =>
         [
             ".TP",
-            Bold(command.Action is null ? name : CommandReference.Usage(command, name)),
+            Bold(command.Action is null ? name : UsageText.Usage(command, name)),
             Escape(command.Description ?? ""),
             ".RS",
             .. Options(command),
@@ -53,7 +53,7 @@ internal static class ManPage
                         ".TP",
                         Bold(
                             string.Join(", ", option.Aliases.Prepend(option.Name).Distinct())
-                                + CommandReference.ValueOf(option)
+                                + UsageText.ValueOf(option)
                         ),
                         Escape(option.Description ?? ""),
                     ]

@@ -1,6 +1,5 @@
 using Eos.Cli;
 using Eos.Cli.Commands;
-using Eos.Cli.Render;
 using Eos.Cli.Shell;
 using Eos.Tests.Support;
 

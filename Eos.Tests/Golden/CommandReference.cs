@@ -1,8 +1,8 @@
 using System.CommandLine;
-using System.CommandLine.Help;
 using System.Text;
+using static Eos.Cli.Render.UsageText;
 
-namespace Eos.Cli.Render;
+namespace Eos.Tests.Golden;
 
 /// <summary>Generates the Markdown command reference (docs/reference/cli.md) from the command definitions.</summary>
 internal static class CommandReference
@@ -89,9 +89,6 @@ internal static class CommandReference
     private static IEnumerable<Argument> ArgumentsOf(Command command) =>
         command.Arguments.Where(a => !a.Hidden && a.Description is { Length: > 0 });
 
-    private static List<Option> OptionsOf(Command command) =>
-        [.. command.Options.Where(o => !o.Hidden && o is not HelpOption)];
-
     /// <summary>Checks for <c>-m</c> or <c>-j</c> with the same names and meaning as before a command.</summary>
     private static bool IsOutputFormat(Option option, Command root) =>
         option.Name is "-m" or "-j"
@@ -114,33 +111,6 @@ internal static class CommandReference
     {
         var lines = string.Concat(items.Select(item => $"- {item}\n"));
         return lines.Length == 0 ? "" : $"{lines}\n";
-    }
-
-    /// <summary>Returns the usage line of a command that is invoked as <paramref name="name"/>.</summary>
-    public static string Usage(Command command, string name) => Usage(command, name, OptionsOf(command));
-
-    private static string Usage(Command command, string name, List<Option> options) =>
-        string.Join(
-            ' ',
-            [
-                name,
-                .. options.Any(o => !o.Required) ? ["[options]"] : Array.Empty<string>(),
-                .. options.Where(o => o.Required).Select(o => o.Name + ValueOf(o)),
-                .. command.Arguments.Where(a => !a.Hidden).Select(Usage),
-            ]
-        );
-
-    /// <summary>Returns the value placeholder of an option, or an empty string for a flag.</summary>
-    public static string ValueOf(Option option) =>
-        option.Arity.MaximumNumberOfValues == 0 || option.ValueType == typeof(bool)
-            ? ""
-            : $" <{option.HelpName ?? "value"}>";
-
-    /// <summary>Formats an argument for a usage line.</summary>
-    private static string Usage(Argument argument)
-    {
-        var name = argument.Arity.MaximumNumberOfValues > 1 ? $"<{argument.Name}>…" : $"<{argument.Name}>";
-        return argument.Arity.MinimumNumberOfValues == 0 ? $"[{name}]" : name;
     }
 
     /// <summary>Escapes angle brackets and asterisks for Markdown.</summary>
