@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Reflection;
 using System.Reflection.Emit;
 using System.Text.RegularExpressions;
@@ -8,10 +9,15 @@ namespace Eos.Tests.Architecture;
 internal sealed record SourceMethod(Type Type, string Name)
 {
     private static readonly Regex Generated = new("^<+([^<>]+)>");
+    private static readonly ConcurrentDictionary<MethodBase, SourceMethod> Known = [];
 
     public bool IsConstructor => Name == ConstructorInfo.ConstructorName;
 
-    public static SourceMethod Of(MethodBase method)
+    public static SourceMethod Of(MethodBase method) => Known.GetOrAdd(method, Find);
+
+    public override string ToString() => $"{Type.Name}.{Name}";
+
+    private static SourceMethod Find(MethodBase method)
     {
         var type = method.DeclaringType!;
         var name = Generated.Match(method.Name);
@@ -22,8 +28,6 @@ internal sealed record SourceMethod(Type Type, string Name)
             name.Success ? name.Groups[1].Value : method.Name
         );
     }
-
-    public override string ToString() => $"{Type.Name}.{Name}";
 }
 
 /// <summary>The calls between the methods of compiled assemblies, read from their IL.</summary>
@@ -40,6 +44,9 @@ internal sealed class CallGraph
         .GetFields()
         .Select(field => (OpCode)field.GetValue(null)!)
         .ToDictionary(code => code.Value, code => code.OperandType);
+
+    /// <summary>Several tests read the same assemblies, and resolving a call is slow.</summary>
+    private static readonly ConcurrentDictionary<MethodBase, (MethodBase, bool)[]> KnownCalls = [];
 
     private readonly ILookup<SourceMethod, SourceMethod> _callees;
     private readonly ILookup<SourceMethod, SourceMethod> _callers;
@@ -66,7 +73,10 @@ internal sealed class CallGraph
         method.Type.GetInterfaces().Append(method.Type).SelectMany(type => _callers[method with { Type = type }]);
 
     /// <summary>Lists the methods that a method calls or makes delegates of, in order.</summary>
-    public static IEnumerable<(MethodBase Method, bool IsDelegate)> CallsIn(MethodBase method)
+    public static IEnumerable<(MethodBase Method, bool IsDelegate)> CallsIn(MethodBase method) =>
+        KnownCalls.GetOrAdd(method, _ => [.. ReadCalls(method)]);
+
+    private static IEnumerable<(MethodBase Method, bool IsDelegate)> ReadCalls(MethodBase method)
     {
         var il = method.GetMethodBody()?.GetILAsByteArray() ?? [];
         var typeArguments = method.DeclaringType!.GetGenericArguments();

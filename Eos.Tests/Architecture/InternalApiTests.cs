@@ -6,23 +6,13 @@ namespace Eos.Tests.Architecture;
 /// <summary>Finds the code that any upgrade of a library may break.</summary>
 public sealed class InternalApiTests
 {
-    private static readonly string[] Assemblies =
-    [
-        "Eos.Actors",
-        "Eos.Hosting",
-        "Eos.Host",
-        "Eos.Mount",
-        "eos-cli",
-        "eos",
-    ];
-
     /// <summary>Matches access by name, which the compiler cannot check.</summary>
     private static readonly Regex ByName = new(@"""Akka\.[A-Z]|""/system/|\bUnsafeAccessor\b");
 
     [Fact]
     public void The_architecture_page_lists_every_class_that_uses_the_internals_of_a_library()
     {
-        var graph = new CallGraph([.. Assemblies.Select(Assembly.Load)]);
+        var graph = OperationStructureTests.Graph;
         var internals = graph.Calls.Select(call => call.Callee).Distinct().Where(IsInternal).ToHashSet();
         var byCall = graph
             .Calls.Where(call => internals.Contains(call.Callee))

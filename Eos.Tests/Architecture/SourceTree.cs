@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
 
 namespace Eos.Tests.Architecture;
@@ -17,17 +18,11 @@ internal static class SourceTree
         "Eos.Program",
     ];
 
+    private static readonly ConcurrentDictionary<string, (string Path, string Text)[]> Folders = [];
+
     /// <summary>Returns every C# file of the projects, with its path relative to the repository root.</summary>
     public static IEnumerable<(string Path, string Text)> Of(params string[] projects) =>
-        from project in projects
-        from file in Directory.EnumerateFiles(
-            System.IO.Path.Combine(Root, project),
-            "*.cs",
-            SearchOption.AllDirectories
-        )
-        let path = System.IO.Path.GetRelativePath(Root, file)
-        where !path.Contains("/bin/") && !path.Contains("/obj/")
-        select (path, File.ReadAllText(file));
+        projects.SelectMany(project => Folders.GetOrAdd(project, folder => [.. Read(folder)]));
 
     /// <summary>Returns the matching lines as "path:line: text", ignoring comments.</summary>
     public static IEnumerable<string> Lines(Regex pattern, params string[] projects) =>
@@ -35,6 +30,12 @@ internal static class SourceTree
         from line in file.Text.Split('\n').Select((text, index) => (Text: Code(text), Number: index + 1))
         where pattern.IsMatch(line.Text)
         select $"{file.Path}:{line.Number}: {line.Text.Trim()}";
+
+    private static IEnumerable<(string Path, string Text)> Read(string folder) =>
+        from file in Directory.EnumerateFiles(System.IO.Path.Combine(Root, folder), "*.cs", SearchOption.AllDirectories)
+        let path = System.IO.Path.GetRelativePath(Root, file)
+        where !path.Contains("/bin/") && !path.Contains("/obj/")
+        select (path, File.ReadAllText(file));
 
     private static string Code(string line)
     {

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text.RegularExpressions;
 
 namespace Eos.Tests.Architecture;
@@ -47,10 +48,17 @@ public sealed class TurnTests
                 .Order(StringComparer.Ordinal),
         ];
 
-    private static IEnumerable<(string Path, string Call)> CallsOf(List<string> methods, string[] folders) =>
-        from file in SourceTree.Of(folders)
-        let text = Regex.Replace(file.Text, @"\n *\.", ".")
-        from method in methods
-        where text.Contains($"{method}(", StringComparison.OrdinalIgnoreCase)
-        select (file.Path, method);
+    private static IEnumerable<(string Path, string Call)> CallsOf(List<string> methods, string[] folders)
+    {
+        var anyCall = SearchValues.Create(
+            [.. methods.Select(method => $"{method}(")],
+            StringComparison.OrdinalIgnoreCase
+        );
+        return from file in SourceTree.Of(folders)
+            let text = Regex.Replace(file.Text, @"\n *\.", ".")
+            where text.AsSpan().ContainsAny(anyCall)
+            from method in methods
+            where text.Contains($"{method}(", StringComparison.OrdinalIgnoreCase)
+            select (file.Path, method);
+    }
 }

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -13,6 +14,11 @@ public sealed partial class VocabularyTests
         StringComparer.OrdinalIgnoreCase
     );
 
+    private static readonly SearchValues<string> AnyBanned = SearchValues.Create(
+        [.. Banned],
+        StringComparison.OrdinalIgnoreCase
+    );
+
     /// <summary>
     /// The list contains released public names, their implementations, a field that Hyperion serializes by name, and
     /// the shell's cursor movements. Add a line only for a term in its everyday sense.
@@ -22,7 +28,7 @@ public sealed partial class VocabularyTests
     {
         var found = SourceTree
             .Of([.. SourceTree.Product, "Eos.Benchmarks", "Eos.Tests"])
-            .Where(file => Banned.Any(term => file.Text.Contains(term, StringComparison.OrdinalIgnoreCase)))
+            .Where(file => file.Text.AsSpan().ContainsAny(AnyBanned))
             .SelectMany(file => BannedNames(file.Text).Select(name => $"{Path.GetFileName(file.Path)} {name}"))
             .ToHashSet();
         found.SymmetricExceptWith(File.ReadLines(Path.Combine(SourceTree.Root, "Eos.Tests/Golden/older-names.txt")));
@@ -41,7 +47,7 @@ public sealed partial class VocabularyTests
     private static IEnumerable<string> BannedNames(string source) =>
         from token in CSharpSyntaxTree.ParseText(source).GetRoot().DescendantTokens()
         where token.IsKind(SyntaxKind.IdentifierToken) && token.Parent is not SimpleNameSyntax
-        where !IsTestSentence(token)
+        where token.Text.AsSpan().ContainsAny(AnyBanned) && !IsTestSentence(token)
         where NamePart().Matches(token.Text).Any(part => Banned.Contains(part.Value.TrimEnd('s')))
         select token.Text;
 

@@ -10,7 +10,7 @@ namespace Eos.Tests.Support;
 /// </summary>
 public sealed class TestOrder : ITestCollectionOrderer
 {
-    private static readonly string[] Layers = ["Cluster", "Simulation", "Unit", "Properties"];
+    private static readonly string[] Layers = ["Cluster", "Simulation", "Unit", "Golden", "Architecture"];
 
     public IEnumerable<ITestCollection> OrderTestCollections(IEnumerable<ITestCollection> testCollections) =>
         testCollections.OrderBy(RankOf).ThenByDescending(collection => collection.DisplayName, StringComparer.Ordinal);

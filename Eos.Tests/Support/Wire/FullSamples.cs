@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Eos.Wire;
 
 namespace Eos.Tests.Support;
 
@@ -107,11 +108,16 @@ internal sealed class FullSamples(IReadOnlyList<Codec> codecs)
             return Build(type, factory, options with { HasGaps = false });
 
         var value = RuntimeHelpers.GetUninitializedObject(type);
-        foreach (var member in DataMember.Of(type).Where(member => !member.IsNullable || !options.IsEmpty(depth)))
+        foreach (var member in DataMember.Of(type).Where(member => !member.IsNullable || !StaysNull(member)))
             member.Field!.SetValue(value, Create(member.Type, options, depth + 1));
         if (options.RepeatsValues)
             RepeatValues(value);
         return value;
+
+        // A member that no codec stores may refer back to its owner's type, which multiplies the size of a sample.
+        bool StaysNull(DataMember member) =>
+            Array.Exists(member.Attributes, one => one is NotEncodedAttribute { Codec: null })
+            || options.IsEmpty(depth);
     }
 
     private object? Build(Type type, MethodBase factory, Options options)
