@@ -90,8 +90,9 @@ internal sealed class FieldEncoder(Field field)
     private FieldCode EncodeInteger(ITypeSymbol type, int n, string value)
     {
         var cast = $"({type.FullName()})";
+        var unsigned = type.TypeKind == TypeKind.Enum ? "(ulong)" : "(uint)";
         if (field.Is32Bit || type.SpecialType == SpecialType.System_UInt32)
-            return new(n, $"w.UInt({n}, (uint){value})", $"{cast}r.UInt32({n})");
+            return new(n, $"w.UInt({n}, {unsigned}{value})", $"{cast}r.UInt32({n})");
         if (!(field.Signed ?? type.SpecialType == SpecialType.System_Int64))
             return new(n, $"w.UInt({n}, (ulong){value})", $"{cast}r.UInt({n})");
 

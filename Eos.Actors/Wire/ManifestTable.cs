@@ -20,3 +20,9 @@ public sealed class ManifestTable(IEnumerable<Manifest> rows)
     /// <summary>Returns the manifest with the given name, or null.</summary>
     public Manifest? Named(string name) => _byName.GetValueOrDefault(name);
 }
+
+internal static class ManifestLists
+{
+    public static IEnumerable<Manifest> Without(this IEnumerable<Manifest> all, IEnumerable<Manifest> others) =>
+        all.ExceptBy(others.Select(other => other.Type), one => one.Type);
+}

@@ -14,7 +14,6 @@ public static class ClientMessages
         .. GatewayEntryWire.Manifests,
         .. FeedProtocol.Manifests,
         .. HandleProtocol.Manifests,
-        Gateway.GatewayProtocol.OpenUpdate.Manifest,
         .. HoldProtocol.Manifests,
         .. KeyProtocol.Manifests,
         .. LeaseProtocol.Manifests,

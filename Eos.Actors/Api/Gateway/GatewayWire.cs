@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Eos.Gateway;
 using Eos.Wire;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -10,57 +11,14 @@ public static class GatewayWire
 {
     internal static readonly Shape<string> LineCodec = new("line", (v, w) => w.Text(1, v), r => r.Text(1));
 
-    public static IEnumerable<Manifest> Manifests => [.. Requests, .. Replies];
-
-    private static IEnumerable<Manifest> Requests =>
-        [
-            MakeDirectory.Manifest,
-            RemoveFile.Manifest,
-            RemoveDirectory.Manifest,
-            Rename.Manifest,
-            OpenWrite.Manifest,
-            AdjustReplicas.Manifest,
-            VerifyReplicas.Manifest,
-            CopyReplica.Manifest,
-            ChangeLayout.Manifest,
-            ConvertFile.Manifest,
-            DropReplica.Manifest,
-            OpenRead.Manifest,
-            List.Manifest,
-            Stat.Manifest,
-            Inform.Manifest,
-            ListFilesystems.Manifest,
-            ListNodes.Manifest,
-            ListGroups.Manifest,
-            ListSpaces.Manifest,
-            AskStatistics.Manifest,
-            MoveMaster.Manifest,
-            SetMasterFailover.Manifest,
-            ClearMasterLog.Manifest,
-            ReadMasterLog.Manifest,
-            AskVersion.Manifest,
-        ];
-
-    private static IEnumerable<Manifest> Replies =>
-        [
-            Done.Manifest,
-            Refused.Manifest,
-            Unknown.Manifest,
-            Arranged.Manifest,
-            Redirect.Manifest,
-            Listing.Manifest,
-            Status.Manifest,
-            FileInformation.Manifest,
-            DirectoryInformation.Manifest,
-            Filesystems.Manifest,
-            Nodes.Manifest,
-            Groups.Manifest,
-            Spaces.Manifest,
-            Statistics.Manifest,
-            MasterMoved.Manifest,
-            MasterLog.Manifest,
-            InstanceVersion.Manifest,
-        ];
+    /// <summary>The messages of <see cref="GatewayProtocol"/> that no other list has.</summary>
+    public static IEnumerable<Manifest> Manifests =>
+        GatewayProtocol.Manifests.Without([
+            .. AdminWire.Manifests,
+            .. GatewayEntryWire.Manifests,
+            .. GatewayOwnershipWire.Manifests,
+            .. TreeManifests,
+        ]);
 
     public static IEnumerable<Manifest> TreeManifests =>
         [

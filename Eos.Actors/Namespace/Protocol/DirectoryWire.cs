@@ -11,36 +11,16 @@ namespace Eos.Namespace;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class DirectoryWire
 {
-    public static IEnumerable<Manifest> Manifests =>
-        [
-            // Commands.
-            Begin.Manifest,
-            MakeChild.Manifest,
-            RemoveChild.Manifest,
-            Seal.Manifest,
-            Bury.Manifest,
-            OpenFile.Manifest,
-            RenewOpen.Manifest,
-            RemoveFile.Manifest,
-            Rename.Manifest,
-            DropReplica.Manifest,
-            AskRemoved.Manifest,
-            // Queries.
-            Lookup.Manifest,
-            Condense.Manifest,
-            Peek.Manifest,
-            ReadPage.Manifest,
-            // Replies.
-            Done.Manifest,
-            Refused.Manifest,
-            Unknown.Manifest,
-            Unborn.Manifest,
-            Gone.Manifest,
-            ChildMade.Manifest,
-            FileOpened.Manifest,
-            OpenNeeded.Manifest,
-            RemovalDecided.Manifest,
-            Found.Manifest,
-            Page.Manifest,
-        ];
+    public static IEnumerable<Manifest> Manifests => Remaining.Where(one => !one.Type.IsAssignableTo(typeof(IEvent)));
+
+    /// <summary>The messages and events of <see cref="DirectoryProtocol"/> that no other list has.</summary>
+    internal static IEnumerable<Manifest> Remaining =>
+        DirectoryProtocol.Manifests.Without([
+            .. DetachedWire.Manifests,
+            .. EntryWire.Manifests,
+            .. GhostWire.Manifests,
+            .. HandoverWire.Manifests,
+            .. MoveWire.Manifests,
+            .. OwnershipWire.Manifests,
+        ]);
 }

@@ -52,22 +52,7 @@ public static class DirectoryStore
 
     public static IEnumerable<Manifest> Manifests =>
         [
-            Begun.Manifest,
-            ChildAdded.Manifest,
-            ChildRemoved.Manifest,
-            Sealed.Manifest,
-            Unsealed.Manifest,
-            Buried.Manifest,
-            RemovalAborted.Manifest,
-            OpenStored.Manifest,
-            FileCommitted.Manifest,
-            OpenRenewed.Manifest,
-            OpensEnded.Manifest,
-            FileRemoved.Manifest,
-            EntryRenamed.Manifest,
-            ReplicaAttached.Manifest,
-            ReplicaDetached.Manifest,
-            ReplicasForgotten.Manifest,
+            .. DirectoryWire.Remaining.Where(one => one.Type.IsAssignableTo(typeof(IEvent))),
             NameVacated.Manifest,
             Manifest.Create<DirectoryState>("dir.snapshot", WriteState, ReadState),
         ];
