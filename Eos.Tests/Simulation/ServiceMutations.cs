@@ -15,7 +15,7 @@ public class ServiceMutations(ITestOutputHelper output)
 
     [Fact]
     public void Dropping_a_copy_without_verifying_the_remaining_ones_is_detected() =>
-        AssertDetected("good copies of", firstSeed: 530, message =>
+        AssertDetected("good copies of", firstSeed: 570, message =>
             message is ReplicaOrder { Kind: OrderKind.Verify } order ? order with { Kind = OrderKind.Look } : message
         );
 

@@ -246,13 +246,15 @@ internal sealed record FileChange(int At, ReadOnlyMemory<byte>? Bytes)
 {
     public static byte[] Apply(byte[] before, IEnumerable<FileChange> changes)
     {
-        var file = before.ToArray();
+        var file = new MemoryStream();
+        file.Write(before);
         foreach (var (at, bytes) in changes)
         {
-            Array.Resize(ref file, bytes is { } some ? Math.Max(file.Length, at + some.Length) : at);
-            bytes?.CopyTo(file.AsMemory(at));
+            file.SetLength(bytes is { } some ? Math.Max(file.Length, at + some.Length) : at);
+            file.Position = at;
+            file.Write(bytes.GetValueOrDefault().Span);
         }
-        return file;
+        return file.ToArray();
     }
 
     public override string ToString() => Bytes is { } bytes ? $"writes {bytes.Length} at {At}" : $"cuts at {At}";
