@@ -2,7 +2,7 @@ using Microsoft.CodeAnalysis;
 
 namespace Eos.Generators;
 
-/// <summary>A constructor parameter or settable property of a record.</summary>
+/// <summary>A record's constructor parameter, or a property that can be set or has a field number.</summary>
 internal sealed record DataMember(IPropertySymbol Property, IParameterSymbol? Parameter)
 {
     public string Name => Property.Name;
@@ -24,7 +24,7 @@ internal static class Symbols
     public static ITypeSymbol? ArgumentOf(this ITypeSymbol type, string generic) =>
         type is INamedTypeSymbol { Arity: 1 } named && named.Name == generic ? named.TypeArguments[0] : null;
 
-    /// <summary>Returns a record's positional members, and then the other properties that can be set.</summary>
+    /// <summary>Returns a record's positional members, and then the others.</summary>
     public static List<DataMember> DataMembers(this ITypeSymbol type)
     {
         List<IPropertySymbol> properties = [];
@@ -39,11 +39,12 @@ internal static class Symbols
         var positional =
             from parameter in primary?.Parameters ?? []
             select new DataMember(properties.First(property => property.Name == parameter.Name), parameter);
-        var settable =
+        var others =
             from property in properties
-            where property.SetMethod is not null && !names.Contains(property.Name)
+            where !names.Contains(property.Name)
+            where property.SetMethod is not null || property.FindAttribute("Field") is not null
             select new DataMember(property, null);
-        return [.. positional, .. settable];
+        return [.. positional, .. others];
     }
 
     /// <summary>Returns the expression that creates a record from one expression for each member.</summary>
@@ -51,7 +52,12 @@ internal static class Symbols
     {
         var byIsPositional = values.ToLookup(one => one.Member.Parameter is not null);
         var arguments = string.Join(", ", byIsPositional[true].Select(one => $"{one.Member.Name}: {one.Value}"));
-        var setters = string.Join(", ", byIsPositional[false].Select(one => $"{one.Member.Name} = {one.Value}"));
+        var setters = string.Join(
+            ", ",
+            byIsPositional[false]
+                .Where(one => !one.Member.Property.IsReadOnly)
+                .Select(one => $"{one.Member.Name} = {one.Value}")
+        );
         return $"new {type.FullName()}({arguments})" + (setters.Length == 0 ? "" : $" {{ {setters} }}");
     }
 }

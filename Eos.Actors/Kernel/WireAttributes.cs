@@ -21,7 +21,8 @@ internal sealed class MessageAttribute(string name) : Attribute
 
 /// <summary>
 /// Gives a member of a <c>[Wire]</c> or <c>[Message]</c> record its field number, which is never reused. On a property
-/// of an interface, it applies to every record that implements the property without a number of its own.
+/// of an interface, it applies to every record that implements the property without a number of its own. A computed
+/// property with a number is written, but not read.
 /// </summary>
 /// <param name="numbers">
 /// One number, or one for each member of the value, whose members are then fields of this record. A type with one
@@ -42,7 +43,7 @@ internal sealed class FieldAttribute(params int[] numbers) : Attribute
     /// <summary>Whether an integer has zigzag encoding. By default, only a <c>long</c> has.</summary>
     public bool Signed { get; init; }
 
-    /// <summary>Whether an <c>int</c> or enum is encoded as a <c>uint</c>, so that larger values are errors.</summary>
+    /// <summary>Whether an <c>int</c> or enum is read as a <c>uint</c>, so that larger values are errors.</summary>
     public bool Is32Bit { get; init; }
 
     /// <summary>

@@ -15,10 +15,7 @@ public sealed class UploadStructureTests
     [InlineData(typeof(Fst.Capability), "set_IsHeld", "UploadRedirect.Create")]
     [InlineData(typeof(Namespace.DirectoryProtocol.OpenFile), "set_IsSmall", "OpenWriteOperation.OpenAsync")]
     public void Only_the_plan_chooses_the_way(Type type, string method, string caller) =>
-        Assert.Equal(
-            [caller],
-            CallersOf(type, method).Where(name => !name.Contains("Wire.", StringComparison.Ordinal))
-        );
+        Assert.Equal([caller], CallersOf(type, method).Where(name => name != $"{type.Name}.ReadFields"));
 
     [Fact]
     public void The_plan_reads_nothing_but_its_arguments() =>

@@ -3,6 +3,7 @@ using Eos.Api;
 using Eos.Kernel;
 using Eos.Layouts;
 using Eos.Traffic;
+using Eos.Wire;
 
 namespace Eos.Fst;
 
@@ -29,80 +30,104 @@ public enum CapabilityOperation
 /// <param name="Directory">The directory that receives the commit.</param>
 /// <param name="Path">The path, used only in logs and listings.</param>
 /// <param name="Places">The filesystems of the file in chain order, starting with the head.</param>
-public sealed record Capability(
-    CapabilityOperation Operation,
-    OpenId Open,
-    FileId File,
-    DirectoryId Directory,
-    string Path,
-    ImmutableArray<ReplicaPlace> Places,
-    CapabilityContent Content,
-    CapabilityGrant Grant
+/// <remarks>Field 6 is reserved; it held the filesystems without their addresses.</remarks>
+[Wire("capability")]
+public sealed partial record Capability(
+    [Field(1)] CapabilityOperation Operation,
+    [Field(2)] OpenId Open,
+    [Field(3)] FileId File,
+    [Field(4)] DirectoryId Directory,
+    [Field(5)] string Path,
+    [Field(9)] ImmutableArray<ReplicaPlace> Places,
+    [Field(7)] CapabilityContent Content,
+    [Field(8)] CapabilityGrant Grant
 )
 {
     /// <summary>The max size of a file that takes the small-file path, in bytes.</summary>
     internal const int SmallBytes = Gateway.GatewayProtocol.SmallBytes;
 
+    private const int BackgroundField = 30;
+
+    [Field(10)]
     public CapabilityPace Pace { get; init; } = CapabilityPace.None;
 
     /// <summary>
     /// For a write, the modification time to set, or null for the upload time. For a read of an empty file, its
     /// modification time.
     /// </summary>
+    [Field(11)]
     public Instant? Modified { get; init; }
 
     /// <summary>For an update, the open that wrote the data being changed. Null if a whole file is written.</summary>
+    [Field(12)]
     public OpenId? Updates { get; init; }
 
     /// <summary>Whether the write stores the file's existing data in another layout.</summary>
+    [Field(14, After = 11)]
     public bool IsConversion { get; init; }
 
     /// <summary>For a conversion, the open that wrote the data being replaced.</summary>
+    [Field(18, After = 12)]
     internal OpenId? Converts { get; init; }
 
     /// <summary>Whether a read fails with ESTALE after an update, instead of returning the new data.</summary>
+    [Field(42)]
     internal bool IsExactVersion { get; init; }
 
     /// <summary>Whether the bearer may write the file but not read it.</summary>
+    [Field(15)]
     internal bool IsWriteOnly { get; init; }
 
     /// <summary>Whether the body lists files to copy locally at each location, one read capability per line.</summary>
+    [Field(31, After = BackgroundField)]
     internal bool IsJoin { get; init; }
 
     /// <summary>Whether the files of a join are parts that will be removed, whose data the result takes over.</summary>
+    [Field(50, After = 31)]
     internal bool LinksParts { get; init; }
 
     /// <summary>Whether the body lists read capabilities of files for the head to fetch and store.</summary>
+    [Field(40)]
     internal bool IsPull { get; init; }
 
     /// <summary>For a restore, the rebuilt stripe that the bearer sends; otherwise null.</summary>
+    [Field(41)]
     internal RebuiltStripe? Rebuilt { get; init; }
 
     /// <summary>Whether this is a transfer of the servers themselves, rather than a client's.</summary>
+    [Field(BackgroundField, After = 17)]
     internal bool IsBackground => IoClass != IoClass.Client;
 
     /// <summary>The class in which the disks schedule this transfer.</summary>
+    [Field(43, 44, As = nameof(IoClassField))]
     internal IoClass IoClass { get; init; }
 
     /// <summary>The max file size that the owner's quota allows, in bytes, or null if unlimited.</summary>
+    [Field(16)]
     internal ulong? Allowed { get; init; }
 
     /// <summary>The options of a client's write, which is reauthorized at each commit. Null for servers.</summary>
+    [Field(17)]
     internal HandleTerms? Handle { get; init; }
 
     /// <summary>The client that opened the file, or null for a server's own work.</summary>
+    [Field(24)]
     internal TransferClient? Client { get; init; }
 
     /// <inheritdoc cref="FstProtocol.CommitFile.Receipt"/>
+    [Field(32)]
     internal string Receipt { get; init; } = "";
 
     /// <summary>Whether the head sends this small upload to all other locations at once, at the end.</summary>
+    [Field(33)]
     internal bool IsSmall { get; init; }
 
     /// <summary>Whether the bearer sends to each replica and commits, while all locations hold their data.</summary>
+    [Field(80, After = 33)]
     internal bool IsHeld { get; init; }
 
     /// <summary>For a replica of an inline upload, the gateway's attempt; otherwise null.</summary>
+    [Field(81, After = 80)]
     internal OpId? Attempt { get; init; }
 
     /// <summary>Whether writes go to a draft, at any offset, instead of directly to the file's locations.</summary>
@@ -115,14 +140,17 @@ public sealed record Capability(
     public bool MayReturn => Operation == CapabilityOperation.Restore || IsConversion;
 
     /// <summary>The file's number of updates; see <see cref="ReplicaRecord.Generation"/>.</summary>
+    [Field(13)]
     public uint Generation { get; init; }
 
     /// <summary>
     /// The <see cref="Api.Content.Lineage"/> of the data that is read or written. An update with one can only append.
     /// </summary>
+    [Field(70, After = 13)]
     internal PreservedName? Lineage { get; init; }
 
     /// <summary>Set if a client reads from a snapshot. The content then describes what the snapshot shows.</summary>
+    [Field(71, After = 70)]
     internal SnapshotRead? Snapshot { get; init; }
 
     public ImmutableArray<FsId> Locations => [.. Places.Select(place => place.Fs)];
@@ -173,6 +201,22 @@ public sealed record Capability(
         && Generation == other.Generation;
 
     public override int GetHashCode() => HashCode.Combine(Operation, Open, File);
+
+    private static void IoClassField(FieldWriter w, int urgent, int background, IoClass value)
+    {
+        w.Flag(urgent, value == IoClass.UrgentRepair);
+        w.Flag(background, value == IoClass.Background);
+    }
+
+    /// <summary>Older nodes know only the field of <see cref="IsBackground"/>.</summary>
+    private static IoClass IoClassField(FieldReader r, int urgent, int background) =>
+        (r.Flag(BackgroundField), r.Flag(urgent), r.Flag(background)) switch
+        {
+            (false, _, _) => IoClass.Client,
+            (_, true, _) => IoClass.UrgentRepair,
+            (_, _, true) => IoClass.Background,
+            _ => IoClass.Repair,
+        };
 }
 
 /// <summary>Identifies a rebuilt stripe, and how its target filesystem becomes a location of the file.</summary>

@@ -49,7 +49,7 @@ public static class SignedCapability
         var signed =
             key.Id.ToString("x", CultureInfo.InvariantCulture)
             + "."
-            + Base64Url.EncodeToString(CapabilityWire.Codec.Encode(capability));
+            + Base64Url.EncodeToString(Capability.Codec.Encode(capability));
         return signed + "." + Mac(signed, key);
     }
 
@@ -95,9 +95,7 @@ public static class SignedCapability
             )
         )
             return Forged;
-        var capability = CapabilityWire.Codec.Decode(
-            Base64Url.DecodeFromChars(text.AsSpan(first + 1, last - first - 1))
-        );
+        var capability = Capability.Codec.Decode(Base64Url.DecodeFromChars(text.AsSpan(first + 1, last - first - 1)));
         return now < capability.Grant.Expires
             ? new CapabilityCheck(capability, null)
             : Refuse(Errno.KeyExpired, "the capability has expired");
@@ -113,7 +111,7 @@ public static class SignedCapability
         var last = text.LastIndexOf('.');
         if (first <= 0 || last <= first || !Base64Url.IsValid(text.AsSpan(first + 1, last - first - 1)))
             return null;
-        return CapabilityWire.Codec.Decode(Base64Url.DecodeFromChars(text.AsSpan(first + 1, last - first - 1)));
+        return Capability.Codec.Decode(Base64Url.DecodeFromChars(text.AsSpan(first + 1, last - first - 1)));
     }
 
     private static string Mac(string signed, CapabilityKey key) =>

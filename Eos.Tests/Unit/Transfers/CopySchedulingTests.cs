@@ -35,7 +35,7 @@ public sealed class CopySchedulingTests
         Assert.All(Enum.GetValues<IoClass>(), kind =>
             Assert.Equal(
                 kind,
-                CapabilityWire.Codec.Decode(CapabilityWire.Codec.Encode(JobOf(1, kind).Grant.Capability)).IoClass
+                Capability.Codec.Decode(Capability.Codec.Encode(JobOf(1, kind).Grant.Capability)).IoClass
             )
         );
 
