@@ -51,7 +51,7 @@ public readonly record struct TokenCheck(EosToken? Token, Refusal? Refusal);
 /// EINVAL (malformed), EPERM (bad signature), EACCES (wrong generation or tokens disabled) and EKEYEXPIRED.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public static class SignedToken
+public static partial class SignedToken
 {
     public const string Prefix = "zteos64:";
     private const int MaxTextLength = 16 * 1024;
@@ -96,22 +96,15 @@ public static class SignedToken
         }
     );
 
-    private static readonly Shape<(ReadOnlyMemory<byte> Body, ReadOnlyMemory<byte> Mac)> EnvelopeCodec = new(
-        "signed-token",
-        (v, w) =>
-        {
-            w.Bytes(1, v.Body.Span);
-            w.Bytes(2, v.Mac.Span);
-        },
-        r => (r.Bytes(1), r.Bytes(2))
-    );
+    [Wire("signed-token")]
+    private sealed partial record Envelope([Field(1)] ReadOnlyMemory<byte> Body, [Field(2)] ReadOnlyMemory<byte> Mac);
 
     public static bool IsToken(string text) => text.StartsWith(Prefix, StringComparison.Ordinal);
 
     public static string Sign(EosToken token, ReadOnlySpan<byte> key)
     {
         var body = BodyCodec.Encode(token);
-        var whole = EnvelopeCodec.Encode((body, Hmac.Sha256(key, body)));
+        var whole = Envelope.Codec.Encode(new(body, Hmac.Sha256(key, body)));
         using var packed = new MemoryStream();
         using (var zip = new ZLibStream(packed, CompressionLevel.SmallestSize, leaveOpen: true))
             zip.Write(whole);
@@ -173,7 +166,7 @@ public static class SignedToken
             var length = zip.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
             if (length > MaxBytes)
                 return null;
-            var (body, mac) = EnvelopeCodec.Decode(bytes.AsMemory(0, length));
+            var (body, mac) = Envelope.Codec.Decode(bytes.AsMemory(0, length));
             return (body, mac, BodyCodec.Decode(body));
         }
         catch (InvalidDataException)

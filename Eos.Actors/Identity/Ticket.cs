@@ -4,7 +4,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Eos.Fst;
 using Eos.Kernel;
-using Eos.Wire;
 
 namespace Eos.Identity;
 
@@ -51,7 +50,7 @@ public sealed class TicketSigner(Func<byte[]> key, TimeSpan life, IClock clock)
 /// with EINVAL if a ticket is malformed, EPERM if its signature is wrong, or EKEYEXPIRED.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public static class SignedTicket
+public static partial class SignedTicket
 {
     /// <summary>Clients recognize this text, and retry with a new ticket.</summary>
     internal const string Expired = "the ticket has expired";
@@ -61,15 +60,8 @@ public static class SignedTicket
     /// <summary>Caches the derived keys, because every request with a ticket needs one.</summary>
     private static readonly System.Runtime.CompilerServices.ConditionalWeakTable<CapabilityKey, byte[]> Secrets = [];
 
-    private static readonly Shape<(ReadOnlyMemory<byte> Body, ReadOnlyMemory<byte> Mac)> EnvelopeCodec = new(
-        "signed-ticket",
-        (v, w) =>
-        {
-            w.Bytes(1, v.Body.Span);
-            w.Bytes(2, v.Mac.Span);
-        },
-        r => (r.Bytes(1), r.Bytes(2))
-    );
+    [Wire("signed-ticket")]
+    private sealed partial record Envelope([Field(1)] ReadOnlyMemory<byte> Body, [Field(2)] ReadOnlyMemory<byte> Mac);
 
     /// <summary>Derives the ticket key from the capability key, which every node already has.</summary>
     public static byte[] KeyOf(CapabilityKey key) =>
@@ -78,7 +70,7 @@ public static class SignedTicket
     public static string Sign(Ticket ticket, ReadOnlySpan<byte> key)
     {
         var body = Ticket.Codec.Encode(ticket);
-        return Base64Url.EncodeToString(EnvelopeCodec.Encode((body, Hmac.Sha256(key, body))));
+        return Base64Url.EncodeToString(Envelope.Codec.Encode(new(body, Hmac.Sha256(key, body))));
     }
 
     public static TicketCheck Open(string text, ReadOnlySpan<byte> key, Instant now)
@@ -87,7 +79,7 @@ public static class SignedTicket
             return Reject(Errno.Invalid, "the ticket can't be decoded");
         try
         {
-            var (body, mac) = EnvelopeCodec.Decode(Base64Url.DecodeFromChars(text));
+            var (body, mac) = Envelope.Codec.Decode(Base64Url.DecodeFromChars(text));
             if (!CryptographicOperations.FixedTimeEquals(Hmac.Sha256(key, body.Span), mac.Span))
                 return Reject(Errno.NotPermitted, "the ticket has a bad signature");
             var ticket = Ticket.Codec.Decode(body);

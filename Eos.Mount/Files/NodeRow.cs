@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Eos.Kernel;
-using Eos.Wire;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
@@ -10,7 +9,7 @@ namespace Eos.Mount;
 internal sealed partial record NodeRow(
     [Field(1)] Entry Stored,
     [Field(2)] ulong Lookups,
-    [Field(3, As = nameof(NodeRow.NameCodec))] ImmutableArray<(ulong Parent, string Name)> Names,
+    [Field(3)] ImmutableArray<NodeRow.NameRow> Names,
     [Field(4)] string FullPath,
     [Field(5)] ulong? Successor,
     [Field(6)] bool IsRemoved,
@@ -19,15 +18,8 @@ internal sealed partial record NodeRow(
     [Field(9)] ImmutableArray<ulong> ItemPath
 )
 {
-    private static readonly Shape<(ulong Parent, string Name)> NameCodec = new(
-        "mount-name",
-        (v, w) =>
-        {
-            w.UInt(1, v.Parent);
-            w.Text(2, v.Name);
-        },
-        r => (r.UInt(1), r.Text(2))
-    );
+    [Wire("mount-name")]
+    public readonly partial record struct NameRow([Field(1)] ulong Parent, [Field(2)] string Name);
 
     /// <summary>Adds the nodes that have changed since the last call to the journal.</summary>
     public static void JournalChanges(NodeTable nodes, Journal journal)
@@ -57,7 +49,7 @@ internal sealed partial record NodeRow(
         new(
             node.Stored,
             node.LookupCount,
-            [.. node.Names.Select(name => (name.Parent.Id, name.Name))],
+            [.. node.Names.Select(name => new NameRow(name.Parent.Id, name.Name))],
             node.FullPath ?? "",
             node.Successor?.Value,
             node.IsRemoved,

@@ -82,7 +82,7 @@ internal sealed class FileHolder(Head head, VirtualIdentity holder, OperationFac
         {
             Grant =
                 granted >= kept
-                    ? (granted.Value, file.Id, Facts.Now + OpenTicket.GrantLifetime)
+                    ? new(granted.Value, file.Id, Facts.Now + OpenTicket.GrantLifetime)
                     : PreviousTicket?.Grant ?? default,
         };
         var text = Facts.SigningKeys() is { } keys ? ticket.Sign(keys.Current) : "";
