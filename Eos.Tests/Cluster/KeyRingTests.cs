@@ -118,6 +118,29 @@ public sealed class KeyRingTests : IAsyncDisposable
         Assert.Equal([places[1]], await found);
     }
 
+    [Fact]
+    public async Task A_probe_finds_no_levels_at_an_older_node_that_sends_only_its_name()
+    {
+        using var older = new TcpListener(IPAddress.Loopback, 0);
+        older.Start();
+        var options = new SslServerAuthenticationOptions
+        {
+            ServerCertificateContext = new ClusterKey("key").Certificate,
+        };
+
+        var probe = new NodeProbe(ConfigurationFactory.ParseString(Keys("key")));
+        var probing = probe.ProbeAsync($"{older.LocalEndpoint}", CancellationToken.None);
+        await using var secure = new SslStream(new NetworkStream(await older.AcceptSocketAsync(), ownsSocket: true));
+        await secure.AuthenticateAsServerAsync(options);
+        await secure.ReadExactlyAsync(new byte[EarlierVersion.VersionProbe.Length]);
+        await secure.WriteAsync((byte[])[4, 0, 0, 0, .. "Nh:1"u8]);
+        await secure.ShutdownAsync();
+
+        var found = await probing;
+        Assert.Equal("h:1", found.Name);
+        Assert.Null(found.Levels);
+    }
+
     private static string Keys(string secrets) =>
         string.Join('\n', new[] { KeyFile.ClientKey, KeyFile.NextKey }.Zip(secrets.Split(' '), KeyFile.Line));
 }

@@ -142,9 +142,9 @@ public sealed class EarlierFolderTests
             var bytes = await File.ReadAllBytesAsync(node.Scratch(hash));
             Assert.StartsWith(hash, Convert.ToHexStringLower(SHA256.HashData(bytes)));
         }
-        Assert.Equal(Numbers, await MustAsync(node, "-r user2 user2 cat /eos/dev/home/user1/shared/a"));
-        Assert.Equal(Numbers, await MustAsync(node, "-r user3 user3 cat /eos/dev/home/user1/note"));
-        (await node.CliAsync("-r", "user2", "user2", "cat", "/eos/dev/home/user1/note")).MustBe(Errno.AccessDenied, "");
+        Assert.Equal(Numbers, await MustAsync(node, "-r 70001 70001 cat /eos/dev/home/user1/shared/a"));
+        Assert.Equal(Numbers, await MustAsync(node, "-r 70002 70002 cat /eos/dev/home/user1/note"));
+        (await node.CliAsync("-r", "70001", "70001", "cat", "/eos/dev/home/user1/note")).MustBe(Errno.AccessDenied, "");
 
         using var parts = await owner.GetObjectAsync("site", "parts");
         var md5 = Convert.ToHexStringLower(await MD5.HashDataAsync(parts.ResponseStream));
