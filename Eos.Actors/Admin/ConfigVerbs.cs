@@ -172,10 +172,7 @@ internal static class ConfigVerbs
     private static AdminVerdict ChangeLog(AdminFacts f)
     {
         const int DefaultLines = 10;
-        if (
-            f.Word(0) is { Length: > 0 } arg
-            && !uint.TryParse(arg, NumberStyles.None, CultureInfo.InvariantCulture, out _)
-        )
+        if (f.Word(0) is { Length: > 0 } arg && !Digits.TryParse(arg, out uint _))
             return Refuse(Errno.Invalid, $"'{arg}' is not a valid number of lines");
         var count =
             f.Word(0).Length > 0

@@ -41,14 +41,7 @@ internal static class FileVerbs
     {
         var life = f.Word(1);
         var wanted = f.Word(2);
-        if (
-            !uint.TryParse(
-                life.Length == 0 ? $"{DefaultLockSeconds}" : life,
-                NumberStyles.None,
-                CultureInfo.InvariantCulture,
-                out var seconds
-            )
-        )
+        if (!Digits.TryParse(life.Length == 0 ? $"{DefaultLockSeconds}" : life, out uint seconds))
             return Refuse(Errno.Invalid, $"'{life}' is not a valid lifetime in seconds");
         LockRules.Audience? audience = wanted switch
         {

@@ -33,7 +33,7 @@ internal static class NsVerbs
             Broadcast(new UpkeepProtocol.Forget(default), "success: unloaded directories and cleared gateway caches")
         ),
         new("ns", "cache drop-single-container", AdminRight.Root, f =>
-            Number(f.Word(0)) is { } id and > 0
+            Digits.Parse<ulong>(f.Word(0)) is { } id and > 0
                 ? Broadcast(
                     new UpkeepProtocol.Forget(new DirectoryId(id)),
                     $"success: unloaded container {id} and removed it from gateway caches"
@@ -65,10 +65,7 @@ internal static class NsVerbs
                 Errno.NotSupported,
                 "there is no separate file cache to size; files are cached with their directories"
             );
-        if (
-            !uint.TryParse(f.Option("directories"), NumberStyles.None, CultureInfo.InvariantCulture, out var max)
-            || max is < 16 or > 100_000_000
-        )
+        if (!Digits.TryParse(f.Option("directories"), out uint max) || max is < 16 or > 100_000_000)
             return Refuse(Errno.Invalid, "ns cache set -d takes a number from 16 to 100000000");
         return Broadcast(
             new UpkeepProtocol.Remember(max),
@@ -80,8 +77,8 @@ internal static class NsVerbs
     {
         if (
             f.Request.Arguments.Length != 2
-            || Number(f.Word(0)) is not { } file
-            || Number(f.Word(1)) is not { } directory
+            || Digits.Parse<ulong>(f.Word(0)) is not { } file
+            || Digits.Parse<ulong>(f.Word(1)) is not { } directory
             || Math.Max(file, directory) > 1UL << 60
         )
             return Refuse(Errno.Invalid, "ns reserve-ids takes a file id and a container id");
@@ -123,12 +120,8 @@ internal static class NsVerbs
     private static string StatusOf(IEnumerable<INodeReply> answers) =>
         answers.OfType<UpkeepProtocol.Status>().FirstOrDefault()?.Text ?? CompactionState.Start.Text(TimeSpan.Zero);
 
-    private static ulong? Number(string arg) =>
-        ulong.TryParse(arg, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
-
     private static TimeSpan? Seconds(string arg) =>
         arg.Length == 0 ? TimeSpan.Zero
-        : uint.TryParse(arg, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
-            ? TimeSpan.FromSeconds(seconds)
+        : Digits.TryParse(arg, out uint seconds) ? TimeSpan.FromSeconds(seconds)
         : null;
 }

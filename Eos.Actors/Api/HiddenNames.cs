@@ -54,7 +54,7 @@ public static class HiddenNames
             dot > 0
             && version.Length >= dot + 9
             && version.AsSpan(dot + 1).IndexOfAnyExcept("0123456789abcdef") < 0
-            && long.TryParse(version.AsSpan(0, dot), NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
+            && Digits.TryParse(version.AsSpan(0, dot), out long seconds)
             ? seconds
             : null;
     }

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using System.Globalization;
+using Eos.Kernel;
 
 namespace Eos.Api;
 
@@ -106,8 +106,6 @@ internal sealed record PosixAcl(ImmutableArray<PosixAclEntry> Entries)
             (letters.Contains('r') ? 4u : 0) | (letters.Contains('w') ? 2u : 0) | (letters.Contains('x') ? 1u : 0);
         if (name.Length == 0)
             return new(tag, null, bits);
-        return tag is 'u' or 'g' && uint.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out var id)
-            ? new(tag, id, bits)
-            : null;
+        return tag is 'u' or 'g' && Digits.TryParse(name, out uint id) ? new(tag, id, bits) : null;
     }
 }

@@ -27,9 +27,7 @@ public static class ConfiguredFilesystems
         instance
             .Section(FsConfiguration.Section)
             .Select(v => (Parts: v.Key.Split('#', 2), v.Value))
-            .Where(v =>
-                v.Parts.Length == 2 && uint.TryParse(v.Parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out _)
-            )
+            .Where(v => v.Parts.Length == 2 && Digits.TryParse(v.Parts[0], out uint _))
             .GroupBy(v => new FsId(uint.Parse(v.Parts[0], CultureInfo.InvariantCulture)))
             .ToImmutableSortedDictionary(
                 g => g.Key,

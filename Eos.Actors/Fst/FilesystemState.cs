@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
-using System.Globalization;
 using Eos.Api;
 using Eos.Kernel;
 using static Eos.Fst.FilesystemProtocol;
@@ -154,13 +153,7 @@ public sealed record FilesystemState(
     internal bool NeedsSweep { get; init; }
 
     /// <summary>The max rate of background reads, in bytes per second, or 0 for no limit.</summary>
-    internal ulong ScanRate =>
-        1_000_000
-        * (
-            ulong.TryParse(Configured["scanrate"], NumberStyles.None, CultureInfo.InvariantCulture, out var rate)
-                ? rate
-                : 0
-        );
+    internal ulong ScanRate => 1_000_000 * (Digits.TryParse(Configured["scanrate"], out ulong rate) ? rate : 0);
 
     public bool Booted => Health.Boot == FstProtocol.BootStatus.Booted;
 

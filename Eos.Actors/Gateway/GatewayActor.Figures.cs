@@ -73,9 +73,7 @@ public sealed partial class GatewayActor
         const string Figures = "/proc/self/statm"; // Only Linux has this file. Its pages are converted to bytes.
         if (!File.Exists(Figures))
             return 0;
-        return
-            File.ReadAllText(Figures).Split(' ') is [_, _, var pages, ..]
-            && ulong.TryParse(pages, NumberStyles.None, CultureInfo.InvariantCulture, out var count)
+        return File.ReadAllText(Figures).Split(' ') is [_, _, var pages, ..] && Digits.TryParse(pages, out ulong count)
             ? count * (ulong)Environment.SystemPageSize
             : 0;
     }

@@ -150,7 +150,7 @@ public static class AclText
             return null;
         if (head.Subject is not (AclSubject.User or AclSubject.Group))
             return (new AclRule(head.Subject, 0, head.Name, 0, 0, 0), head.Length);
-        return uint.TryParse(head.Name, NumberStyles.None, CultureInfo.InvariantCulture, out var id)
+        return Digits.TryParse(head.Name, out uint id)
             ? (new AclRule(head.Subject, id, "", 0, 0, 0), head.Length)
             : null;
     }

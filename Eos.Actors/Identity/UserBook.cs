@@ -49,7 +49,11 @@ public sealed class UserBook
         var userNames = ImmutableDictionary.CreateBuilder<uint, string>();
         foreach (var fields in Rows(passwd))
         {
-            if (fields.Length < 4 || ParseId(fields[2]) is not { } uid || ParseId(fields[3]) is not { } gid)
+            if (
+                fields.Length < 4
+                || Digits.Parse<uint>(fields[2]) is not { } uid
+                || Digits.Parse<uint>(fields[3]) is not { } gid
+            )
                 continue;
             users.TryAdd(fields[0], (uid, gid));
             userNames.TryAdd(uid, fields[0]);
@@ -59,7 +63,7 @@ public sealed class UserBook
         var members = ImmutableDictionary.CreateBuilder<string, ImmutableArray<uint>>(StringComparer.Ordinal);
         foreach (var fields in Rows(group))
         {
-            if (fields.Length < 3 || ParseId(fields[2]) is not { } gid)
+            if (fields.Length < 3 || Digits.Parse<uint>(fields[2]) is not { } gid)
                 continue;
             groups.TryAdd(fields[0], gid);
             groupNames.TryAdd(gid, fields[0]);
@@ -98,11 +102,11 @@ public sealed class UserBook
         new(_users, _userNames, _groups, _groupNames, _memberships) { Accounts = accounts };
 
     /// <summary>Returns the id for a name or a numeric string, or null if the name is unknown.</summary>
-    public uint? Uid(string nameOrNumber) => ParseId(nameOrNumber) ?? Find(nameOrNumber)?.Uid;
+    public uint? Uid(string nameOrNumber) => Digits.Parse<uint>(nameOrNumber) ?? Find(nameOrNumber)?.Uid;
 
     /// <inheritdoc cref="Uid"/>
     public uint? Gid(string nameOrNumber) =>
-        ParseId(nameOrNumber)
+        Digits.Parse<uint>(nameOrNumber)
         ?? Accounts.Gid(nameOrNumber)
         ?? (_groups.TryGetValue(nameOrNumber, out var gid) ? gid : null);
 
@@ -149,7 +153,4 @@ public sealed class UserBook
         text.Split('\n')
             .Where(line => line.Length > 0 && line[0] is not ('#' or '+' or '-'))
             .Select(line => line.TrimEnd('\r').Split(':'));
-
-    private static uint? ParseId(string text) =>
-        uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
 }

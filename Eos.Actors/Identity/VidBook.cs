@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
-using System.Globalization;
+using Eos.Kernel;
 
 namespace Eos.Identity;
 
@@ -113,12 +113,7 @@ public sealed record VidBook
     private VidBook With(string key, string value)
     {
         if (key == "publicaccesslevel")
-            return int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var level)
-                ? this with
-                {
-                    PublicAccessLevel = level,
-                }
-                : this;
+            return Digits.TryParse(value, out int level) ? this with { PublicAccessLevel = level } : this;
         if (key == AnonymousKey)
             return this with { RefusesAnonymous = value == "off" };
         if (key == "tokensudo")
@@ -135,16 +130,14 @@ public sealed record VidBook
         var close = key.LastIndexOf("\":", StringComparison.Ordinal);
         if (open > 0 && close > open)
             return WithRule(new MapRule(key[..open], key[(open + 2)..close]), key[(close + 2)..], value);
-        return
-            key.Split(':') is [var user, var what]
-            && uint.TryParse(user, NumberStyles.None, CultureInfo.InvariantCulture, out var uid)
+        return key.Split(':') is [var user, var what] && Digits.TryParse(user, out uint uid)
             ? WithMembership(uid, what, value)
             : this;
     }
 
     private VidBook WithRule(MapRule rule, string half, string value)
     {
-        if (!uint.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var id))
+        if (!Digits.TryParse(value, out uint id))
             return this;
         var ids = Maps.GetValueOrDefault(rule);
         return this with { Maps = Maps.SetItem(rule, half == "uid" ? ids with { Uid = id } : ids with { Gid = id }) };
@@ -162,9 +155,7 @@ public sealed record VidBook
     private static ImmutableSortedSet<uint> Ids(string list) =>
         [
             .. list.Split(',', StringSplitOptions.RemoveEmptyEntries)
-                .Select(text =>
-                    uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var id) ? id : (uint?)null
-                )
+                .Select(text => Digits.TryParse(text, out uint id) ? id : (uint?)null)
                 .OfType<uint>(),
         ];
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Eos.Api;
+using Eos.Kernel;
 
 namespace Eos.Instance;
 
@@ -10,8 +11,7 @@ internal static class ReservedIdLimits
         FileKey = "reserved.fid",
         DirectoryKey = "reserved.cid";
 
-    public static ulong Read(InstanceState instance, string key) =>
-        ulong.TryParse(instance[Section, key], NumberStyles.None, CultureInfo.InvariantCulture, out var id) ? id : 0;
+    public static ulong Read(InstanceState instance, string key) => Digits.Parse<ulong>(instance[Section, key]) ?? 0;
 
     /// <summary>Checks whether real ids may look like those in snapshots, which rules out snapshots.</summary>
     public static bool ReachVirtualIds(InstanceState instance) =>

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
-using System.Globalization;
 
 namespace Eos.Kernel;
 
@@ -71,8 +70,8 @@ public sealed record CodedLayout(string Name, LayoutType Type, int Parities, int
         var numbers = name[CustomPrefix.Length..].Split('+');
         if (
             numbers.Length != 2
-            || !int.TryParse(numbers[0], NumberStyles.None, CultureInfo.InvariantCulture, out var data)
-            || !int.TryParse(numbers[1], NumberStyles.None, CultureInfo.InvariantCulture, out var parities)
+            || !Digits.TryParse(numbers[0], out int data)
+            || !Digits.TryParse(numbers[1], out int parities)
             || data is < 1 or > MaxStripes
             || parities is < 1 or > MaxParities
             || data + parities > MaxStripes

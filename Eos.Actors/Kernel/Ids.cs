@@ -56,7 +56,7 @@ public readonly partial record struct OpId([Field(1)] Guid Client, [Field(2)] ul
         var slash = text?.IndexOf('/') ?? -1;
         if (slash < 0 || !Guid.TryParseExact(text.AsSpan(0, slash), "n", out var client))
             return false;
-        if (!ulong.TryParse(text.AsSpan(slash + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var number))
+        if (!Digits.TryParse(text.AsSpan(slash + 1), out ulong number))
             return false;
         op = new OpId(client, number);
         return true;

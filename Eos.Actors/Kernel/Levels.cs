@@ -12,8 +12,8 @@ internal readonly record struct LevelRange(int Lowest, int Highest)
     /// <summary>Parses the format of <see cref="ToString"/>. Returns null for other text.</summary>
     public static LevelRange? Parse(string text) =>
         text.Split("..") is [var first, var last]
-        && int.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out var lowest)
-        && int.TryParse(last, NumberStyles.None, CultureInfo.InvariantCulture, out var highest)
+        && Digits.TryParse(first, out int lowest)
+        && Digits.TryParse(last, out int highest)
             ? new LevelRange(lowest, highest)
             : null;
 }

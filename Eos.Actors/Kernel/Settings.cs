@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Runtime.CompilerServices;
 using Akka.Configuration;
 
@@ -111,13 +110,10 @@ public sealed class Settings
     private static TimeSpan? PlainDuration(ReadOnlySpan<char> text) =>
         text switch
         {
-            [.. var number, 'm', 's'] when IsWhole(number, out var count) => TimeSpan.FromMilliseconds(count),
-            [.. var number, 's'] when IsWhole(number, out var count) => TimeSpan.FromSeconds(count),
+            [.. var number, 'm', 's'] when Digits.Parse<int>(number) is { } count => TimeSpan.FromMilliseconds(count),
+            [.. var number, 's'] when Digits.Parse<int>(number) is { } count => TimeSpan.FromSeconds(count),
             _ => null,
         };
-
-    private static bool IsWhole(ReadOnlySpan<char> text, out int number) =>
-        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number);
 
     private T Read<T>(string key, string expected, Func<string, T> read)
     {

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Globalization;
+using Eos.Kernel;
 
 namespace Eos.Master;
 
@@ -23,7 +24,7 @@ public sealed record Enrolment(Incarnation Node, ulong Cluster, string Roles, st
         return
             part.Length == 4
             && int.TryParse(part[0], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var uid)
-            && ulong.TryParse(part[1], NumberStyles.None, CultureInfo.InvariantCulture, out var cluster)
+            && Digits.TryParse(part[1], out ulong cluster)
             ? new Enrolment(new Incarnation(place, uid), cluster, part[2], part[3])
             : null;
     }
@@ -73,14 +74,7 @@ public sealed record ClusterRoll(ulong Version, ulong Cluster, ImmutableSortedDi
             .OfType<Enrolment>();
         return new ClusterRoll(
             version,
-            ulong.TryParse(
-                values.GetValueOrDefault(FoundedKey),
-                NumberStyles.None,
-                CultureInfo.InvariantCulture,
-                out var cluster
-            )
-                ? cluster
-                : 0,
+            Digits.TryParse(values.GetValueOrDefault(FoundedKey), out ulong cluster) ? cluster : 0,
             members.ToImmutableSortedDictionary(m => m.Node.Place, m => m, StringComparer.Ordinal)
         )
         {

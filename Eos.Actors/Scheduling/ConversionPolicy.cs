@@ -1,4 +1,3 @@
-using System.Globalization;
 using Eos.Api;
 using Eos.Kernel;
 
@@ -50,8 +49,7 @@ internal static class ConversionPolicy
     }
 
     private static Func<ulong, bool>? ParseLimit(string text) =>
-        text is ['<' or '>', .. var digits]
-        && ulong.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var bytes)
+        text is ['<' or '>', .. var digits] && Digits.TryParse(digits, out ulong bytes)
             ? size => text[0] == '<' ? size < bytes : size > bytes
             : null;
 }

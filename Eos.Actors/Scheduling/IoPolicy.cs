@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Globalization;
 using Eos.Kernel;
 
 namespace Eos.Scheduling;
@@ -57,14 +56,7 @@ public static class IoPolicy
 
     public static IoPlan Decide(IoQuestion q) =>
         new(
-            uint.TryParse(
-                q.Asked.Bandwidth is { } own ? own : ValueOf(q, "bandwidth"),
-                NumberStyles.None,
-                CultureInfo.InvariantCulture,
-                out var rate
-            )
-                ? rate
-                : 0,
+            Digits.TryParse(q.Asked.Bandwidth is { } own ? own : ValueOf(q, "bandwidth"), out uint rate) ? rate : 0,
             q.Asked.IoType ?? ValueOf(q, "iotype") ?? ""
         );
 
@@ -81,7 +73,7 @@ public static class IoPolicy
         var plain = name.Split(':', 2)[0];
         var isGood = plain switch
         {
-            "bandwidth" => uint.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _),
+            "bandwidth" => Digits.TryParse(value, out uint _),
             "iotype" => Types.Contains(value),
             "iopriority" => value.Split(':') is ["idle"] or ["rt" or "be", [>= '0' and <= '7']],
             "schedule" => value is "0" or "1",

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
-using System.Globalization;
 using Eos.Kernel;
 
 namespace Eos.Scheduling;
@@ -98,12 +97,7 @@ public static class LayoutPolicy
             Placement = PlacementPolicy.Parse(forced.GetValueOrDefault("placementpolicy") ?? "")
                 ?? q.Asked.Placement
                 ?? PlacementPolicy.Scattered,
-            Booking = ulong.TryParse(
-                forced.GetValueOrDefault("bookingsize"),
-                NumberStyles.None,
-                CultureInfo.InvariantCulture,
-                out var booking
-            )
+            Booking = Digits.TryParse(forced.GetValueOrDefault("bookingsize"), out ulong booking)
                 ? booking
                 : q.Asked.Booking ?? 0,
         };
@@ -130,7 +124,7 @@ public static class LayoutPolicy
             "placementpolicy" => PlacementPolicy.Parse(value) is null
                 ? Invalid($"placement policy '{value}' is not one of scattered, hybrid:<geotag> or gathered:<geotag>")
                 : null,
-            "bookingsize" => ulong.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _)
+            "bookingsize" => Digits.TryParse(value, out ulong _)
                 ? null
                 : Invalid($"bookingsize '{value}' is not a number of bytes"),
             _ => With(new LayoutChoice(LayoutType.Plain, 1, ChecksumType.Adler32, 0, ""), name, value).Refusal,
@@ -236,9 +230,7 @@ public static class LayoutPolicy
             case "nstripes" when choice.Type == LayoutType.Rs:
                 return (choice, null); // The layout's name already sets the number of stripes.
             case "nstripes":
-                return
-                    int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var stripes)
-                    && stripes is >= 1 and <= MaxStripes
+                return Digits.TryParse(value, out int stripes) && stripes is >= 1 and <= MaxStripes
                     ? (choice with { Stripes = stripes }, null)
                     : (choice, Invalid($"nstripes '{value}' is not a number from 1 to {MaxStripes}"));
             case "checksum":

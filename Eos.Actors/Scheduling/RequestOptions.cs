@@ -137,14 +137,9 @@ public sealed record RequestOptions
                     Placement = policy,
                 }
                 : null,
-            "eos.bookingsize" => Number(value) is { } booking ? options with { Booking = booking } : null,
-            "eos.versioning" => int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var versions)
-                ? options with
-                {
-                    Versions = versions,
-                }
-                : null,
-            "eos.targetsize" => Number(value) is { } target ? options with { TargetSize = target } : null,
+            "eos.bookingsize" => Digits.Parse<ulong>(value) is { } booking ? options with { Booking = booking } : null,
+            "eos.versioning" => Digits.TryParse(value, out int versions) ? options with { Versions = versions } : null,
+            "eos.targetsize" => Digits.Parse<ulong>(value) is { } target ? options with { TargetSize = target } : null,
             "eos.excludefsid" => Filesystems(value) is { } excluded ? options with { Excluded = excluded } : null,
             "eos.force.fsid" => Filesystems(value) is [var forced] ? options with { Forced = forced } : null,
             "eos.checksum" or "cks.value" => Agree(options.Checksum, value) ? options with { Checksum = value } : null,
@@ -177,26 +172,21 @@ public sealed record RequestOptions
         var parts = value.Split('.');
         return
             parts.Length <= 2
-            && uint.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
-            && uint.TryParse(
+            && Digits.TryParse(parts[0], out uint seconds)
+            && Digits.TryParse(
                 parts.Length == 2 && parts[1].Length <= 9 ? parts[1].PadRight(9, '0')
                     : parts.Length == 2 ? "no"
                     : "0",
-                NumberStyles.None,
-                CultureInfo.InvariantCulture,
-                out var rest
+                out uint rest
             )
             ? new Instant(seconds * 1_000_000_000L + rest)
             : null;
     }
 
-    private static ulong? Number(string value) =>
-        ulong.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
-
     private static ImmutableArray<FsId>? Filesystems(string value)
     {
         var parts = value.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-        return parts.All(w => uint.TryParse(w, NumberStyles.None, CultureInfo.InvariantCulture, out _))
+        return parts.All(w => Digits.TryParse(w, out uint _))
             ? [.. parts.Select(w => new FsId(uint.Parse(w, CultureInfo.InvariantCulture)))]
             : null;
     }

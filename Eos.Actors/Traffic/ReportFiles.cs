@@ -56,7 +56,7 @@ internal sealed class ReportFiles(TrafficSettings settings)
                 continue;
             var counts = new IoCounts();
             for (var i = 0; i < Math.Min(numbers.Length, IoCounts.Count); i++)
-                counts[i] = long.TryParse(numbers[i], NumberStyles.None, null, out var number) ? number : 0;
+                counts[i] = Digits.Parse<long>(numbers[i]) ?? 0;
             into.AddToTotal(new TrafficKey(kind, Uri.UnescapeDataString(name)), counts);
         }
     }

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Globalization;
 using Eos.Fst;
 using Eos.Kernel;
 
@@ -87,9 +86,7 @@ public sealed record UploadChecks(ulong? Size, IReadOnlyList<Checksum> Sums)
     {
         if (text.Length == 0)
             return null;
-        return ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var size)
-            ? size
-            : throw Invalid($"malformed eos.targetsize '{text}'");
+        return Digits.TryParse(text, out ulong size) ? size : throw Invalid($"malformed eos.targetsize '{text}'");
     }
 
     private static Checksum? SumOf(string value, string name, ChecksumType layout)

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using System.IO.Hashing;
 using System.Text;
 using Eos.Api;
 using Eos.Instance;
+using Eos.Kernel;
 using Eos.Master;
 using Eos.Roster;
 using Eos.Traffic;
@@ -69,8 +69,7 @@ internal sealed class NodeRowPartitioner
         || section is IoConfiguration.Section or NodeDrain.Section
         || (section == ViewConfiguration.Section && key.Split('/') is ["", "config", _, ViewConfiguration.Space, ..]);
 
-    private static uint? ParseFsid(string key) =>
-        uint.TryParse(key.Split('#')[0], NumberStyles.None, CultureInfo.InvariantCulture, out var fs) ? fs : null;
+    private static uint? ParseFsid(string key) => Digits.Parse<uint>(key.Split('#')[0]);
 
     /// <summary>Returns the sum of the row hashes, which does not depend on their order.</summary>
     private static ulong DigestOf(IEnumerable<Row> rows) =>

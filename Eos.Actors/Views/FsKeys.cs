@@ -49,9 +49,7 @@ public static class FsKeys
         if (key == FsConfiguration.HeadroomKey)
             return ByteCount.Parse(value) is null ? Invalid($"headroom must be a size, not '{value}'") : null;
         if (NumericKeys.Contains(key))
-            return ulong.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _)
-                ? null
-                : Invalid($"{key} must be a number, not '{value}'");
+            return Digits.TryParse(value, out ulong _) ? null : Invalid($"{key} must be a number, not '{value}'");
         return TextKeys.Contains(key) && !value.Any(char.IsControl)
             ? null
             : Invalid($"not an allowed parameter: '{key}'");

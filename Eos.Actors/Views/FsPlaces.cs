@@ -27,8 +27,7 @@ public static class FsPlaces
     )
     {
         var dot = target.LastIndexOf('.');
-        var isGroup =
-            dot > 0 && int.TryParse(target.AsSpan(dot + 1), NumberStyles.None, CultureInfo.InvariantCulture, out _);
+        var isGroup = dot > 0 && Digits.TryParse(target.AsSpan(dot + 1), out int _);
         var space = isGroup ? target[..dot] : target;
         if (space == Spare)
             return (Spare, null);
@@ -74,12 +73,5 @@ public static class FsPlaces
         || s.Filesystems.Values.Any(h => h.Report.Identity.Space == space);
 
     internal static int ReadSpaceInt(ViewState s, string space, string key) =>
-        int.TryParse(
-            s.Configuration.SpaceKeys(space).GetValueOrDefault(key),
-            NumberStyles.None,
-            CultureInfo.InvariantCulture,
-            out var number
-        )
-            ? number
-            : 0;
+        Digits.Parse<int>(s.Configuration.SpaceKeys(space).GetValueOrDefault(key)) ?? 0;
 }

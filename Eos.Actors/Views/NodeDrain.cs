@@ -21,7 +21,7 @@ internal sealed record NodeDrain(Instant Since, string DataAddress)
         foreach (var (place, text) in section)
         {
             var parts = text.Split(' ');
-            if (long.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out var since))
+            if (Digits.TryParse(parts[0], out long since))
                 drains[place] = new NodeDrain(new Instant(since), parts.ElementAtOrDefault(1) ?? "");
         }
         return drains.ToImmutable();

@@ -15,7 +15,7 @@ internal sealed record ValueRule(string Description, Func<string, bool> Allows)
 
     public static ValueRule Integer(int least, int max = int.MaxValue) =>
         new(max == int.MaxValue ? $"a number of at least {least}" : $"a number from {least} to {max}", text =>
-            int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var n) && n >= least && n <= max
+            Digits.TryParse(text, out int n) && n >= least && n <= max
         );
 
     public static ValueRule Decimal(double max) => new($"a number from 0 to {max}", text => ParseDecimal(text) <= max);

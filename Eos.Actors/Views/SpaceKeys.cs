@@ -180,9 +180,7 @@ public static class SpaceKeys
         if (Sizes.Contains(key))
             return ByteCount.Parse(value) is null ? Invalid($"'{key}' must be a size, not '{value}'") : null;
         if (Numbers.Contains(key))
-            return ulong.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _)
-                ? null
-                : Invalid($"'{key}' must be a number, not '{value}'");
+            return Digits.TryParse(value, out ulong _) ? null : Invalid($"'{key}' must be a number, not '{value}'");
         return
             TextKeys.Contains(key)
             || KeyPrefixes.Any(f => key.StartsWith(f, StringComparison.Ordinal) && key.Length > f.Length)

@@ -229,8 +229,7 @@ public static class ViewRules
     )
     {
         var colon = name.LastIndexOf(':');
-        var isPlace =
-            colon > 0 && int.TryParse(name.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out _);
+        var isPlace = colon > 0 && Digits.TryParse(name.AsSpan(colon + 1), out int _);
         var last = members.MaxBy(h => h.At);
         var age = last?.At is { } at ? now - at : NeverReportedAge;
         return new NodeView(

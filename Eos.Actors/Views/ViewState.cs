@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
-using System.Globalization;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
@@ -242,11 +241,7 @@ public sealed record ViewState(
     {
         var place = keys[FsConfiguration.HostKey];
         var colon = place.LastIndexOf(':');
-        var port =
-            colon > 0
-            && int.TryParse(place.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-                ? number
-                : 0;
+        var port = colon > 0 && Digits.TryParse(place.AsSpan(colon + 1), out int number) ? number : 0;
         return new FstProtocol.FsReport(
             new FstProtocol.FsIdentity(
                 id,

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using System.Text;
 using Eos.Kernel;
 
@@ -56,7 +55,7 @@ internal abstract record WorkflowAction
 
         static int Number(string text, int defaultValue, int max) =>
             text.Length == 0 ? defaultValue
-            : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var n) && n > 0 && n <= max ? n
+            : Digits.TryParse(text, out int n) && n > 0 && n <= max ? n
             : throw Invalid($"'{text}' is not a number from 1 to {max}");
     }
 

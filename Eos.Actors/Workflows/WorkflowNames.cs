@@ -69,7 +69,7 @@ internal static class WorkflowNames
             return null;
         var parts = key[Prefix.Length..].Split('.');
         if (parts is [_, _, "retry", "max" or "delay"])
-            return uint.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _)
+            return Digits.TryParse(value, out uint _)
                 ? null
                 : new Refusal(Errno.Invalid, $"{key}: '{value}' is not a number");
         if (parts is not [var name, var workflow] || !IsName(name.Replace(Sync, "")) || !IsName(workflow))

@@ -95,11 +95,7 @@ internal sealed record GlobalOptions
             var bracketed = bare.EndsWith(']');
             var port = colon >= 0 && !bracketed ? bare[(colon + 1)..] : "2552";
             var host = colon >= 0 && !bracketed ? bare[..colon] : bare;
-            if (
-                host.Length == 0
-                || !ushort.TryParse(port, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-                || number == 0
-            )
+            if (host.Length == 0 || !Digits.TryParse(port, out ushort number) || number == 0)
                 throw new EosException(Errno.Invalid, $"'{part}' is not host:port");
             found.Add($"{host}:{port}");
         }

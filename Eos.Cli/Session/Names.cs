@@ -54,7 +54,7 @@ internal sealed class Names(string passwd, string group, bool usesLibc = false, 
         Func<string, uint?> askInstance
     )
     {
-        if (uint.TryParse(nameOrNumber, NumberStyles.None, CultureInfo.InvariantCulture, out var id))
+        if (Digits.TryParse(nameOrNumber, out uint id))
             return id;
         if (accounts is { TakePrecedence: true } && askInstance(nameOrNumber) is { } stored)
             return stored;

@@ -1,5 +1,5 @@
-using System.Globalization;
 using System.Security.Cryptography;
+using Eos.Kernel;
 
 namespace Eos.Cli.Sync;
 
@@ -29,9 +29,7 @@ internal sealed class ObjectDigest(IReadOnlyList<long> parts) : IDisposable
         {
             [var hash, ..] when hash.Length != Md5Digits || !hash.All(char.IsAsciiHexDigit) => null,
             [_] => 0,
-            [_, var text]
-                when int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var count)
-                    && count is > 0 and <= MaxParts => count,
+            [_, var text] when Digits.TryParse(text, out int count) && count is > 0 and <= MaxParts => count,
             _ => null,
         };
 

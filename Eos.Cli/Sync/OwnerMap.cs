@@ -1,4 +1,3 @@
-using System.Globalization;
 using Eos.Api;
 using Eos.Kernel;
 
@@ -31,10 +30,7 @@ internal sealed class OwnerMap(Dictionary<(char Tag, uint Id), uint> ids)
 
         return new OwnerMap(ids);
 
-        static uint? IdOf(string text) =>
-            uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var id) && id != uint.MaxValue
-                ? id
-                : null;
+        static uint? IdOf(string text) => Digits.TryParse(text, out uint id) && id != uint.MaxValue ? id : null;
     }
 
     public SyncEntry Apply(SyncEntry entry)

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Eos.Kernel;
 
 namespace Eos.Host.Authentication;
@@ -94,7 +93,7 @@ internal static class SssKeytab
     {
         if (!values.TryGetValue(field, out var text))
             return null;
-        return long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+        return Digits.TryParse(text, out long number)
             ? number
             : throw new FormatException($"the field {field}: is not a number");
     }

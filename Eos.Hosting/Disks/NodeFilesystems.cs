@@ -1,6 +1,5 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
-using System.Globalization;
 using Akka.Actor;
 using Akka.Cluster;
 using Eos.Api;
@@ -74,8 +73,7 @@ internal static class NodeFilesystems
     }
 
     /// <summary>Returns the id in the directory's name, or 0 if the name is not a number.</summary>
-    private static uint IdOf(string path) =>
-        uint.TryParse(Path.GetFileName(path), NumberStyles.None, CultureInfo.InvariantCulture, out var n) ? n : 0;
+    private static uint IdOf(string path) => Digits.Parse<uint>(Path.GetFileName(path)) ?? 0;
 
     /// <summary>Returns the identity fields that all of a node's filesystems share.</summary>
     public static FstProtocol.FsIdentity TemplateOf(HostSettings settings, int dataPort, int rootPort) =>

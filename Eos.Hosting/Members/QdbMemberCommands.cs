@@ -1,4 +1,3 @@
-using System.Globalization;
 using Eos.Kernel;
 using Eos.Raft;
 using Eos.Roster;
@@ -40,10 +39,7 @@ internal sealed class QdbMemberCommands(NodeNames names, GroupMembers members)
     {
         var port = member.Value[(member.Value.LastIndexOf(':') + 1)..];
         var host = NodeNames.HostOf(member.Value).Trim('[', ']');
-        if (
-            Uri.CheckHostName(host) == UriHostNameType.Unknown
-            || !ushort.TryParse(port, NumberStyles.None, CultureInfo.InvariantCulture, out _)
-        )
+        if (Uri.CheckHostName(host) == UriHostNameType.Unknown || !Digits.TryParse(port, out ushort _))
             throw new EosException(Errno.Invalid, $"'{member}' is not a valid host:port");
         if (now.Voters.Contains(member))
             return $"{member} is already a voter";

@@ -1,5 +1,5 @@
-using System.Globalization;
 using Eos.Api;
+using Eos.Kernel;
 using Eos.Kv;
 
 namespace Eos.Host.Resp;
@@ -177,7 +177,7 @@ internal static class ConnectionCommands
     private static LocalTurn IntToString(Session session, Request r)
     {
         long value;
-        if (ulong.TryParse(r.Text(1), NumberStyles.None, CultureInfo.InvariantCulture, out var unsigned))
+        if (Digits.TryParse(r.Text(1), out ulong unsigned))
             value = (long)unsigned;
         else if (!r.TryInteger(1, out value))
             return Session.Error("ERR cannot parse integer");

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using Akka.Actor;
 using Eos.Kernel;
@@ -112,10 +111,7 @@ internal sealed class RaftAdmin(IActorRef member, KvEngine state, RaftAdminConte
     private async Task<Reply> ChangeAsync(RaftProtocol.Change change, Request r, CancellationToken cancel)
     {
         var name = r.Text(1);
-        if (
-            name.LastIndexOf(':') is not (> 0 and var at)
-            || !ushort.TryParse(name.AsSpan(at + 1), NumberStyles.None, CultureInfo.InvariantCulture, out _)
-        )
+        if (name.LastIndexOf(':') is not (> 0 and var at) || !Digits.TryParse(name.AsSpan(at + 1), out ushort _))
             return Reply.Err($"cannot parse server: {name}");
         return await AskMemberAsync(new ChangeMember(change, new MemberId(name)), Reply.Ok, cancel)
             .ConfigureAwait(false);

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Eos.Host;
 using Eos.Kernel;
 
@@ -40,9 +39,7 @@ internal sealed class LocalCommandOptions
     /// <summary>Parses an option as a number from 1 to 99. Returns null if the option is not given.</summary>
     public int? Count(string option) =>
         this[option] is not { } text ? null
-        : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-        && number is >= 1 and <= 99
-            ? number
+        : Digits.TryParse(text, out int number) && number is >= 1 and <= 99 ? number
         : throw Invalid($"{option} must be a number from 1 to 99, but is '{text}'");
 
     public EosException Invalid(string text) => new(Errno.Invalid, $"{_command}: {text}");

@@ -61,16 +61,12 @@ internal static class AccessVerbs
                     _ => Revision.Set(Section, $"redirect:{key}", value),
                     $"success: setting redirection for {key} to '{value}'"
                 );
-            case "stall"
-                when int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
-                    && seconds > 0
-                    && TypeKey(type) is { } key:
+            case "stall" when Digits.TryParse(value, out int seconds) && seconds > 0 && TypeKey(type) is { } key:
                 return Change(
                     _ => Revision.Set(Section, $"stall:{key}", value),
                     $"success: setting stall for {key} to {value} seconds"
                 );
-            case "limit"
-                when ulong.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _) && IsLimit(type):
+            case "limit" when Digits.TryParse(value, out ulong _) && IsLimit(type):
                 return Change(
                     _ => Revision.Set(Section, $"limit:{type}", value),
                     $"success: setting limit {type} to {value}"

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
-using System.Globalization;
 using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
@@ -122,10 +121,7 @@ public sealed class TokenOperation(Administer request, VirtualIdentity who, Oper
         );
         if (generation == 0)
             return No(Errno.AccessDenied, "tokens are disabled: space.token.generation is 0");
-        if (
-            !long.TryParse(Option("expires"), NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
-            || seconds > uint.MaxValue
-        )
+        if (!Digits.TryParse(Option("expires"), out long seconds) || seconds > uint.MaxValue)
             return No(Errno.Invalid, "--expires takes seconds since 1970, or a duration such as 30d");
         var expires = Instant.From(DateTimeOffset.FromUnixTimeSeconds(seconds));
         if (expires <= Facts.Now)

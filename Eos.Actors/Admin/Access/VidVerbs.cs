@@ -50,8 +50,7 @@ internal static class VidVerbs
         new("vid", "add", AdminRight.Root, f => Gateway(f, isAdded: true)),
         new("vid", "remove", AdminRight.Root, f => Gateway(f, isAdded: false)),
         new("vid", "publicaccesslevel", AdminRight.Root, f =>
-            uint.TryParse(f.Word(0), NumberStyles.None, CultureInfo.InvariantCulture, out var level)
-            && level <= VidBook.UsualPublicAccessLevel
+            Digits.TryParse(f.Word(0), out uint level) && level <= VidBook.UsualPublicAccessLevel
                 ? Set("publicaccesslevel", f.Word(0))
                 : InvalidArgument($"'{f.Word(0)}' is not a level from 0 to {VidBook.UsualPublicAccessLevel}")
         ),

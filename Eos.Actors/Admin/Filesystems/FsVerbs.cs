@@ -1,4 +1,3 @@
-using System.Globalization;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Instance;
@@ -93,10 +92,7 @@ internal static class FsVerbs
             ?? reported.Where(r => r.Value.Report.Identity.Uuid == uuid).Select(r => (FsId?)r.Key).FirstOrDefault();
         if (f.Has("m"))
         {
-            if (
-                !uint.TryParse(f.Option("m"), NumberStyles.None, CultureInfo.InvariantCulture, out var wanted)
-                || wanted is 0 or > MaxFilesystems
-            )
+            if (!Digits.TryParse(f.Option("m"), out uint wanted) || wanted is 0 or > MaxFilesystems)
                 return (
                     default,
                     new Refusal(
@@ -131,12 +127,7 @@ internal static class FsVerbs
     private static AdminVerdict DropDeletions(AdminFacts f)
     {
         var known = Find(f)?.Report.Identity.Id;
-        var id = known
-            ?? (
-                uint.TryParse(f.Word(0), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-                    ? new FsId(number)
-                    : null
-            );
+        var id = known ?? (Digits.TryParse(f.Word(0), out uint number) ? new FsId(number) : null);
         return id is { } fs
             ? Run(facts => new DropDeletionsOperation(f.Request, fs, known is not null, f.Who, facts))
             : Unknown(f);
@@ -267,7 +258,7 @@ internal static class FsVerbs
     internal static ViewState.Heard? Find(AdminFacts f, int index = 0)
     {
         var arg = f.Word(index);
-        if (uint.TryParse(arg, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
+        if (Digits.TryParse(arg, out uint number))
             return f.View.Filesystems.GetValueOrDefault(new FsId(number));
         return f.View.Filesystems.Values.FirstOrDefault(h =>
             h.Report.Identity is var i && (i.Uuid == arg || $"{i.Node}{i.Path}" == arg || QueuePath(i) == arg)

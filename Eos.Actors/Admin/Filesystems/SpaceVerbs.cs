@@ -304,7 +304,5 @@ internal static class SpaceVerbs
     private static string Key(AdminFacts f, string space, string key) =>
         ViewConfigHelpers.Key(f, ViewConfiguration.Space, space, key);
 
-    private static bool IsCount(string text) =>
-        text.Length == 0
-        || int.TryParse(text, System.Globalization.NumberStyles.None, null, out var n) && n <= MaxGroups;
+    private static bool IsCount(string text) => text.Length == 0 || Digits.TryParse(text, out int n) && n <= MaxGroups;
 }

@@ -110,7 +110,7 @@ internal static class IoStatistics
 
     private static ulong? Seconds(AdminFacts f, string option, ulong defaultValue) =>
         !f.Has(option) ? defaultValue
-        : uint.TryParse(f.Option(option), NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) ? seconds
+        : Digits.TryParse(f.Option(option), out uint seconds) ? seconds
         : null;
 
     /// <summary>Lists the users, then the groups, with the highest totals.</summary>

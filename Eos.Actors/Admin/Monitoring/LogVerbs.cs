@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using Eos.Instance;
 using Eos.Kernel;
 using Eos.Logs;
@@ -51,7 +50,7 @@ internal static class LogVerbs
     {
         var age = f.Word(1).Length > 0 ? f.Word(1) : DefaultSeconds;
         var level = f.Word(2).Length > 0 ? f.Word(2) : Severity.Error.Word();
-        if (!uint.TryParse(age, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds))
+        if (!Digits.TryParse(age, out uint seconds))
             return Refuse(Errno.Invalid, $"'{age}' is not a valid number of seconds");
         if (Severities.Parse(level) is not { } least)
             return new No(Severities.Unknown(level));

@@ -46,7 +46,7 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
         if (admin.Option("after").StartsWith(InSnapshots, StringComparison.Ordinal))
             return await CheckSnapshotsAsync(admin.Option("after")[InSnapshots.Length..]);
 
-        _ = ulong.TryParse(admin.Option("after"), NumberStyles.None, CultureInfo.InvariantCulture, out var after);
+        _ = Digits.TryParse(admin.Option("after"), out ulong after);
         var places = Facts.Places;
         _online = [.. places.View.Filesystems.Keys.Where(fs => places.PresenceOf(fs) == Presence.Online)];
         var sweeping = _online.Where(fs => places.View.Filesystems[fs].Report.Health.IsSweeping).Order().ToList();

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Namespace;
@@ -72,7 +71,7 @@ internal static class HealthVerbs
                 : [.. DegradedFiles.Sources(await HealthOperation.ReadAbsentAsync(Context, places))];
             if (
                 admin.Option("after").Split('/') is not [var name, var hex, var count]
-                || !int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out var skipped)
+                || !Digits.TryParse(count, out int skipped)
                 || hex.Length % 2 != 0
                 || !hex.All(char.IsAsciiHexDigit)
             )

@@ -70,7 +70,7 @@ internal static class InspectorVerbs
         {
             var isUser = kind == "user";
             var name = id;
-            if (uint.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
+            if (Digits.TryParse(id, out uint number))
                 name = isUser ? f.Users.User(number) : f.Users.Group(number);
             return start.Add("tag", $"{kind}::{what}").Add($"{kind}name", name).Add(isUser ? "uid" : "gid", id);
         }

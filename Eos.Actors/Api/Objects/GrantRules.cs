@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using Eos.Kernel;
 using Eos.Wire;
 
@@ -70,8 +69,7 @@ internal static class GrantRules
     /// <summary>Checks whether stored grants give a right to everybody or to all users.</summary>
     public static bool ArePublic(string text) => Parse(text).Any(one => !IsUid(one.Grantee));
 
-    public static bool IsUid(string text) =>
-        uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var uid) && text == $"{uid}";
+    public static bool IsUid(string text) => Digits.TryParse(text, out uint uid) && text == $"{uid}";
 
     public static S3Right? RightOf(string? name) =>
         Enum.GetNames<S3Right>().Contains(name) ? Enum.Parse<S3Right>(name!) : null;

@@ -194,7 +194,7 @@ internal sealed record Retention(bool IsCompliance, long Until)
     public static Retention? Of(IReadOnlyDictionary<string, string> attributes) =>
         attributes.GetValueOrDefault(ObjectAttributes.Retention)?.Split(',')
             is [(Compliance or Governance) and var mode, var end]
-        && long.TryParse(end, NumberStyles.None, CultureInfo.InvariantCulture, out var until)
+        && Digits.TryParse(end, out long until)
         && until <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
             ? new(mode == Compliance, until)
             : null;

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Eos.Kernel;
 
 namespace Eos.Api;
@@ -16,7 +15,7 @@ internal sealed record HistoryAllowance(ulong Bytes, uint Percent)
         if (!text.EndsWith('%'))
             return ByteCount.Parse(text) is { } bytes ? new(bytes, 0) : null;
 
-        var isNumber = uint.TryParse(text[..^1], NumberStyles.None, CultureInfo.InvariantCulture, out var percent);
+        var isNumber = Digits.TryParse(text[..^1], out uint percent);
         return isNumber && percent <= MaxPercent ? new(0, percent) : null;
     }
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json.Serialization;
 using Eos.Kernel;
 
@@ -44,7 +43,7 @@ internal sealed record TreeSnapshotSchedule(int Hourly, int Daily, int Weekly, i
         {
             if (
                 argument.Split('=') is not [("hourly" or "daily" or "weekly" or "monthly") and var period, var text]
-                || !int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var count)
+                || !Digits.TryParse(text, out int count)
                 || count is < 1 or >= TreeSnapshotSettings.MaxSnapshots
                 || !counts.TryAdd(period, count)
             )

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Globalization;
 using Eos.Fst;
 using Eos.Kernel;
 
@@ -72,6 +71,5 @@ public sealed record DrainStatus(string State, Instant Started, ulong Total, ulo
             Math.Min(NumberOf(keys[key] is { Length: > 0 } set ? set : SpaceDefaults.All[key]), int.MaxValue)
         );
 
-    private static ulong NumberOf(string text) =>
-        ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 0;
+    private static ulong NumberOf(string text) => Digits.Parse<ulong>(text) ?? 0;
 }

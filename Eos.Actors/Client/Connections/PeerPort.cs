@@ -260,8 +260,7 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
     }
 
     private static int? ReadIntHeader(HttpResponseMessage response, string header) =>
-        response.Headers.TryGetValues(header, out var values)
-        && int.TryParse(values.First(), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+        response.Headers.TryGetValues(header, out var values) && Digits.TryParse(values.First(), out int number)
             ? number
             : null;
 

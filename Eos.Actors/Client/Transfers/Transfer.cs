@@ -169,8 +169,7 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
     }
 
     private static int? ParseIntHeader(HttpResponseMessage response, string header) =>
-        response.Headers.TryGetValues(header, out var values)
-        && int.TryParse(values.First(), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+        response.Headers.TryGetValues(header, out var values) && Digits.TryParse(values.First(), out int number)
             ? number
             : null;
 

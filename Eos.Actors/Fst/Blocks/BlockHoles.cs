@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using System.Globalization;
+using Eos.Kernel;
 
 namespace Eos.Fst;
 
@@ -31,7 +31,7 @@ internal sealed class BlockHoles
         var runs = ImmutableArray.CreateBuilder<ulong>();
         foreach (var field in text.Split(' '))
         {
-            if (!ulong.TryParse(field, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
+            if (!Digits.TryParse(field, out ulong number))
                 return None;
             runs.Add(number);
         }

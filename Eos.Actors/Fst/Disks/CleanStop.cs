@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 using System.Text;
 using Eos.Kernel;
 
@@ -93,12 +92,7 @@ internal sealed class CleanStop(FolderDisk disk)
     private static ulong? Parse(string text) =>
         text.StartsWith(Prefix, StringComparison.Ordinal)
         && text.EndsWith('\n')
-        && ulong.TryParse(
-            text.AsSpan(Prefix.Length..^1),
-            NumberStyles.None,
-            CultureInfo.InvariantCulture,
-            out var count
-        )
+        && Digits.TryParse(text.AsSpan(Prefix.Length..^1), out ulong count)
             ? count
             : null;
 }

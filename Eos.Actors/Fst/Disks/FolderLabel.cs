@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using Eos.Kernel;
 
@@ -94,7 +93,7 @@ internal sealed class FolderLabel(FolderDisk disk, string root)
     {
         if (StoreLabel.Read(disk) is { } verified)
             return (verified.Id, verified.Uuid);
-        var hasId = uint.TryParse(ReadLabel(IdLabel), NumberStyles.None, CultureInfo.InvariantCulture, out var id);
+        var hasId = Digits.TryParse(ReadLabel(IdLabel), out uint id);
         return (hasId ? new FsId(id) : null, ReadLabel(UuidLabel));
     }
 

@@ -1,4 +1,4 @@
-using System.Globalization;
+using Eos.Kernel;
 
 namespace Eos.Fst;
 
@@ -21,9 +21,7 @@ internal static class BlockDevice
         if (device is null || !File.Exists(counts))
             return TimeSpan.Zero;
         var numbers = File.ReadAllText(counts).Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        return
-            numbers.Length > BusyField
-            && long.TryParse(numbers[BusyField], NumberStyles.None, CultureInfo.InvariantCulture, out var ms)
+        return numbers.Length > BusyField && Digits.TryParse(numbers[BusyField], out long ms)
             ? TimeSpan.FromMilliseconds(ms)
             : TimeSpan.Zero;
     }

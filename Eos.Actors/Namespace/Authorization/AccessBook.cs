@@ -104,14 +104,13 @@ public sealed record AccessBook
             return null;
         var port =
             parts.Length > 1
-                ? ushort.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-                && number > 0
+                ? Digits.TryParse(parts[1], out ushort number) && number > 0
                     ? number
                     : -1
                 : defaultPort;
         var delay =
             parts.Length > 2
-                ? int.TryParse(parts[2], NumberStyles.None, CultureInfo.InvariantCulture, out var ms)
+                ? Digits.TryParse(parts[2], out int ms)
                     ? ms
                     : -1
                 : 0;
@@ -126,16 +125,11 @@ public sealed record AccessBook
             "ban" when Split(rest) is { } who => this with { Banned = Banned.Add(who) },
             "allow" when Split(rest) is { } who => this with { Allowed = Allowed.Add(who) },
             "redirect" when ParseRedirect(value) is { } to => this with { Redirects = Redirects.SetItem(rest, to) },
-            "stall" when int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) =>
-                this with
-                {
-                    Stalls = Stalls.SetItem(rest, TimeSpan.FromSeconds(seconds)),
-                },
-            "limit" when ulong.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var limit) =>
-                this with
-                {
-                    Limits = Limits.SetItem(rest, limit),
-                },
+            "stall" when Digits.TryParse(value, out int seconds) => this with
+            {
+                Stalls = Stalls.SetItem(rest, TimeSpan.FromSeconds(seconds)),
+            },
+            "limit" when Digits.TryParse(value, out ulong limit) => this with { Limits = Limits.SetItem(rest, limit) },
             "stallhosts" when Split(rest) is { Kind: "stall" } host => this with
             {
                 StallHosts = StallHosts.Add(host.Name),

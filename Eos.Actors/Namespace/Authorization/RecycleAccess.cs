@@ -1,6 +1,6 @@
-using System.Globalization;
 using Eos.Api;
 using Eos.Identity;
+using Eos.Kernel;
 
 namespace Eos.Namespace;
 
@@ -23,8 +23,7 @@ internal readonly record struct AccountBin(BinKind Kind, uint Id)
 
     /// <summary>Returns null for any other name, such as that of a project's bin.</summary>
     public static AccountBin? Parse(string name) =>
-        name.Split(':') is [var prefix, var text, .. var rest]
-        && uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var id)
+        name.Split(':') is [var prefix, var text, .. var rest] && Digits.TryParse(text, out uint id)
             ? (prefix, rest) switch
             {
                 ("uid", []) => OfUser(id),

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Globalization;
 using Eos.Api;
 using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
@@ -23,9 +22,7 @@ public static class AccessTimeRules
     public static TimeSpan? Resolution(IReadOnlyDictionary<string, string> attributes, string? ofSpace)
     {
         var text = attributes.TryGetValue(ForceKey, out var forced) ? forced : ofSpace;
-        return uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) && seconds > 0
-            ? TimeSpan.FromSeconds(seconds)
-            : null;
+        return Digits.TryParse(text, out uint seconds) && seconds > 0 ? TimeSpan.FromSeconds(seconds) : null;
     }
 
     public static bool IsDue(FileRecord file, TimeSpan resolution, Instant now) =>
@@ -41,7 +38,7 @@ public static class AccessTimeRules
 
     /// <summary>Returns an error if the attribute's value is invalid, or null.</summary>
     public static Refusal? Check(string key, string value) =>
-        key == ForceKey && !uint.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _)
+        key == ForceKey && !Digits.TryParse(value, out uint _)
             ? new Refusal(Errno.Invalid, $"'{value}' is not a number of seconds")
             : null;
 }

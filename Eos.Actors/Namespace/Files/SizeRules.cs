@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
-using System.Globalization;
 using Eos.Kernel;
 
 namespace Eos.Namespace;
@@ -42,14 +41,10 @@ public static class SizeRules
 
     /// <summary>Returns an error if the attribute is a size limit with an invalid value, or null.</summary>
     public static Refusal? Check(string key, string value) =>
-        key is MinSizeKey or MaxSizeKey
-        && !ulong.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _)
+        key is MinSizeKey or MaxSizeKey && !Digits.TryParse(value, out ulong _)
             ? new Refusal(Errno.Invalid, $"'{value}' is not a number of bytes")
             : null;
 
     private static ulong? ReadLimit(IReadOnlyDictionary<string, string> attributes, string key) =>
-        attributes.TryGetValue(key, out var value)
-        && ulong.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-            ? number
-            : null;
+        attributes.TryGetValue(key, out var value) && Digits.TryParse(value, out ulong number) ? number : null;
 }

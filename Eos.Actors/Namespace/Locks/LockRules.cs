@@ -69,17 +69,9 @@ public static class LockRules
         )
             return null;
         var owner = parts[2]["owner:".Length..].Split(':', 2);
-        if (
-            owner.Length != 2
-            || !long.TryParse(
-                parts[0]["expires:".Length..],
-                NumberStyles.None,
-                CultureInfo.InvariantCulture,
-                out var expires
-            )
-        )
+        if (owner.Length != 2 || !Digits.TryParse(parts[0]["expires:".Length..], out long expires))
             return null;
-        if (owner[0] != "*" && !uint.TryParse(owner[0], NumberStyles.None, CultureInfo.InvariantCulture, out _))
+        if (owner[0] != "*" && !Digits.TryParse(owner[0], out uint _))
             return null;
         return new FileLock(
             expires,

@@ -182,7 +182,8 @@ internal static class RangeLockRules
         && ParseState(rest) is { } state
         && ulong.TryParse(mount, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var holder)
         && Kinds.Contains(kind)
-        && (ParseNumber(first), ParseNumber(last), ParseNumber(until)) is ({ } from, { } to, { } seconds)
+        && (Digits.Parse<long>(first), Digits.Parse<long>(last), Digits.Parse<long>(until))
+            is ({ } from, { } to, { } seconds)
             ? new MountRangeLock(holder, new RangeLock((LockKind)Kinds.IndexOf(kind), from, to), seconds, state)
             : null;
 
@@ -194,9 +195,6 @@ internal static class RangeLockRules
             ["r"] => LockState.Recalled,
             _ => null,
         };
-
-    private static long? ParseNumber(string text) =>
-        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
 
     /// <param name="Until">The expiry, in Unix seconds.</param>
     private sealed record MountRangeLock(ulong Mount, RangeLock Lock, long Until, LockState State)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Eos.Kernel;
 
 namespace Eos.Namespace;
 
@@ -39,9 +40,9 @@ internal sealed record WriteLock(string Id, long Expires, bool IsShared, bool Is
         IsKey(key)
         && text.Split(',', 7)
             is [var end, "shared" or "exclusive", "infinity" or "0", var user, var place, var root, var owner] parts
-        && long.TryParse(end, NumberStyles.None, CultureInfo.InvariantCulture, out var expires)
-        && uint.TryParse(user, NumberStyles.None, CultureInfo.InvariantCulture, out var uid)
-        && ulong.TryParse(place, NumberStyles.None, CultureInfo.InvariantCulture, out var directory)
+        && Digits.TryParse(end, out long expires)
+        && Digits.TryParse(user, out uint uid)
+        && Digits.TryParse(place, out ulong directory)
             ? new(
                 key[Prefix.Length..],
                 expires,

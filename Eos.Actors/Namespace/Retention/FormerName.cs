@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using Eos.Api;
 using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
@@ -28,7 +27,7 @@ internal static class FormerName
     /// <summary>Returns the file's former name, or null if it was not renamed recently.</summary>
     public static string? Find(FileRecord file, Instant now) =>
         file.Attributes.GetValueOrDefault(Key)?.Split('/') is [var time, var name]
-        && long.TryParse(time, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
+        && Digits.TryParse(time, out long seconds)
         && now.Seconds - seconds < LifetimeSeconds
         && EosPath.CheckName(name) is null
             ? name

@@ -109,12 +109,7 @@ internal static class LruRules
     private static TimeSpan? ParseAge(string text)
     {
         var (suffix, seconds) = Units.First(unit => text.EndsWith(unit.Suffix, StringComparison.Ordinal));
-        var isNumber = uint.TryParse(
-            text.AsSpan(0, text.Length - suffix.Length),
-            NumberStyles.None,
-            CultureInfo.InvariantCulture,
-            out var count
-        );
+        var isNumber = Digits.TryParse(text.AsSpan(0, text.Length - suffix.Length), out uint count);
         return isNumber && count * seconds <= uint.MaxValue ? TimeSpan.FromSeconds(count * seconds) : null;
     }
 

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
-using System.Globalization;
 using Eos.Api;
 using Eos.Kernel;
 
@@ -57,13 +56,11 @@ public static class VersionRules
 
     /// <summary>Returns an error if the attribute is a version count with an invalid value, or null.</summary>
     public static Refusal? Check(string key, string value) =>
-        key is "sys.versioning" or "user.versioning"
-        && !int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _)
+        key is "sys.versioning" or "user.versioning" && !Digits.TryParse(value, out int _)
             ? new Refusal(Errno.Invalid, $"'{value}' is not a number of versions")
             : null;
 
-    private static int ParseCount(string value) =>
-        int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var count) ? count : 0;
+    private static int ParseCount(string value) => Digits.Parse<int>(value) ?? 0;
 
     private static int AgeBucketOf(long age) =>
         Array.FindLastIndex(AgeBucketStartDays, begin => age >= begin * 86_400L);

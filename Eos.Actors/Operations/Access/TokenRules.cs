@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Globalization;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Identity;
@@ -23,14 +22,7 @@ public static class TokenRules
     /// Returns <c>token.generation</c> of the <c>default</c> space, or 0 if unset. With 0, tokens are disabled.
     /// </summary>
     public static ulong GenerationOf(ViewConfiguration configuration) =>
-        ulong.TryParse(
-            configuration.SpaceKeys(LayoutPolicy.DefaultSpace).GetValueOrDefault(GenerationKey),
-            NumberStyles.None,
-            CultureInfo.InvariantCulture,
-            out var generation
-        )
-            ? generation
-            : 0;
+        Digits.Parse<ulong>(configuration.SpaceKeys(LayoutPolicy.DefaultSpace).GetValueOrDefault(GenerationKey)) ?? 0;
 
     public static bool MayIssue(Caller caller, DirectoryRecord directory) =>
         Authorization.Authorize(caller, EntryAction.IssueToken, directory, null).IsAllowed;

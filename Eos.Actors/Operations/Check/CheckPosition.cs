@@ -27,9 +27,7 @@ internal readonly record struct SlotRange(int First, int Last)
     }
 
     public static int? ParseSlot(string text) =>
-        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var slot) && slot < Slots.Count
-            ? slot
-            : null;
+        Digits.TryParse(text, out int slot) && slot < Slots.Count ? slot : null;
 
     public bool Has(int slot) => slot >= First && slot <= Last;
 

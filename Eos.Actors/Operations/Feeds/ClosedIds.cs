@@ -1,7 +1,7 @@
-using System.Globalization;
 using System.Text.RegularExpressions;
 using Eos.Api;
 using Eos.Identity;
+using Eos.Kernel;
 using Eos.Namespace;
 
 namespace Eos.Operations;
@@ -109,7 +109,7 @@ internal sealed class ClosedIds
         };
 
     private static string Translate(string text, Func<uint, uint> translate) =>
-        uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var id) ? $"{translate(id)}" : text;
+        Digits.TryParse(text, out uint id) ? $"{translate(id)}" : text;
 
     private uint Uid(uint uid) =>
         HasUid(uid) || (uid >= Bit && _returning.User(uid ^ Bit) is not null) ? uid ^ Bit : uid;

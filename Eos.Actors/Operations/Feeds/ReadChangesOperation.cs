@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using Eos.Api;
 using Eos.Identity;
 using Eos.Instance;
@@ -80,10 +79,7 @@ internal sealed class ReadChangesOperation(ReadChanges request, VirtualIdentity 
     {
         if (request.Since is "" or Oldest)
             return request.Since == Oldest ? 0 : last;
-        if (
-            request.Since.Split('-') is not [{ Length: 12 } of, var text]
-            || !ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-        )
+        if (request.Since.Split('-') is not [{ Length: 12 } of, var text] || !Digits.TryParse(text, out ulong number))
             return Refuse(Errno.Invalid, $"'{request.Since}' is not a valid cursor");
         return of == feed && number <= last ? number : StaleCursorError();
     }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Globalization;
+using Eos.Kernel;
 
 namespace Eos.Operations;
 
@@ -56,11 +57,7 @@ public readonly record struct Endpoint(string Host, int Port, int HttpPort)
     {
         if (parts.Length <= index)
             return defaultPort;
-        return
-            int.TryParse(parts[index], NumberStyles.None, CultureInfo.InvariantCulture, out var port)
-            && port is > 0 and < 65536
-            ? port
-            : null;
+        return Digits.TryParse(parts[index], out int port) && port is > 0 and < 65536 ? port : null;
     }
 }
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Akka.Actor;
 using Akka.Event;
 using Eos.Api;
@@ -139,10 +138,9 @@ internal sealed class ScanActor : ReceiveActor, IWithTimers
             _parsed = (instance, ViewConfiguration.Parse(instance));
         var space = _parsed.Configuration.SpaceKeys(ViewConfiguration.SpaceOf(group));
         return key =>
-            NumberOf(own[key]) ?? NumberOf(space.GetValueOrDefault(key)) ?? NumberOf(SpaceDefaults.All[key])!.Value;
-
-        static ulong? NumberOf(string? text) =>
-            ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+            Digits.Parse<ulong>(own[key])
+            ?? Digits.Parse<ulong>(space.GetValueOrDefault(key))
+            ?? Digits.Parse<ulong>(SpaceDefaults.All[key])!.Value;
     }
 
     private sealed record StartChecked;

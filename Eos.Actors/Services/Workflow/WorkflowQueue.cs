@@ -18,7 +18,7 @@ internal sealed record QueueEntry(string Day, string Queue, string Workflow, lon
     /// <summary>Returns null if the name is not a valid entry name.</summary>
     public static QueueEntry? Parse(string day, string queue, string workflow, string name) =>
         name.Split(':', 3) is [var at, var file, var what]
-        && long.TryParse(at, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
+        && Digits.TryParse(at, out long seconds)
         && ulong.TryParse(file, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var id)
             ? new QueueEntry(day, queue, workflow, seconds, new FileId(id), what)
             : null;

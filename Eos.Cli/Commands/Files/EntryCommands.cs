@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using Eos.Api;
 using Eos.Gateway;
 using Eos.Kernel;
@@ -138,10 +137,7 @@ internal static class EntryCommands
                         $"'{typed}' is not a valid location; use +fsid, -fsid or ~fsid"
                     ),
                 };
-                if (
-                    !uint.TryParse(typed.AsSpan(1), NumberStyles.None, CultureInfo.InvariantCulture, out var fs)
-                    || fs == 0
-                )
+                if (!Digits.TryParse(typed.AsSpan(1), out uint fs) || fs == 0)
                     throw new EosException(Errno.Invalid, $"'{typed[1..]}' is not a valid filesystem id");
                 await session.Client.TagAsync(target, new FsId(fs), tag, cancel);
                 session.Out.WriteLine(

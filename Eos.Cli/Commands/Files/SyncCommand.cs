@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using Eos.Api;
 using Eos.Cli.Copying;
 using Eos.Cli.Sync;
@@ -193,12 +192,8 @@ internal static class SyncCommand
         {
             null => creator ?? default,
             _ when creator is not null => throw new EosException(Errno.NotPermitted, "only root can use --owner"),
-            [var user, var group]
-                when uint.TryParse(user, NumberStyles.None, CultureInfo.InvariantCulture, out var uid)
-                    && uint.TryParse(group, NumberStyles.None, CultureInfo.InvariantCulture, out var gid) => new(
-                uid,
-                gid
-            ),
+            [var user, var group] when Digits.TryParse(user, out uint uid) && Digits.TryParse(group, out uint gid) =>
+                new(uid, gid),
             _ => throw new EosException(Errno.Invalid, "--owner must be a numeric uid:gid, such as 1000:100"),
         };
 

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -170,7 +169,7 @@ internal sealed class FindFilter
         if (
             typed.Length < 2
             || typed[0] is not ('+' or '-')
-            || !uint.TryParse(typed.AsSpan(1), NumberStyles.None, CultureInfo.InvariantCulture, out var days)
+            || !Digits.TryParse(typed.AsSpan(1), out uint days)
             || days > 100_000
         )
             throw new EosException(Errno.Invalid, $"'{typed}' is neither +days nor -days");

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json.Nodes;
 using Eos.Kernel;
 using Eos.Operations;
@@ -59,7 +58,7 @@ internal static class ConsoleBin
     {
         if (text.Length == 0)
             return int.MaxValue;
-        return int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var limit) && limit > 0
+        return Digits.TryParse(text, out int limit) && limit > 0
             ? limit
             : throw new EosException(Errno.Invalid, $"'limit' must be a positive number, not '{text}'");
     }

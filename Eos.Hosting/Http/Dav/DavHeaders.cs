@@ -1,4 +1,3 @@
-using System.Globalization;
 using Eos.Kernel;
 using Eos.Namespace;
 using Microsoft.AspNetCore.Http;
@@ -57,7 +56,7 @@ internal static class DavHeaders
         var first = request.Headers["Timeout"].ToString().Split(',')[0].Trim();
         return
             first.StartsWith(unit, StringComparison.OrdinalIgnoreCase)
-            && int.TryParse(first.AsSpan(unit.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
+            && Digits.TryParse(first.AsSpan(unit.Length), out int seconds)
             ? Math.Clamp(seconds, 1, WriteLock.MaxSeconds)
             : WriteLock.MaxSeconds;
     }

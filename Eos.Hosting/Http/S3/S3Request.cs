@@ -1,4 +1,3 @@
-using System.Globalization;
 using Eos.Kernel;
 
 namespace Eos.Host.Http;
@@ -86,7 +85,7 @@ internal sealed class S3Request
     {
         if (text is null)
             return null;
-        return long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+        return Digits.TryParse(text, out long number)
             ? number
             : throw S3Error.Argument($"{name} is not a number: '{text}'");
     }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Eos.Kernel;
 using Eos.Transfers;
 
 namespace Eos.Host.Http;
@@ -88,9 +89,7 @@ internal static class ByteRanges
             return true;
         if (!text.All(char.IsAsciiDigit))
             return false;
-        number = long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var value)
-            ? value
-            : long.MaxValue;
+        number = Digits.TryParse(text, out long value) ? value : long.MaxValue;
         return true;
     }
 }

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
-using System.Globalization;
 using System.Net;
 using Eos.Client;
 using Eos.Gateway;
@@ -178,12 +177,9 @@ internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls, TimeS
 
     /// <summary>Returns the declared size. macOS sends a chunked body with its size in a custom header.</summary>
     private static ulong? AnnouncedSize(HttpRequest request) =>
-        Number(request.Query["eos.targetsize"])
+        Digits.Parse<ulong>(request.Query["eos.targetsize"])
         ?? (ulong?)request.ContentLength
-        ?? Number(request.Headers["X-Expected-Entity-Length"]);
-
-    private static ulong? Number(string? text) =>
-        ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+        ?? Digits.Parse<ulong>(request.Headers["X-Expected-Entity-Length"]);
 
     /// <summary>Returns the EOS and XRootD query parameters and ignores all others.</summary>
     public static ImmutableSortedDictionary<string, string> QueryOf(HttpRequest request) =>

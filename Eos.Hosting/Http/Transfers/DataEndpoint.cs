@@ -163,7 +163,7 @@ internal sealed class DataEndpoint(
         var named = request.Query[FstProtocol.ChainQuery].ToString();
         if (named.Length == 0)
             return null;
-        return int.TryParse(named, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : -1;
+        return Digits.Parse<int>(named) ?? -1;
     }
 
     /// <summary>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
@@ -54,8 +53,8 @@ internal readonly record struct UpdateRange(long? First, long? Last)
             || text["bytes=".Length..].Split('-') is not [var a, var b]
         )
             return null;
-        var first = Number(a);
-        var last = Number(b);
+        var first = Digits.Parse<long>(a);
+        var last = Digits.Parse<long>(b);
         return (first, last) switch
         {
             (null, > 0) when a.Length == 0 => new UpdateRange(-last, null),
@@ -64,9 +63,6 @@ internal readonly record struct UpdateRange(long? First, long? Last)
             _ => null,
         };
     }
-
-    private static long? Number(string text) =>
-        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
 
     private static EosException Malformed(string header, string value) =>
         new(Errno.Invalid, $"malformed {header} header '{value}'");

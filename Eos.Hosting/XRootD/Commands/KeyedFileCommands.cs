@@ -82,7 +82,7 @@ internal static class KeyedFileCommands
     /// <summary>Converts an expiry time to the remaining lifetime in seconds.</summary>
     /// <param name="second">A Unix time. Other text is passed through for the command to reject.</param>
     public static string LifetimeUntil(string second) =>
-        long.TryParse(second, NumberStyles.None, CultureInfo.InvariantCulture, out var end)
+        Digits.TryParse(second, out long end)
             ? string.Create(CultureInfo.InvariantCulture, $"{end - SystemClock.Instance.Now.Seconds}s")
             : second;
 

@@ -1,5 +1,5 @@
-using System.Globalization;
 using System.Text.RegularExpressions;
+using Eos.Kernel;
 
 namespace Eos.Host.XRootD.Commands;
 
@@ -52,8 +52,7 @@ internal static class KeyedFindCommand
             .Path(keys.Path());
     }
 
-    private static ulong TimeOf(string second) =>
-        ulong.TryParse(second, NumberStyles.None, CultureInfo.InvariantCulture, out var time) ? time : 0;
+    private static ulong TimeOf(string second) => Digits.Parse<ulong>(second) ?? 0;
 
     /// <summary>Converts a name with <c>*</c> wildcards to the regular expression that <c>find</c> expects.</summary>
     private static string PatternOf(string name) =>

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using System.Globalization;
 using System.Text;
+using Eos.Kernel;
 using Eos.Transfers;
 
 namespace Eos.Host.XRootD;
@@ -32,7 +32,7 @@ internal sealed class RemoteFile(SourceConnection connection, uint handle, long 
 
         var answer = reply.Body.Span;
         var stat = answer.Length > statAt ? Encoding.ASCII.GetString(answer[statAt..]).Split(' ') : [];
-        if (stat.Length < 4 || !long.TryParse(stat[1], NumberStyles.None, CultureInfo.InvariantCulture, out var size))
+        if (stat.Length < 4 || !Digits.TryParse(stat[1], out long size))
             throw new InvalidDataException("the server did not report the file size");
         return (new RemoteFile(connection, BinaryPrimitives.ReadUInt32BigEndian(answer), size), url);
     }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Transfers;
@@ -124,9 +123,7 @@ internal sealed partial class DataRequests
         var request = new HandleRequest(capability)
         {
             Checks = grant => UploadChecks.Read(grant.Capability, path.Value, [], null),
-            AnnouncedLength = long.TryParse(path.AnnouncedLength, NumberStyles.None, null, out var length)
-                ? length
-                : null,
+            AnnouncedLength = Digits.TryParse(path.AnnouncedLength, out long length) ? length : null,
             ReportsCalls = true,
             IsReopening = IsReopening(options),
             HasChanged = HasChanged(path, options),

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
-using System.Globalization;
 using System.Text;
 using Eos.Fst;
 using Eos.Kernel;
@@ -120,8 +119,7 @@ internal sealed class LocalFiles(RootSession session, DisconnectedLocalFiles dis
         !path.Query.Keys.Any(key => key == RedirectKeys.Refused || key.StartsWith("tpc.", StringComparison.Ordinal));
 
     private static bool IsSmall(RootPath path) =>
-        int.TryParse(path.AnnouncedLength, NumberStyles.None, CultureInfo.InvariantCulture, out var length)
-        && length is > 0 and <= Capability.SmallBytes;
+        Digits.TryParse(path.AnnouncedLength, out int length) && length is > 0 and <= Capability.SmallBytes;
 
     /// <summary>Builds the open request that the client would send after a redirect.</summary>
     private static Request Redirected(Request open, OpenOptions options, string query)

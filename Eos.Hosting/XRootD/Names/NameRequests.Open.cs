@@ -175,7 +175,7 @@ internal sealed partial class NameRequests
             [
                 .. $"{path.Value(RedirectKeys.Refused)},{path.Value(RedirectKeys.Filesystem)}"
                     .Split(',', StringSplitOptions.RemoveEmptyEntries)
-                    .Where(text => uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out _))
+                    .Where(text => Digits.TryParse(text, out uint _))
                     .Select(text => new FsId(uint.Parse(text, CultureInfo.InvariantCulture)))
                     .Distinct(),
             ];

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Eos.Api;
 using Eos.Client;
 using Eos.Gateway;
@@ -97,7 +96,7 @@ internal sealed partial class NameRequests(
     {
         if (path.Value(key) is not { Length: > 0 } text)
             return null;
-        return uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+        return Digits.TryParse(text, out uint number)
             ? number
             : throw new EosException(Errno.Invalid, $"{key} must be a number");
     }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Eos.Api;
+using Eos.Kernel;
 
 namespace Eos.Host.Http;
 
@@ -34,7 +35,7 @@ internal static class PartSizes
         )
         {
             if (
-                !long.TryParse(run[0], NumberStyles.None, CultureInfo.InvariantCulture, out var size)
+                !Digits.TryParse(run[0], out long size)
                 || !ushort.TryParse(run is [_, var times] ? times : "1", CultureInfo.InvariantCulture, out var count)
                 || sizes.Count + count > MaxParts
             )

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using Eos.Kernel;
 
 namespace Eos.Host.Http;
 
@@ -50,9 +51,7 @@ internal static class FormPolicy
     private static S3Error Invalid(string why) => new(400, "InvalidPolicyDocument", $"the policy is not valid: {why}");
 
     private static long Size(string text) =>
-        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var size)
-            ? size
-            : throw Invalid($"'{text}' is not a valid size");
+        Digits.TryParse(text, out long size) ? size : throw Invalid($"'{text}' is not a valid size");
 
     /// <returns>The expiration, and each condition as an operator and two operands.</returns>
     private static (DateTimeOffset Expiration, List<string[]> Conditions) Parse(string policy)

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Security.Cryptography;
 using System.Xml.Linq;
 using Eos.Api;
@@ -146,8 +145,8 @@ internal static class Multipart
     {
         if (
             text.Split('=', '-') is not ["bytes", var from, var to]
-            || !long.TryParse(from, NumberStyles.None, CultureInfo.InvariantCulture, out var first)
-            || !long.TryParse(to, NumberStyles.None, CultureInfo.InvariantCulture, out var last)
+            || !Digits.TryParse(from, out long first)
+            || !Digits.TryParse(to, out long last)
             || first > last
         )
             throw S3Error.Argument("x-amz-copy-source-range must be bytes=FIRST-LAST");
