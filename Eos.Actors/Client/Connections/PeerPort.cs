@@ -58,7 +58,7 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
             $"&{FstProtocol.ModifiedQuery}={modified.Nanoseconds.ToString(CultureInfo.InvariantCulture)}"
                 + (to.Capability.Rebuilt is null ? "" : $"&{RebuiltQuery}=1")
         );
-        request.Content = new Body(size, write);
+        request.Content = new CallbackContent(size, write);
         if (to.Capability.Updates is not null)
             request.Content.Headers.ContentType = new MediaTypeHeaderValue(UpdateFrames.MediaType);
         request.Headers.ExpectContinue = to.Capability.Attempt is null; // Get a rejection before a long body is sent.
@@ -259,10 +259,8 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         );
     }
 
-    private static int? ReadIntHeader(HttpResponseMessage response, string header) =>
-        response.Headers.TryGetValues(header, out var values) && Digits.TryParse(values.First(), out int number)
-            ? number
-            : null;
+    internal static int? ReadIntHeader(HttpResponseMessage response, string header) =>
+        response.Headers.TryGetValues(header, out var values) ? Digits.Parse<int>(values.First()) : null;
 
     private HttpRequestMessage RequestFor(HttpMethod method, ChainGrant to, string more)
     {
@@ -271,24 +269,6 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         var query = $"{capability}&{position}{more}{(to.Pin is { } pin ? $"&{PinQuery}={pin:n}" : "")}";
         var url = HttpUrl.Build(to.Place.Host, to.Place.Port, to.Capability.Path, query);
         return PinnedTls.Request(method, url, to.Place.IsEncrypted && Ring is not null ? Ring.Keys.Pins : default);
-    }
-
-    private sealed class Body(ulong? size, Func<Stream, CancellationToken, Task> write) : HttpContent
-    {
-        protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>
-            write(stream, CancellationToken.None);
-
-        protected override Task SerializeToStreamAsync(
-            Stream stream,
-            TransportContext? context,
-            CancellationToken cancel
-        ) => write(stream, cancel);
-
-        protected override bool TryComputeLength(out long length)
-        {
-            length = (long)(size ?? 0);
-            return size is not null;
-        }
     }
 
     private sealed class PeerResponseReader(

@@ -160,18 +160,13 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
     {
         var text = (await response.Content.ReadAsStringAsync(cancel)).Trim();
         return new TransferFault(
-            ParseIntHeader(response, FstProtocol.FailedHeader) is { } fs ? new FsId((uint)fs) : Server(redirect),
-            ParseIntHeader(response, FstProtocol.ErrnoHeader) is { } errno
+            PeerPort.ReadIntHeader(response, FstProtocol.FailedHeader) is { } fs ? new FsId((uint)fs) : Server(redirect),
+            PeerPort.ReadIntHeader(response, FstProtocol.ErrnoHeader) is { } errno
                 ? (Errno)errno
                 : FromStatus(response.StatusCode),
             text.Length > 0 ? text : $"HTTP {(int)response.StatusCode} {response.ReasonPhrase}"
         );
     }
-
-    private static int? ParseIntHeader(HttpResponseMessage response, string header) =>
-        response.Headers.TryGetValues(header, out var values) && Digits.TryParse(values.First(), out int number)
-            ? number
-            : null;
 
     private static Errno FromStatus(HttpStatusCode status) =>
         status switch
@@ -199,7 +194,7 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
         var (sent, known) = (DigestOf(response), opened.Content.Checksum);
         return sent.Type == known.Type && sent.Hex.Length > 0 && known.Hex.Length > 0
             ? sent == known
-            : (ParseIntHeader(response, GenerationHeader) ?? 0) <= opened.Generation;
+            : (PeerPort.ReadIntHeader(response, GenerationHeader) ?? 0) <= opened.Generation;
     }
 
     /// <summary>Returns the checksum in the <c>Digest</c> header, or <see cref="Checksum.None"/>.</summary>

@@ -3,6 +3,7 @@ using System.ComponentModel;
 using System.Text;
 using Eos.Api;
 using Eos.Kernel;
+using Eos.Kv;
 
 namespace Eos.Namespace;
 
@@ -43,9 +44,9 @@ public static class NamespaceIndex
     /// <summary>The position of an entry: its directory and name.</summary>
     public readonly record struct Spot(DirectoryId Directory, string Name);
 
-    public static byte[] Key(FileId file) => EncodeId(file.Value);
+    public static byte[] Key(FileId file) => Keys.Number(file.Value);
 
-    public static byte[] Key(DirectoryId directory) => EncodeId(directory.Value);
+    public static byte[] Key(DirectoryId directory) => Keys.Number(directory.Value);
 
     /// <summary>Returns a replica's key or, without a file, the prefix of all keys of the filesystem.</summary>
     public static byte[] Key(FsId fs, FileId? file = null)
@@ -101,11 +102,4 @@ public static class NamespaceIndex
                 + $"{DirectoryOf(value)}",
             _ => $"replica of file {FileOf(key)} on filesystem {FsOf(key)} in {DirectoryOf(value)}",
         };
-
-    private static byte[] EncodeId(ulong number)
-    {
-        var key = new byte[8];
-        BinaryPrimitives.WriteUInt64BigEndian(key, number);
-        return key;
-    }
 }

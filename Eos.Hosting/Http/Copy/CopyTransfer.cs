@@ -137,7 +137,11 @@ internal sealed class CopyTransfer(
 
     private void PreparePut(HttpRequestMessage request, Entry file, Checksum[] sums)
     {
-        request.Content = new StoredFile(call, (long)file.Size, progress);
+        request.Content = new CallbackContent(file.Size, (stream, cancel) =>
+        {
+            progress.Report(0);
+            return call.Client.GetAsync(call.Path, stream, progress: progress, cancel: cancel);
+        });
         request.Headers.ExpectContinue = true;
         if (sums.Length > 0)
             request.Headers.TryAddWithoutValidation("Digest", string.Join(',', sums.Select(DigestHeader.Write)));
@@ -178,27 +182,4 @@ internal sealed class CopyTransfer(
 
     private static HttpStatusException Mismatch(string text) =>
         new(StatusCodes.Status412PreconditionFailed, Errno.Invalid, text);
-
-    /// <summary>A request body that streams the local file.</summary>
-    private sealed class StoredFile(NamespaceCall call, long size, CopyProgress progress) : HttpContent
-    {
-        protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>
-            SerializeToStreamAsync(stream, context, CancellationToken.None);
-
-        protected override Task SerializeToStreamAsync(
-            Stream stream,
-            TransportContext? context,
-            CancellationToken cancellationToken
-        )
-        {
-            progress.Report(0);
-            return call.Client.GetAsync(call.Path, stream, progress: progress, cancel: cancellationToken);
-        }
-
-        protected override bool TryComputeLength(out long length)
-        {
-            length = size;
-            return true;
-        }
-    }
 }
