@@ -160,7 +160,9 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
     {
         var text = (await response.Content.ReadAsStringAsync(cancel)).Trim();
         return new TransferFault(
-            PeerPort.ReadIntHeader(response, FstProtocol.FailedHeader) is { } fs ? new FsId((uint)fs) : Server(redirect),
+            PeerPort.ReadIntHeader(response, FstProtocol.FailedHeader) is { } fs
+                ? new FsId((uint)fs)
+                : Server(redirect),
             PeerPort.ReadIntHeader(response, FstProtocol.ErrnoHeader) is { } errno
                 ? (Errno)errno
                 : FromStatus(response.StatusCode),
