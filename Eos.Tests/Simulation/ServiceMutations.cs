@@ -21,19 +21,19 @@ public class ServiceMutations(ITestOutputHelper output)
 
     [Fact]
     public void Attaching_a_copy_regardless_of_changes_by_other_masters_is_detected() =>
-        AssertDetected("twice", firstSeed: 514, message =>
+        AssertDetected("twice", firstSeed: 570, message =>
             message is FstProtocol.AttachReplica copy ? copy with { Condition = null } : message
         );
 
     [Fact]
     public void Accepting_a_late_attachment_after_a_drop_is_detected() =>
-        AssertDetected("has not the bytes", firstSeed: 294, message =>
+        AssertDetected("has not the bytes", firstSeed: 518, message =>
             message is FstProtocol.AttachReplica copy ? copy with { Drops = null } : message
         );
 
     [Fact]
     public void A_removal_that_ignores_concurrent_writes_is_detected() =>
-        AssertDetected("undoes a write", firstSeed: 442, message =>
+        AssertDetected("undoes a write", firstSeed: 550, message =>
             message is DirectoryProtocol.RemoveFile removal ? removal with { Unwritten = null } : message
         );
 
