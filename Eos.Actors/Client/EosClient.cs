@@ -39,6 +39,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         _suspects = origin._suspects;
         Operations = origin.Operations;
         Warned = origin.Warned;
+        CleanupTimeout = origin.CleanupTimeout;
         Prove = origin.Prove;
         Verify = origin.Verify;
     }
@@ -74,6 +75,9 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     internal Transfer DataPorts => _rejection is { } rejection ? throw rejection.ToException() : _transfer.Value;
 
     internal SuspectFilesystems Suspects => _suspects.Value;
+
+    /// <summary>How long a failed or canceled upload waits for each response that it needs to end its open.</summary>
+    internal TimeSpan CleanupTimeout { get; set; } = TimeSpan.FromSeconds(2);
 
     private ImmutableArray<Api.Anchor> Anchors { get; init; } = [];
 

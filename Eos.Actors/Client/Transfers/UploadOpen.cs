@@ -8,9 +8,6 @@ namespace Eos.Client;
 /// </summary>
 internal sealed class UploadOpen(EosClient client)
 {
-    /// <summary>How long a failed or canceled upload waits for each response that it needs to end its open.</summary>
-    private static readonly TimeSpan CleanupTimeout = TimeSpan.FromSeconds(2);
-
     /// <summary>The capability of the latest attempt, or empty before the first.</summary>
     private string _capability = "";
 
@@ -20,7 +17,7 @@ internal sealed class UploadOpen(EosClient client)
     {
         cancel.ThrowIfCancellationRequested();
         using var limit = new CancellationTokenSource();
-        using var delay = cancel.Register(() => limit.CancelAfter(CleanupTimeout));
+        using var delay = cancel.Register(() => limit.CancelAfter(client.CleanupTimeout));
         try
         {
             var response = await client.AskAsync<IFinal>(
@@ -44,7 +41,7 @@ internal sealed class UploadOpen(EosClient client)
             return;
 
         // A trial changes nothing else, and its lookup makes it wait for the directory.
-        using var limit = new CancellationTokenSource(CleanupTimeout);
+        using var limit = new CancellationTokenSource(client.CleanupTimeout);
         Task trial = client.AskAsync<Done>(
             head => new OpenWrite(head, path, null, Overwrite: true, null) { IsTrial = true, Abandons = _capability },
             limit.Token

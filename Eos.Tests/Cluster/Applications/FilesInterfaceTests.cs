@@ -209,6 +209,7 @@ public sealed class FilesInterfaceTests(SharedInstance instance)
                 cancel.Cancel();
             return claim;
         });
+        client.CleanupTimeout = Eventually.Timeout;
         var options = new PutOptions { OnOpened = cancel.Cancel };
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
             client.PutAsync($"{top}/file", new MemoryStream(Bytes(Mebibyte)), options, null, cancel.Token)
