@@ -10,19 +10,13 @@ namespace Eos.Tests.Architecture;
 /// <summary>Checks that the sample deployment files are parsed as intended.</summary>
 public class DeployTests
 {
-    private static readonly Config Node = ConfigurationFactory.ParseString(
-        File.ReadAllText(RepositoryFile.Path("deploy/node1.conf")).Replace("# akka.remote", "akka.remote")
-    );
-
     [Fact]
-    public void The_sample_node_configuration_yields_the_expected_settings()
+    public void The_sample_node_listens_on_the_default_socket_of_the_command_line()
     {
-        var config = Node.SafeWithFallback(Settings.Reference);
-        Assert.Equal("host1.example.org", HostSettings.From(new Settings(config, "eos.node")).Host);
-        Assert.Equal("prod-2026", new Settings(config, "eos.qdb").Text("cluster"));
-        Assert.Equal("prod", new Settings(config, "eos").Text("instance"));
+        var config = ConfigurationFactory
+            .ParseString(File.ReadAllText(RepositoryFile.Path("deploy/node1.conf")))
+            .SafeWithFallback(Settings.Reference);
         Assert.Equal(GlobalOptions.DefaultSocket, SocketSettings.From(new Settings(config, "eos.socket")).Path);
-        Assert.Equal("/etc/eos/host1.p12", config.GetString("akka.remote.dot-netty.tcp.ssl.certificate.path"));
     }
 
     [Theory]

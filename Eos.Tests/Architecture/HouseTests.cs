@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
@@ -18,16 +19,16 @@ public class HouseTests
     public void Lines_have_at_most_120_characters() =>
         Assert.Empty(
             from file in SourceTree.Of([.. Product, "Eos.Tests"])
+            let tree = new Lazy<SyntaxTree>(() => CSharpSyntaxTree.ParseText(file.Text))
             from line in file.Text.Split('\n').Select((text, index) => (Text: text, Number: index + 1))
             where line.Text.Length > 120 && !Regex.IsMatch(line.Text, @"^ *public async Task \w+\(\)$")
-            where !IsLimitInsideLiteral(file.Text, line.Number)
+            where !IsLimitInsideLiteral(tree.Value, line.Number)
             select $"{file.Path}:{line.Number}: {line.Text.Length}"
         );
 
     /// <summary>Checks whether column 120 of a line falls inside a literal, which is never wrapped.</summary>
-    private static bool IsLimitInsideLiteral(string source, int line)
+    private static bool IsLimitInsideLiteral(SyntaxTree tree, int line)
     {
-        var tree = CSharpSyntaxTree.ParseText(source);
         var limit = tree.GetText().Lines[line - 1].Start + 120;
         var around = tree.GetRoot().FindToken(limit).Parent!.AncestorsAndSelf();
         return around.Any(node => node is LiteralExpressionSyntax or InterpolatedStringExpressionSyntax);

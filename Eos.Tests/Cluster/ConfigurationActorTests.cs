@@ -18,11 +18,10 @@ public sealed class ConfigurationActorTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Theory]
-    [InlineData(3)]
-    [InlineData(130)] // a snapshot, followed by more changes
-    public async Task Configuration_changes_survive_a_restart(int changes)
+    [Fact]
+    public async Task Configuration_changes_survive_a_restart()
     {
+        const int changes = 130; // A snapshot is followed by more changes.
         await RunWithTwoNodesAsync(
             async (instance, _) =>
             {

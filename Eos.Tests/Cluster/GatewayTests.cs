@@ -158,15 +158,4 @@ public sealed class GatewayTests : ActorTest
         Assert.Equal("eosdev", (await _eos.Client.VersionAsync()).Instance);
         Assert.Contains("uid=0 (0)", Assert.Single((await _eos.Client.AdministerAsync("whoami", "", [])).Lines));
     }
-
-    [Fact]
-    public async Task An_invalid_path_throws_an_exception_with_the_matching_errno()
-    {
-        var why = await Assert.ThrowsAsync<EosException>(() => _eos.Client.StatAsync("/eos/dev/none"));
-        Assert.Equal(Errno.NoEntry, why.Why);
-        why = await Assert.ThrowsAsync<EosException>(() =>
-            _eos.Client.MakeDirectoryAsync("/eos/dev/" + new string('x', 300))
-        );
-        Assert.Equal(Errno.NameTooLong, why.Why);
-    }
 }

@@ -25,7 +25,7 @@ public class RespProperties
             var found = Read(output.WrittenSpan.ToArray(), random);
             Assert.Equal(commands.Count, found.Count);
             foreach (var (args, command) in commands.Zip(found))
-                Assert.Equal(args, command.Words.Select(w => w.ToArray()));
+                Assert.Equal(args.Select(Convert.ToHexString), command.Words.Select(w => Convert.ToHexString(w.Span)));
         });
     }
 

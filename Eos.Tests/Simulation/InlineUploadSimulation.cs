@@ -56,12 +56,18 @@ public class InlineUploadSimulation
     public void A_power_cut_at_any_disk_call_loses_no_acknowledged_file(bool hasPacks)
     {
         var outcomes = new HashSet<string>();
-        for (var calls = 1; calls <= 40; calls++)
-            InlineWorld.Run(async world => outcomes.Add(await OverwriteAsync(world, () =>
-                        {
-                            world.Servers.Nodes[0].LosesPower = true;
-                            world.Servers.Nodes[0].Process.Volume.CallsUntilCrash = calls;
-                        })), (ulong)calls, hasPacks);
+        for (var (calls, hasCrashed) = (1, true); hasCrashed && calls <= 40; calls++)
+            InlineWorld.Run(
+                async world =>
+                {
+                    var volume = world.Servers.Nodes[0].Process.Volume;
+                    world.Servers.Nodes[0].LosesPower = true;
+                    outcomes.Add(await OverwriteAsync(world, () => volume.CallsUntilCrash = calls));
+                    hasCrashed = volume.IsDead;
+                },
+                (ulong)calls,
+                hasPacks
+            );
         Assert.Equal(["new", "old"], outcomes.Order());
     }
 

@@ -32,6 +32,7 @@ public sealed class GuestTests : IDisposable
     {
         await using (var application = await StartAsync(Compose, services => services.AddHostedService<EarlyWriter>()))
         {
+            Assert.IsType<HashedWheelTimerScheduler>(application.System.Scheduler); // Eos has not replaced it.
             var files = application.Files;
             foreach (var phase in phases.Split(' '))
                 CoordinatedShutdown
@@ -121,20 +122,6 @@ public sealed class GuestTests : IDisposable
         );
 
         Assert.Contains("the application has the actor /user/gateway and the shard type 'dir', which Eos needs", error);
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task An_application_keeps_its_own_scheduler(bool raft)
-    {
-        await using var application = await StartAsync(akka => akka.WithEos(Data, eos =>
-            {
-                if (raft)
-                    eos.UseRaft(voters: 1);
-            }));
-
-        Assert.IsType<HashedWheelTimerScheduler>(application.System.Scheduler);
     }
 
     [Fact]

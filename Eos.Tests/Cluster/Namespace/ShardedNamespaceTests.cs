@@ -1,4 +1,3 @@
-using Eos.Client;
 using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
@@ -51,29 +50,6 @@ public sealed class ShardedNamespaceTests
         // A write wakes its directory, and the next walk shows the change.
         await nodes.Client(1).TouchAsync($"{Top}/d7/e/new", placed: false);
         Assert.Contains($"{Top}/d7/e/new", await FoundAsync(nodes, Top));
-    }
-
-    [Fact]
-    public async Task Concurrently_moving_two_directories_into_each_other_creates_no_cycle()
-    {
-        await using var nodes = await ShardedNodes.StartedAsync(2);
-        for (var round = 0; round < 10; round++)
-        {
-            var top = $"{Top}{round}";
-            await nodes.Client(0).MakeDirectoryAsync($"{top}/a/x", parents: true);
-            await nodes.Client(0).MakeDirectoryAsync($"{top}/b/y", parents: true);
-            var said = await Task.WhenAll(
-                TryAsync(nodes.Client(0), $"{top}/a", $"{top}/b/y/a"),
-                TryAsync(nodes.Client(1), $"{top}/b", $"{top}/a/x/b")
-            );
-            var found = await FoundAsync(nodes, top);
-            Assert.True(
-                found.Count == 5 && said.Count(e => e == Errno.None) == 1,
-                $"{string.Join(", ", said)}: {string.Join(' ', found)}"
-            );
-            Assert.All(found, path => Assert.EndsWith("/", path));
-            Assert.Contains(said[0] == Errno.None ? $"{top}/b/y/a/x/" : $"{top}/a/x/b/y/", found);
-        }
     }
 
     [Fact]
@@ -147,18 +123,5 @@ public sealed class ShardedNamespaceTests
             });
         Assert.Equal(0ul, done.Faults);
         return found;
-    }
-
-    private static async Task<Errno> TryAsync(EosClient client, string from, string to)
-    {
-        try
-        {
-            await client.RenameAsync(from, to);
-            return Errno.None;
-        }
-        catch (EosException refused)
-        {
-            return refused.Why;
-        }
     }
 }

@@ -121,20 +121,26 @@ public sealed class UpkeepTests : ActorTest
     private static ImmutableArray<DirectoryId> Ids(ulong first, int count) =>
         [.. Enumerable.Range(0, count).Select(i => new DirectoryId(first + (ulong)i))];
 
-    [Theory]
-    [InlineData("compact", Errno.Invalid)]
-    [InlineData("compact on x", Errno.Invalid)]
-    [InlineData("compact on 1 2 some", Errno.Invalid)]
-    [InlineData("reserve-ids 1 x", Errno.Invalid)]
-    [InlineData("mutex", Errno.NotSupported)]
-    [InlineData("drain sideways", Errno.Invalid)]
-    [InlineData("tracker list", Errno.NotSupported)]
-    [InlineData("behaviour list", Errno.NotSupported)]
-    public async Task Invalid_and_unsupported_commands_are_rejected(string line, Errno why) =>
-        Assert.Equal(
-            why,
-            (await Assert.ThrowsAsync<EosException>(() => Line(line.Split(' ')[0], line.Split(' ')[1..]))).Why
-        );
+    [Fact]
+    public async Task Invalid_and_unsupported_commands_are_rejected()
+    {
+        (string, Errno)[] commands =
+        [
+            ("compact", Errno.Invalid),
+            ("compact on x", Errno.Invalid),
+            ("compact on 1 2 some", Errno.Invalid),
+            ("reserve-ids 1 x", Errno.Invalid),
+            ("mutex", Errno.NotSupported),
+            ("drain sideways", Errno.Invalid),
+            ("tracker list", Errno.NotSupported),
+            ("behaviour list", Errno.NotSupported),
+        ];
+        foreach (var (line, why) in commands)
+        {
+            var error = await Assert.ThrowsAsync<EosException>(() => Line(line.Split(' ')[0], line.Split(' ')[1..]));
+            Assert.Equal((line, why), (line, error.Why));
+        }
+    }
 
     [Fact]
     public async Task Reserved_ids_are_not_allocated()

@@ -14,6 +14,12 @@ public sealed class FileJournalConformance : JournalConformance, IDisposable
 
     protected override string Hocon => FilePlugins.Hocon(_folder.Of("journal.db"));
 
+    /// <summary>One thread does all work on the file, so more ids would add no interleavings.</summary>
+    protected override int ConcurrentIds => 10;
+
+    /// <summary>Akka.Persistence.Sql reads 1,000 events at once.</summary>
+    protected override int ManyEvents => 1500;
+
     /// <summary>Akka.Persistence.Sql replaces the writer id with its own, so this reads the stored one.</summary>
     protected override string StoredWriter(string sent)
     {

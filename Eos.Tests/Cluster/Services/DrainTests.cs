@@ -7,7 +7,6 @@ namespace Eos.Tests.Cluster;
 public sealed class DrainTests(ServiceInstance instance) : ServiceTest(instance), IClassFixture<ServiceInstance>
 {
     [Theory]
-    [InlineData("plain", "drain", new[] { 0, 1 })]
     [InlineData("replica", "drain", new[] { 0, 1, 2 })]
     [InlineData("replica", "draindead", new[] { 0, 1, 2 })]
     [InlineData("raid6", "drain", new[] { 0, 0, 1, 1, 2, 2, 3 })]

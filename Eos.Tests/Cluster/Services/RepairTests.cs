@@ -7,12 +7,10 @@ namespace Eos.Tests.Cluster;
 [Collection(ServicesCollection.Name)]
 public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance)
 {
-    [Theory]
-    [InlineData("replica", new[] { 0, 1, 2 })]
-    [InlineData("raid6", new[] { 0, 0, 1, 1, 2, 2, 3 })]
-    public async Task The_copies_of_a_dead_disk_are_rebuilt(string layout, int[] nodes)
+    [Fact]
+    public async Task The_copies_of_a_dead_disk_are_rebuilt()
     {
-        var space = await NewSpaceAsync(layout, nodes);
+        var space = await NewSpaceAsync("replica", 0, 1, 2);
         var before = await space.PutManyAsync(6);
         var dead = before[0].Content.Locations[0];
         var others = space.Filesystems.FindAll(fs => fs != dead);

@@ -8,7 +8,6 @@ public sealed class SuspectDiskTests(ServiceInstance instance) : ServiceTest(ins
 {
     [Theory]
     [InlineData("syncs", "errors")]
-    [InlineData("reads", "errors")]
     [InlineData("everything", "hung")]
     [InlineData("inodes", "inodes")]
     public async Task A_sick_disk_is_named_and_avoided_until_it_recovers(string fault, string reason)
@@ -32,6 +31,16 @@ public sealed class SuspectDiskTests(ServiceInstance instance) : ServiceTest(ins
         Inject(volume, "nothing");
         await SaysAsync("stat.suspect +:= no\n", $"fs status {sick}");
         await SaysAsync(Healthy, "health");
+    }
+
+    [Fact]
+    public async Task The_probe_of_a_disk_that_cannot_read_fails()
+    {
+        var sick = (await NewPackedSpaceAsync("plain", 0)).Filesystems[0];
+        Inject(Instance.VolumeOf(sick), "reads");
+
+        Assert.True((await DiskProbe.RunAsync(Instance.DiskOf(sick), Instance.MeterOf(sick).Scheduler)).HasFailed);
+        Inject(Instance.VolumeOf(sick), "nothing");
     }
 
     [Fact]

@@ -10,6 +10,12 @@ public abstract class JournalConformance : JournalTest
     /// <summary>False if the journal is lost with its actor system and accepts duplicate sequence numbers.</summary>
     protected virtual bool IsDurable => true;
 
+    /// <summary>The number of ids in the tests of concurrent requests.</summary>
+    protected virtual int ConcurrentIds => 50;
+
+    /// <summary>A multiple of 500 that is more than the journal reads at once.</summary>
+    protected virtual int ManyEvents => 5000;
+
     /// <summary>Returns the writer id that the journal reports for an event sent with the given writer id.</summary>
     protected virtual string StoredWriter(string sent) => sent;
 
@@ -63,11 +69,11 @@ public abstract class JournalConformance : JournalTest
     [Fact]
     public async Task Many_events_are_replayed_in_order()
     {
-        for (var i = 0; i < 10; i++)
+        for (var i = 0; i < ManyEvents / 500; i++)
             await Write("a", i * 500 + 1, i * 500 + 500);
         var (payloads, highest) = await Replay("a");
-        Assert.Equal(Payloads("a", 1, 5000), payloads);
-        Assert.Equal(5000, highest);
+        Assert.Equal(Payloads("a", 1, ManyEvents), payloads);
+        Assert.Equal(ManyEvents, highest);
     }
 
     [Fact]
@@ -185,7 +191,7 @@ public abstract class JournalConformance : JournalTest
     [Fact]
     public async Task A_replay_includes_all_writes_sent_before_it()
     {
-        for (var round = 0; round < 50; round++)
+        for (var round = 0; round < ConcurrentIds; round++)
         {
             var id = $"a{round}";
             Send([.. Enumerable.Range(1, 20).Select(i => new AtomicWrite(Event(id, i)))]);
@@ -202,11 +208,11 @@ public abstract class JournalConformance : JournalTest
     public async Task Concurrent_writes_of_many_ids_are_all_stored()
     {
         for (var n = 1; n <= 20; n++)
-        for (var id = 0; id < 50; id++)
+        for (var id = 0; id < ConcurrentIds; id++)
             Send(new AtomicWrite(Event($"id{id}", n)));
-        var answers = await Answers(2000);
-        Assert.Equal(1000, answers.OfType<WriteMessageSuccess>().Count());
-        for (var id = 0; id < 50; id++)
+        var answers = await Answers(40 * ConcurrentIds);
+        Assert.Equal(20 * ConcurrentIds, answers.OfType<WriteMessageSuccess>().Count());
+        for (var id = 0; id < ConcurrentIds; id++)
             Assert.Equal(Payloads($"id{id}", 1, 20), (await Replay($"id{id}")).Payloads);
     }
 

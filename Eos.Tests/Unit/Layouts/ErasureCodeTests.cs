@@ -17,6 +17,13 @@ public class ErasureCodeTests
         }
     }
 
+    [Fact]
+    public void Any_four_of_the_twelve_stripes_of_qrain_are_rebuilt()
+    {
+        foreach (var pattern in Enumerable.Range(0, 1 << 12).Where(pattern => int.PopCount(pattern) == 4))
+            AssertRebuilt(8, 4, [.. Enumerable.Range(0, 12).Where(i => (pattern >> i & 1) != 0)], length: 70);
+    }
+
     /// <summary>
     /// Diagonal parity, as in EOS's raiddp, can't rebuild some pairs unless the number of data stripes plus one is
     /// prime.

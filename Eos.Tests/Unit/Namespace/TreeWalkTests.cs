@@ -89,9 +89,10 @@ public class TreeWalkTests
     [Fact]
     public void Results_are_sent_in_parts_of_limited_size()
     {
-        Make("t/0", "t/1", "t/2");
-        for (var i = 0; i < 2400; i++)
-            Put($"t/{i % 3}/{new string('n', 200)}{i}");
+        var deep = string.Join('/', Enumerable.Repeat(new string('d', 250), 4));
+        Make($"t/0/{deep}", $"t/1/{deep}", $"t/2/{deep}");
+        for (var i = 0; i < 450; i++)
+            Put($"t/{i % 3}/{deep}/{new string('n', 200)}{i}");
         Find("t");
         Assert.True(_eos.Parts.Count > 5);
         Assert.All(_eos.Parts, p => Assert.InRange(p.Rows.Sum(r => r.Path.Length), 0, 100_000));

@@ -271,7 +271,7 @@ public sealed class RightsTableTests
             Assert.True(operation.IsOpen, $"{what}: the gateway answers it to everybody");
             return;
         }
-        var before = world.Snapshot();
+        var before = may ? [] : world.Snapshot();
         var answer = world.Eos.Do(request);
         var why = answer switch
         {

@@ -30,17 +30,19 @@ public sealed class StripeTests
         }
     }
 
+    /// <summary>The tests of the erasure code try all other patterns.</summary>
     [Theory]
     [InlineData("raiddp")]
     [InlineData("archive")]
     [InlineData("qrain")]
-    public async Task A_file_with_a_wide_layout_is_readable_after_any_tolerated_loss_of_stripes(string layout)
+    public async Task A_file_with_a_wide_layout_is_readable_after_any_tolerated_loss_of_adjacent_stripes(string layout)
     {
         using var files = new StripedFiles(layout);
         var bytes = HttpFiles.Bytes(1, 1001);
         var capability = await files.StoreAsync(bytes);
-        foreach (var lost in Losses(files.Layout))
+        for (var first = 0; first < files.Layout.Stripes; first++)
         {
+            int[] lost = [.. Enumerable.Range(first, files.Layout.Parities).Select(i => i % files.Layout.Stripes)];
             files.Stop(lost);
             Assert.Equal(bytes, (await files.ReadAsync(capability, ServerOutside(lost), 0, bytes.Length)).Value);
         }

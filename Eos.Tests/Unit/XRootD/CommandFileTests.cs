@@ -55,36 +55,42 @@ public sealed class CommandFileTests : IDisposable
     }
 
     /// <summary>An argument is never interpreted as an option and is never modified.</summary>
-    [Theory]
-    [InlineData("a b")]
-    [InlineData("--")]
-    [InlineData("-r")]
-    [InlineData("--comment")]
-    [InlineData("a=b:c")]
-    [InlineData("=")]
-    [InlineData("'\"\\")]
-    [InlineData("@file")]
-    [InlineData("%41+&;|$(x)`")]
-    [InlineData("line\nend")]
-    [InlineData("ünï \u2028")]
-    public async Task Arguments_with_special_characters_arrive_unchanged(string text)
+    [Fact]
+    public async Task Arguments_with_special_characters_arrive_unchanged()
     {
+        string[] texts =
+        [
+            "a b",
+            "--",
+            "-r",
+            "--comment",
+            "a=b:c",
+            "=",
+            "'\"\\",
+            "@file",
+            "%41+&;|$(x)`",
+            "line\nend",
+            "ünï \u2028",
+        ];
         await using var port = await NamespacePort.StartAsync(_folder.Path);
         using var client = await RootClient.OpenedAsync(port.RootPort);
-        var path = $"/eos/dev/{text}";
+        foreach (var text in texts)
+        {
+            var path = $"/eos/dev/{text}";
 
-        await RunAsync(client, $"/proc/user/?mgm.cmd=mkdir&mgm.path={Uri.EscapeDataString(path)}&eos.encodepath=1");
-        Assert.Equal(path, Asked<GatewayProtocol.MakeDirectory>().Path);
+            await RunAsync(client, $"/proc/user/?mgm.cmd=mkdir&mgm.path={Uri.EscapeDataString(path)}&eos.encodepath=1");
+            Assert.Equal(path, Asked<GatewayProtocol.MakeDirectory>().Path);
 
-        var value = Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
-        await RunAsync(
-            client,
-            $"/proc/user/?mgm.cmd=attr&mgm.subcmd=set&mgm.attr.key=k&mgm.attr.value=base64:{value}&mgm.path=/eos/dev"
-        );
-        Assert.Equal(text, Asked<GatewayProtocol.ChangeAttributes>().Set["k"]);
+            var value = Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
+            await RunAsync(
+                client,
+                $"/proc/user/?mgm.cmd=attr&mgm.subcmd=set&mgm.attr.key=k&mgm.attr.value=base64:{value}&mgm.path=/eos/dev"
+            );
+            Assert.Equal(text, Asked<GatewayProtocol.ChangeAttributes>().Set["k"]);
 
-        await RunAsync(client, "/proc/user/?" + Query((5, Write((43, path), (44, text)))));
-        Assert.Equal((path, text), (Asked<GatewayProtocol.Find>().Path, Asked<GatewayProtocol.Find>().Query.Name));
+            await RunAsync(client, "/proc/user/?" + Query((5, Write((43, path), (44, text)))));
+            Assert.Equal((path, text), (Asked<GatewayProtocol.Find>().Path, Asked<GatewayProtocol.Find>().Query.Name));
+        }
 
         T Asked<T>() => port.Gateway.Requests.OfType<T>().Last();
     }
