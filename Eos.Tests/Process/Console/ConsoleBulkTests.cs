@@ -41,13 +41,14 @@ public sealed class ConsoleBulkTests(ConsoleInstance eos)
         }
         """;
 
+    private static readonly ParallelOptions Concurrently = new() { MaxDegreeOfParallelism = 8 };
+
     [ChromiumFact]
     public async Task An_idle_page_asks_for_marks_again_only_after_a_change_or_an_input()
     {
         const string top = "/eos/dev/idle";
         await eos.EosAsync("mkdir", top);
-        for (var i = 0; i < 200; i++)
-            await eos.EosAsync("touch", $"{top}/{i}");
+        await Parallel.ForAsync(0, 200, Concurrently, async (i, _) => await eos.EosAsync("touch", $"{top}/{i}"));
         await using var tab = await eos.LogInAsync();
         await tab.Page.EvaluateFunctionAsync(Hurry);
         await tab.GoAsync($"files?path={top}");
@@ -276,11 +277,11 @@ public sealed class ConsoleBulkTests(ConsoleInstance eos)
         await eos.EosAsync("mkdir", top);
         await eos.EosAsync("chown", ConsoleInstance.User, top);
         await eos.EosAsync("recycle", "config", "--add-bin", top);
-        for (var i = 0; i < files; i++)
+        await Parallel.ForAsync(0, files, Concurrently, async (i, _) =>
         {
             await eos.EosAsync("-r", ConsoleInstance.User, ConsoleInstance.User, "touch", $"{top}/{i}");
             await eos.EosAsync("rm", $"{top}/{i}");
-        }
+        });
     }
 
     private async Task<BrowserTab> OpenAsync(string top)
