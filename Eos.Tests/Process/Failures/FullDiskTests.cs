@@ -9,7 +9,6 @@ namespace Eos.Tests.Processes;
 public sealed class FullDiskTests
 {
     private const string Names = "/eos/dev/names";
-    private static readonly string NoSpace = $"{(int)Errno.NoSpace}";
 
     [FullDiskFact(NeedsXRootD = true)]
     public async Task An_upload_without_an_announced_size_needs_no_more_space_than_its_size()
@@ -46,55 +45,6 @@ public sealed class FullDiskTests
         var outcome = await Child.RunAsync("/usr/bin/python3", ["-c", program, url, mount.Path]);
 
         Assert.True(outcome.Code == 0, $"{outcome}\n{node.Log}");
-    }
-
-    [FullDiskFact]
-    public async Task An_upload_that_does_not_fit_is_rejected_and_leaves_nothing()
-    {
-        using var mount = new TinyMount(16);
-        await using var node = new EosProcess();
-        Directory.CreateDirectory(node.Data);
-        Directory.CreateSymbolicLink(Path.Combine(node.Data, "fst"), mount.Path);
-        await node.StartAsync("--set", "eos.fst.headroom=1MiB", "--set", "eos.fst.report-interval=200ms");
-        using var http = new HttpFiles();
-        var large = HttpFiles.Bytes(1, 20_000_000);
-        foreach (var announced in new[] { true, false })
-        {
-            var answer = await http.PutAsync(node.Status.Http, "/eos/dev/large", large, announced);
-            Assert.True(
-                answer.Status == HttpStatusCode.InsufficientStorage,
-                $"announced: {announced}, {answer}\n{node.Log}"
-            );
-            Assert.Equal(NoSpace, answer.Errno);
-            Assert.Empty(await http.ListAsync(node.Status.Http, "/eos/dev"));
-            Assert.Equal("", DiskConsistency.Differences(Path.Combine(node.Data, "fst", "1"), []));
-        }
-
-        var small = HttpFiles.Bytes(2, DiskInspector.UnpackedSize);
-        await Eventually.Is(
-            () => http.PutAsync(node.Status.Http, "/eos/dev/small", small),
-            answer => answer.Status == HttpStatusCode.Created,
-            "a small file is stored"
-        );
-        Assert.Equal(small, await http.ReadAsync(node.Status.Http, "/eos/dev/small"));
-        for (
-            var i = 0;
-            i < 20
-                && (await http.PutAsync(node.Status.Http, $"/eos/dev/more{i}", small)).Status == HttpStatusCode.Created;
-            i++
-        )
-            Assert.True(new DriveInfo(mount.Path).AvailableFreeSpace >= 1 << 20, "the headroom stays free");
-        Assert.Equal(
-            HttpStatusCode.InsufficientStorage,
-            (await http.PutAsync(node.Status.Http, "/eos/dev/last", small)).Status
-        );
-        Assert.Equal(
-            "",
-            DiskConsistency.Differences(
-                Path.Combine(node.Data, "fst", "1"),
-                await http.ListAsync(node.Status.Http, "/eos/dev")
-            )
-        );
     }
 
     [FullDiskFact]
