@@ -15,7 +15,7 @@ internal sealed record HistoryAllowance(ulong Bytes, uint Percent)
         if (!text.EndsWith('%'))
             return ByteCount.Parse(text) is { } bytes ? new(bytes, 0) : null;
 
-        var isNumber = Digits.TryParse(text[..^1], out uint percent);
+        var isNumber = Digits.TryParse(text.AsSpan(..^1), out uint percent);
         return isNumber && percent <= MaxPercent ? new(0, percent) : null;
     }
 

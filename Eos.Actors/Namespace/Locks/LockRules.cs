@@ -69,7 +69,7 @@ public static class LockRules
         )
             return null;
         var owner = parts[2]["owner:".Length..].Split(':', 2);
-        if (owner.Length != 2 || !Digits.TryParse(parts[0]["expires:".Length..], out long expires))
+        if (owner.Length != 2 || !Digits.TryParse(parts[0].AsSpan("expires:".Length), out long expires))
             return null;
         if (owner[0] != "*" && !Digits.TryParse(owner[0], out uint _))
             return null;
