@@ -14,6 +14,7 @@ using Xunit.Abstractions;
 namespace Eos.Tests.Processes;
 
 /// <summary>Tests real disk-only nodes with real gateways. The first gateway hosts the metadata store.</summary>
+[Collection(AloneCollection.Name)]
 public sealed class DiskNodeTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private static readonly HttpClient Http = new(DirectHttp.Handler(Eventually.Timeout));
