@@ -39,11 +39,14 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format in which the first append to an empty journal also claims it.</summary>
     public const int DeferredEventsFormat = 7;
 
+    /// <summary>The first format in which a file records its fills and its recent updates.</summary>
+    public const int LiveFilesFormat = 8;
+
     /// <summary>
     /// Each range runs from the highest level of the previous release to this build's own. An instance with an older
     /// format is converted to the lowest one before it serves.
     /// </summary>
-    public static Levels Current { get; } = Parse("messages 3..3, formats 7..7")!;
+    public static Levels Current { get; } = Parse("messages 3..3, formats 7..8")!;
 
     public override string ToString() => $"messages {Messages}, formats {Formats}";
 
