@@ -137,6 +137,13 @@ public static partial class GatewayProtocol
         [Field(41)]
         internal bool MaySync { get; init; }
 
+        /// <summary>
+        /// The filesystems whose own disk or server failed an earlier attempt of this update. The update goes on
+        /// without them if other disks can take over.
+        /// </summary>
+        [Field(110)]
+        internal ImmutableArray<FsId> Avoided { get; init; } = [];
+
         string IRequest.Command => "OpenUpdate";
     }
 
