@@ -118,6 +118,9 @@ public static partial class GatewayProtocol
     [Message("gw.open-update")]
     public sealed partial record OpenUpdate(Head Head, string Path) : IPathRequest
     {
+        /// <summary>The words by which clients recognize the error for too many <see cref="Avoided"/>.</summary>
+        internal const string NoTakeover = "no other disk can take over";
+
         [Field(3)]
         internal Opening Opening { get; init; }
 
