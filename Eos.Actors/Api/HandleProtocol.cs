@@ -41,6 +41,10 @@ internal static partial class HandleProtocol
         [Field(70)]
         public ulong FirstOffset { get; init; }
 
+        /// <inheritdoc cref="OpenUpdate.Avoided"/>
+        [Field(110)]
+        public ImmutableArray<FsId> Avoided { get; init; } = [];
+
         string IRequest.Command => "Reopen";
 
         ImmutableArray<(string Key, string Text)> IRequest.Subject => [("fid", File.ToString())];
@@ -73,6 +77,10 @@ internal static partial class HandleProtocol
         /// <inheritdoc cref="OpenUpdate.FirstOffset"/>
         [Field(70)]
         public ulong FirstOffset { get; init; }
+
+        /// <inheritdoc cref="OpenUpdate.Avoided"/>
+        [Field(110)]
+        public ImmutableArray<FsId> Avoided { get; init; } = [];
 
         string IRequest.Command => "OpenUpdate";
 

@@ -22,6 +22,7 @@ internal static class HandleRequests
                     GoneSince = ask.DisconnectedAt,
                     IsInPlace = ask.IsInPlace,
                     FirstOffset = (ulong)ask.FirstOffset,
+                    Avoided = ask.Avoided,
                 },
                 cancel
             )
@@ -41,10 +42,15 @@ internal static class HandleRequests
         this EosClient client,
         string capability,
         long firstOffset,
+        ImmutableArray<FsId> avoided,
         CancellationToken cancel
     ) =>
         client.AskAsync<Redirect>(
-            head => new HandleProtocol.UpdateHeld(head, capability) { FirstOffset = (ulong)firstOffset },
+            head => new HandleProtocol.UpdateHeld(head, capability)
+            {
+                FirstOffset = (ulong)firstOffset,
+                Avoided = avoided,
+            },
             cancel
         );
 

@@ -35,6 +35,9 @@ public sealed class OpenedFile : IAsyncDisposable
     /// <summary>The changes since the last sync, kept for a retry, or null if they exceed the limit.</summary>
     private MemoryStream? _replay = new();
 
+    /// <summary>The filesystems that have failed to take the changes since the last sync.</summary>
+    private UpdateFaults _faults = new();
+
     /// <summary>The error that discarded changes. Later calls rethrow it to prevent a partial file.</summary>
     private ExceptionDispatchInfo? _failure;
 
@@ -146,9 +149,14 @@ public sealed class OpenedFile : IAsyncDisposable
             }
             catch (TransferFault fault)
             {
-                if (!mayTryAgain || !IsTransient(fault.Why))
-                    throw fault.ToEosException();
+                var mayMove = _newFileOptions is null && _faults.Add(fault.Fs, fault.Why, SystemClock.Instance.Now);
+                if (!mayTryAgain || !(mayMove || IsTransient(fault.Why)))
+                    throw fault.ToEosException(_faults.Explanation);
                 failed = fault.Why is Errno.Communication or Errno.TimedOut ? [fault.Fs] : [];
+            }
+            catch (EosException refusal) when (mayTryAgain && _faults.StopAvoidingAfter(refusal))
+            {
+                continue;
             }
             catch (EosException taken) when (taken.Why == Errno.Exists)
             {
@@ -234,6 +242,7 @@ public sealed class OpenedFile : IAsyncDisposable
         _changes = null;
         _replay = new MemoryStream();
         _firstOffset = long.MaxValue;
+        _faults = new();
         _tokens.Clear();
     }
 
@@ -243,7 +252,7 @@ public sealed class OpenedFile : IAsyncDisposable
             _transfer,
             _newFileOptions is { } whole
                 ? await _client.OpenWriteAsync(_path, whole, failed, cancel)
-                : await _client.UpdateHeldAsync(await GetCapabilityAsync(cancel), _firstOffset, cancel)
+                : await _client.UpdateHeldAsync(await GetCapabilityAsync(cancel), _firstOffset, _faults.Avoided, cancel)
         );
 
     private async Task<string> GetCapabilityAsync(CancellationToken cancel) =>

@@ -178,6 +178,7 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
             {
                 Modified = changes.Modified,
                 IsAppend = changes.AreAppends,
+                Avoided = _retries.AvoidedByUpdate,
                 FirstOffset = (ulong)
                     Math.Min(
                         changes.RetainedLength ?? long.MaxValue,

@@ -80,10 +80,10 @@ public sealed class OpenFileTests(OneNode one) : IClassFixture<OneNode>, IAsyncL
         var ofRoot = await _root.OpenUpdateAsync($"{folder}/f", GatewayProtocol.Opening.Handle, default);
         var ofUpload = await user.OpenWriteAsync($"{folder}/g", new PutOptions());
         foreach (var capability in new[] { ofRoot.Capability, ofUpload.Capability, "none" })
-            Assert.Equal(Errno.NotPermitted, await ErrnoOfAsync(user.UpdateHeldAsync(capability, 0, default)));
+            Assert.Equal(Errno.NotPermitted, await ErrnoOfAsync(user.UpdateHeldAsync(capability, 0, [], default)));
         Assert.Equal(
             Errno.NotPermitted,
-            await ErrnoOfAsync(_root.UpdateHeldAsync(ofRoot.Capability[..^3] + "AAA", 0, default))
+            await ErrnoOfAsync(_root.UpdateHeldAsync(ofRoot.Capability[..^3] + "AAA", 0, [], default))
         );
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Eos.Kernel;
+using Eos.Transfers;
 
 namespace Eos.Client;
 
@@ -12,13 +13,17 @@ internal sealed class TransferRetryPolicy(EosClient client)
     private const int MaxAmbiguousErrors = 12;
 
     private readonly HashSet<FsId> _failed = [];
+    private readonly UpdateFaults _updateFaults = new();
     private long _lastFailure = TimeProvider.System.GetTimestamp();
     private TimeSpan _waited;
     private int _tries;
     private int _ambiguousErrors;
 
-    /// <summary>The filesystems that the next attempt should avoid.</summary>
+    /// <summary>The filesystems that the next read or upload should avoid.</summary>
     public ImmutableArray<FsId> Avoided => [.. client.Suspects.Current.Union(_failed)];
+
+    /// <inheritdoc cref="UpdateFaults.Avoided"/>
+    public ImmutableArray<FsId> AvoidedByUpdate => _updateFaults.Avoided;
 
     /// <summary>Runs attempts until one succeeds or fails permanently.</summary>
     /// <param name="recover">Runs before each retry.</param>
@@ -43,7 +48,10 @@ internal sealed class TransferRetryPolicy(EosClient client)
     /// <summary>Waits before the next attempt, or throws if the error is permanent or the timeout has passed.</summary>
     public async Task DelayOrThrowAsync(Exception failure)
     {
-        var error = failure as EosException ?? ((TransferFault)failure).ToEosException();
+        if (failure is EosException refusal && _updateFaults.StopAvoidingAfter(refusal))
+            return;
+
+        var error = failure as EosException ?? ((TransferFault)failure).ToEosException(_updateFaults.Explanation);
         var mayPass = failure is TransferFault fault ? ShouldRetry(fault) : ShouldRetry(error.Why);
         if (!mayPass)
             throw error;
@@ -68,6 +76,7 @@ internal sealed class TransferRetryPolicy(EosClient client)
             client.Suspects.Add(fault.Fs);
         if (fault.IsServerFault)
             _failed.Add(fault.Fs);
+        _updateFaults.Add(fault.Fs, fault.Why, SystemClock.Instance.Now);
         return IsTransient(fault.Why) || (fault.IsServerFault && ++_ambiguousErrors <= MaxAmbiguousErrors);
     }
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Eos.Fst;
 using Eos.Identity;
 using Eos.Kernel;
@@ -42,9 +43,9 @@ internal abstract class HeldFileOperation(Head head, Capability opened, Operatio
     }
 
     /// <summary>Opens the latest generation of the file for updating or reading.</summary>
-    protected Task<IFinal> UpdateAsync(HeldFile held, ulong firstOffset) =>
+    protected Task<IFinal> UpdateAsync(HeldFile held, ulong firstOffset, ImmutableArray<FsId> avoided) =>
         new OpenUpdateOperation(
-            new OpenUpdate(Head, held.Path.ToString()) { FirstOffset = firstOffset },
+            new OpenUpdate(Head, held.Path.ToString()) { FirstOffset = firstOffset, Avoided = avoided },
             RootIdentity,
             Facts
         )

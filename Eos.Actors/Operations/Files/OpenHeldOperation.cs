@@ -27,8 +27,9 @@ internal sealed class OpenHeldOperation(HandleProtocol.IByHolder request, Virtua
     private async Task<IFinal> OpenAsync(EosPath real, DirectoryProtocol.Found found)
     {
         var held = new HeldFile(who, real, found, null);
-        if (request is not HandleProtocol.ReadHeld read)
-            return await UpdateAsync(held, ((HandleProtocol.UpdateHeld)request).FirstOffset);
+        if (request is HandleProtocol.UpdateHeld update)
+            return await UpdateAsync(held, update.FirstOffset, update.Avoided);
+        var read = (HandleProtocol.ReadHeld)request;
         var open = new OpenRead(request.Head, real.ToString()) { Excluded = read.Excluded };
         return await new OpenReadOperation(open, who, Facts) { Held = held }.RunAsync(Context);
     }

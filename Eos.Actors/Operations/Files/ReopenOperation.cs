@@ -33,7 +33,8 @@ internal sealed class ReopenOperation(HandleProtocol.Reopen request, VirtualIden
                 IsReadOnly = request.Modified is null,
                 Modified = request.Modified,
             },
-            request.FirstOffset
+            request.FirstOffset,
+            request.Avoided
         );
     }
 

@@ -20,6 +20,11 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
     private static readonly TimeSpan InitialRetryDelay = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan MaxRetryDelay = TimeSpan.FromSeconds(2);
 
+    private readonly UpdateFaults _faults = new();
+
+    /// <summary>Whether the last attempt failed on a filesystem that the next one can do without.</summary>
+    private bool _mayMove;
+
     /// <summary>
     /// Whether the draft's space is freed as it is sent, because a second copy doesn't fit on the disk.
     /// </summary>
@@ -59,6 +64,7 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
                 {
                     DisconnectedAt = goneSince,
                     IsInPlace = _isInPlace,
+                    Avoided = _faults.Avoided,
                     FirstOffset = Math.Min(
                         draft.MinLength ?? long.MaxValue,
                         draft.Extents is [var first, ..] ? first.Start : long.MaxValue
@@ -70,6 +76,10 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
             catch (EosException failure) when (IsConsumed)
             {
                 throw IsTransient(failure.Why) ? new EosException(Errno.TryAgain, failure.Message) : failure;
+            }
+            catch (EosException failure) when (_mayMove || _faults.StopAvoidingAfter(failure))
+            {
+                _mayMove = false;
             }
             catch (EosException full) when (full.Why == Errno.NoSpace)
             {
@@ -115,7 +125,10 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
         }
         catch (PeerFault fault)
         {
-            throw damage is null ? new EosException(ErrnoOf(fault), fault.Message) : damage;
+            if (damage is not null)
+                throw damage;
+            _mayMove = !isWhole && _faults.Add(fault.Fs, fault.Why, dependencies.Server.Clock.Now);
+            throw new EosException(ErrnoOf(fault), fault.Message + _faults.Explanation);
         }
         finally
         {

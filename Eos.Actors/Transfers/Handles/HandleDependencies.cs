@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Eos.Fst;
 using Eos.Instance;
 using Eos.Kernel;
@@ -63,6 +64,9 @@ internal sealed record DraftReopenRequest(string Capability, FileId File, Instan
 
     /// <inheritdoc cref="Gateway.GatewayProtocol.OpenUpdate.FirstOffset"/>
     public long FirstOffset { get; init; }
+
+    /// <inheritdoc cref="Gateway.GatewayProtocol.OpenUpdate.Avoided"/>
+    public ImmutableArray<FsId> Avoided { get; init; } = [];
 
     public static ChainGrant GrantOf(string answer) => new(SignedCapability.Peek(answer)!, answer, 0);
 }

@@ -107,6 +107,11 @@ internal sealed class ReplicaChanges : IFileChanges
                 }
             }
         }
+        catch (DiskFault fault)
+        {
+            // Otherwise the broken connection would be blamed on the receiver.
+            throw new PeerFault(_grant.Place.Fs, fault.Why, fault.Message, fault);
+        }
         finally
         {
             ArrayPool<byte>.Shared.Return(buffer);
