@@ -70,7 +70,7 @@ public sealed partial record Capability(
     [Field(18, After = 12)]
     internal OpenId? Converts { get; init; }
 
-    /// <summary>Whether a read fails with ESTALE after an update, instead of returning the new data.</summary>
+    /// <summary>Whether a read fails with ESTALE after an overwrite, instead of returning the new data.</summary>
     [Field(42)]
     internal bool IsExactVersion { get; init; }
 
@@ -153,6 +153,14 @@ public sealed partial record Capability(
     [Field(71, After = 70)]
     internal SnapshotRead? Snapshot { get; init; }
 
+    /// <summary>Whether the format lets this update store <see cref="ReplicaRecord.Appends"/>.</summary>
+    [Field(120)]
+    internal bool CountsAppends { get; init; }
+
+    /// <summary>For an update that the head passes on, the head's <see cref="ReplicaRecord.Appends"/>.</summary>
+    [Field(121)]
+    internal uint Appends { get; init; }
+
     public ImmutableArray<FsId> Locations => [.. Places.Select(place => place.Fs)];
 
     /// <summary>Returns the capability to read the version that this update changes.</summary>
@@ -198,6 +206,8 @@ public sealed partial record Capability(
         && Attempt == other.Attempt
         && Lineage == other.Lineage
         && Snapshot == other.Snapshot
+        && CountsAppends == other.CountsAppends
+        && Appends == other.Appends
         && Generation == other.Generation;
 
     public override int GetHashCode() => HashCode.Combine(Operation, Open, File);
@@ -296,6 +306,9 @@ public sealed record ChainGrant(Capability Capability, string Text, int Position
         Capability.Content is { Layout.IsCoded: true } coded
             ? (ulong)StripeGeometry.Of(coded.Layout, coded.Booking).StripeLength
             : Capability.Content.Booking;
+
+    /// <summary>Adds <see cref="Capability.Appends"/>. It is signed when the grant is sent to a peer.</summary>
+    internal ChainGrant WithAppends(uint count) => this with { Capability = Capability with { Appends = count } };
 
     /// <summary>The grants for all other locations, in order.</summary>
     public IEnumerable<ChainGrant> Others =>

@@ -29,6 +29,12 @@ public sealed record ReplicaRecord(
     /// <inheritdoc cref="Content.Lineage"/>
     internal PreservedName? Lineage { get; init; }
 
+    /// <summary>
+    /// The number of latest updates that are known to have only appended, so that the versions before them are
+    /// prefixes of this one. A number that is too low is safe.
+    /// </summary>
+    internal uint Appends { get; init; }
+
     /// <summary>The update whose blocks are still stored apart from the older data, or null if none.</summary>
     public ReplicaUpdate? Update { get; init; }
 
@@ -42,6 +48,16 @@ public sealed record ReplicaRecord(
 
     /// <summary>For a stripe, the whole file's size and checksum, if known, in case its entry is lost.</summary>
     internal (ulong Size, Checksum Checksum)? OfFile { get; init; }
+
+    /// <summary>Checks whether an older generation of the file is known to be a prefix of this one.</summary>
+    internal bool Extends(uint generation) => generation < Generation && Generation - generation <= Appends;
+
+    /// <summary>Also accepts a common lineage, which shows appends even in a copy or in an older format.</summary>
+    internal bool Extends(ReplicaRecord older) =>
+        Layout == older.Layout
+        && (Extends(older.Generation) || (older.Generation < Generation && Lineage == older.LineageOrOwn));
+
+    private PreservedName LineageOrOwn => Lineage ?? new(File, Generation);
 }
 
 /// <summary>Identifies a stripe. The order of a file's locations says nothing about which stripe each holds.</summary>

@@ -79,6 +79,7 @@ internal static class ReplicaRecordWire
             w.Part(21, TableDescriptionCodec, IsFormat2(v) ? v.Blocks : null);
             w.Optional(23, v.OfFile?.Size);
             w.Part(24, KernelShapes.Sum, v.OfFile?.Checksum);
+            w.UInt(120, v.Appends);
         },
         r => new ReplicaRecord(
             new FileId(r.UInt(1)),
@@ -93,6 +94,7 @@ internal static class ReplicaRecordWire
         {
             Blocks = r.OptionalPart(9, BlockTable.Codec) ?? r.OptionalPart(21, TableDescriptionCodec),
             Generation = r.UInt32(10),
+            Appends = r.UInt32(120),
             Lineage = r.OptionalValue(70, PreservedName.Codec),
             Stripe = r.Optional(11) is { } index ? new StripeMark((int)index, (int)r.UInt(12)) : null,
             IsConversion = r.Flag(13),

@@ -335,6 +335,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             IsWriteOnly = Authorize(EntryAction.Read.WithoutLocks, real, found.Self, found.Entry) is not null,
             Updates = file.Open,
             Generation = content.Generation + 1,
+            CountsAppends = Facts.Format >= Levels.LiveFilesFormat,
             Modified = Held?.Modified ?? request.Modified,
         };
     }

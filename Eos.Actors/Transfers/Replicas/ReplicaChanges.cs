@@ -60,12 +60,12 @@ internal sealed class ReplicaChanges : IFileChanges
     public ValueTask SetLengthAsync(long length, CancellationToken cancel) =>
         _basis.RunAsync(() => _update.SetLength(length), cancel);
 
-    public async Task<ReplicaRecord> CompleteAsync(CancellationToken cancel)
+    public async Task<ReplicaRecord> CompleteAsync(uint appends, CancellationToken cancel)
     {
-        var record = _next with { Size = (ulong)_update.Length };
+        var record = _next with { Size = (ulong)_update.Length, Appends = appends };
         await _basis.RunAsync(() => record = record with { Checksum = _update.Sum() }, cancel);
         // The update is read-only from now on, so all senders can read it concurrently.
-        var others = _grant.Position == 0 && record.Stripe is null ? _grant.Others.ToArray() : [];
+        var others = _grant.Position == 0 && record.Stripe is null ? _grant.WithAppends(appends).Others.ToArray() : [];
         var answers = others.Select(other => SendAsync(other, cancel)).ToArray();
         try
         {

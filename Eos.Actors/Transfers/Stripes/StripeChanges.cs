@@ -150,9 +150,11 @@ internal sealed class StripeChanges : IFileChanges
         Length = length;
     }
 
-    public async Task<ReplicaRecord> CompleteAsync(CancellationToken cancel)
+    public async Task<ReplicaRecord> CompleteAsync(uint appends, CancellationToken cancel)
     {
-        await using var places = await StripeUpdateWriter.OpenAsync(_peers, _settings, _to, _before, _next, cancel);
+        var to = _to with { Grant = _to.Grant.WithAppends(appends) };
+        var next = _next with { Appends = appends };
+        await using var places = await StripeUpdateWriter.OpenAsync(_peers, _settings, to, _before, next, cancel);
         var before = _before.Capability.Content;
         var sum = new IncrementalFileChecksum(Layout.Checksum, before.Checksum, (long)(before.Size ?? 0));
         var geometry = StripeGeometry.Of(Layout, (ulong)Length);

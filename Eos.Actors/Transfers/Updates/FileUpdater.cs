@@ -30,6 +30,7 @@ public sealed class FileUpdater : IAsyncDisposable
     private readonly Instant _began;
     private TransferId _transfer;
     private IFileChanges? _changes;
+    private AppendDetector? _appends;
     private bool _isChanged;
     private bool _isFinished;
     private TransferRefusal? _failure;
@@ -154,6 +155,7 @@ public sealed class FileUpdater : IAsyncDisposable
         var began = Stopwatch.GetTimestamp();
         foreach (var piece in bytes)
         {
+            await _appends!.NoteWriteAsync(_changes!, piece, at, cancel);
             await _changes!.WriteAsync(piece, at, cancel);
             at += piece.Length;
             _gate.Meter.Wrote(piece.Length);
@@ -168,6 +170,7 @@ public sealed class FileUpdater : IAsyncDisposable
         CheckSize((ulong)length);
         CheckOffset(length);
         _isChanged = true;
+        _appends!.NoteLength(length);
         await _changes!.SetLengthAsync(length, cancel);
     }
 
@@ -179,6 +182,7 @@ public sealed class FileUpdater : IAsyncDisposable
     private async Task BeginAsync(CancellationToken cancel)
     {
         var to = new Admission(_grant, _gate);
+        _appends = new AppendDetector(to);
         _changes =
             IsHead && _grant.Capability.Content.Layout.IsCoded
                 ? await StripeChanges.OpenAsync(
@@ -238,7 +242,7 @@ public sealed class FileUpdater : IAsyncDisposable
     /// <param name="next">The open with which the client continues, or null if it closes the file.</param>
     private async Task<ReplicaRecord> FinishAsync(OpenId? next, CancellationToken cancel)
     {
-        var record = await _changes!.CompleteAsync(cancel);
+        var record = await _changes!.CompleteAsync(await _appends!.CountAsync(cancel), cancel);
         if (!IsHead)
             await HoldAsync(record);
         _isFinished = true;

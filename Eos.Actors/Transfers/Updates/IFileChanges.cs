@@ -24,5 +24,6 @@ internal interface IFileChanges : IAsyncDisposable
     /// Ends the update. Returns the file's new record once all locations have the changes on stable storage, next to
     /// the old data.
     /// </summary>
-    Task<ReplicaRecord> CompleteAsync(CancellationToken cancel);
+    /// <param name="appends">See <see cref="ReplicaRecord.Appends"/>.</param>
+    Task<ReplicaRecord> CompleteAsync(uint appends, CancellationToken cancel);
 }

@@ -66,6 +66,7 @@ internal sealed class UpdateBasis(Admission to, TransferSettings settings)
             Uid = capability.Grant.Uid,
             Generation = capability.Generation,
             Lineage = capability.Lineage,
+            Appends = 0,
             Blocks = null,
             Update = null,
             OfFile = null,
