@@ -126,6 +126,10 @@ public sealed partial record FileRecord(
     [Field(41)]
     internal string Appends { get; init; } = "";
 
+    /// <inheritdoc cref="Api.RecentUpdates"/>
+    [Field(100)]
+    internal string RecentUpdates { get; init; } = "";
+
     /// <inheritdoc cref="Api.Holes"/>
     [Field(43)]
     internal string Holes { get; init; } = "";

@@ -134,6 +134,13 @@ public static partial class FstProtocol
         /// </summary>
         [Field(6)]
         internal bool IsBeforeOverwrite { get; init; }
+
+        /// <summary>
+        /// The generation that the single held update creates, or 0. If set, the update is kept if it was committed,
+        /// even if others have followed.
+        /// </summary>
+        [Field(100)]
+        internal uint Generation { get; init; }
     }
 
     /// <summary>Identifies a replica found on disk, complete or not.</summary>
@@ -187,6 +194,13 @@ public static partial class FstProtocol
         /// <summary>Whether the metadata was restored, so that an unknown upload may have been acknowledged.</summary>
         [Field(5)]
         internal bool IsAfterRestore { get; init; }
+
+        /// <summary>
+        /// Whether the update of a query with a generation is known to have failed. Otherwise one that is given up may
+        /// have been committed and superseded.
+        /// </summary>
+        [Field(100)]
+        internal bool WasNeverCommitted { get; init; }
     }
 
     /// <summary>Specifies what a filesystem must do with a replica. New values may only be appended.</summary>
@@ -211,7 +225,7 @@ public static partial class FstProtocol
         /// <summary>The directory has never existed in this journal. Leave everything unchanged.</summary>
         Stranger = 5,
 
-        /// <summary>An update or layout conversion was not accepted. Discard it and keep the file's data.</summary>
+        /// <summary>An update or layout conversion is not current. Discard it and keep the file's data.</summary>
         GivenUp = 6,
     }
 

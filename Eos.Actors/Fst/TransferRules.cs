@@ -18,14 +18,36 @@ public static class TransferRules
         if (ValidateTransfer(s, c, facts) is { } refusal)
             return Refuse(s, c, refusal, facts);
         var id = new TransferId(s.Begun + 1);
-        return FilesystemStep.To(
-            s with
-            {
-                Begun = id.Value,
-                Transfers = s.Transfers.Add(id, new Transfer(c, null) { Begun = facts.Now }),
-            },
-            new FilesystemEffect.Reply(new Begun(id))
-        );
+        var next = s with
+        {
+            Begun = id.Value,
+            Transfers = s.Transfers.Add(id, new Transfer(c, null) { Begun = facts.Now }),
+        };
+        var confirmed = ConfirmBasis(next, c);
+        return confirmed with { Effects = confirmed.Effects.Add(new FilesystemEffect.Reply(new Begun(id))) };
+    }
+
+    /// <summary>
+    /// Acknowledges the unanswered commit on which an update is based. The directory allows updates only of committed
+    /// data, and may not remember the commit by the time that it is repeated.
+    /// </summary>
+    private static FilesystemStep ConfirmBasis(FilesystemState s, Capability update)
+    {
+        if (update is not { Operation: CapabilityOperation.Write, Updates: { } basis })
+            return FilesystemStep.To(s);
+
+        foreach (var (id, transfer) in s.Transfers)
+        {
+            if (
+                transfer.Commit is not FstProtocol.CommitFile commit
+                || commit.Open != basis
+                || commit.File != update.File
+            )
+                continue;
+            if (s.Sent.ContainsKey(commit.Op) || transfer.Awaiting is not null)
+                return HoldRules.Settle(s with { Sent = s.Sent.Remove(commit.Op) }, id, transfer, Settlement.Keep);
+        }
+        return FilesystemStep.To(s);
     }
 
     /// <summary>Rejects a transfer. EROFS is final, so the head ends the open to avoid blocking a drain.</summary>
@@ -173,7 +195,7 @@ public static class TransferRules
 
     /// <summary>
     /// Handles a rejected commit. A retry may be rejected although the first attempt succeeded, because the file may
-    /// have moved to another directory in between.
+    /// have moved to another directory, or have been updated again, in between.
     /// </summary>
     public static FilesystemStep OnRefused(FilesystemState s, FstProtocol.CommitRefused x, FilesystemFacts facts)
     {

@@ -217,9 +217,13 @@ public static partial class GatewayProtocol
         [Field(11)]
         internal KeyPins ServerKeys { get; init; } = new("");
 
-        /// <summary>The file's <see cref="AppendMarks"/>, if the open is for an append.</summary>
+        /// <summary>The file's <see cref="AppendMarks"/>, if the open is for an append or marks its mount.</summary>
         [Field(40)]
         internal string Appends { get; init; } = "";
+
+        /// <summary>Whether the commit adds the mount's mark to <see cref="Appends"/>, append or not.</summary>
+        [Field(100)]
+        internal bool MarksMount { get; init; }
 
         /// <summary>Whether a location became unwritable during the open. A new open gets other locations.</summary>
         [Field(43)]

@@ -114,6 +114,10 @@ public sealed partial record Capability(
     [Field(24)]
     internal TransferClient? Client { get; init; }
 
+    /// <summary>For the update of an open file, its <see cref="Api.RecentUpdates"/>. Empty for a mount.</summary>
+    [Field(100)]
+    internal string RecentUpdates { get; init; } = "";
+
     /// <inheritdoc cref="FstProtocol.CommitFile.Receipt"/>
     [Field(32)]
     internal string Receipt { get; init; } = "";

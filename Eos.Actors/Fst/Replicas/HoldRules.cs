@@ -69,7 +69,7 @@ public static class HoldRules
             case FstProtocol.Ownership.Keep:
                 return Settle(s, id, transfer, Settlement.Keep);
             case FstProtocol.Ownership.Drop or FstProtocol.Ownership.GivenUp:
-                return Settle(s, id, transfer, Settlement.Drop);
+                return Drop(s, id, x.WasNeverCommitted ? transfer : WithUnknownOutcome(transfer));
             case FstProtocol.Ownership.Unknown:
             case FstProtocol.Ownership.Stranger when transfer.Attempt is not null: // A new directory has restarted.
                 return FilesystemStep.To(s, new FilesystemEffect.Locate(x.Asked, transfer.Capability.File));
@@ -100,7 +100,7 @@ public static class HoldRules
         if (transfer is not { Awaiting: { } awaiting } || !x.IsKnown)
             return FilesystemStep.To(s);
         if (x.Directory is not { } directory)
-            return Settle(s, id, transfer, Settlement.Drop);
+            return Drop(s, id, WithUnknownOutcome(transfer));
         if (directory == (awaiting.Elsewhere ?? transfer.Capability.Directory))
             return awaiting.IsOverdue && !IsUpdate(transfer)
                 ? Settle(s, id, transfer, Settlement.Keep)
@@ -171,6 +171,24 @@ public static class HoldRules
         return step with { Effects = step.Effects.Add(new FilesystemEffect.Answer(id, new NotStored(id, why))) };
     }
 
+    /// <summary>
+    /// Replaces the error of a repeated update that found its open or directory gone, because its first commit may
+    /// have succeeded. An upload needs none of this: the directory tracks its file until this filesystem drops it.
+    /// </summary>
+    private static Transfer WithUnknownOutcome(Transfer transfer) =>
+        IsInPlace(transfer) && transfer.Refused is { Why: Errno.Busy or Errno.NoEntry }
+            ? transfer with
+            {
+                Refused = new Refusal(
+                    Errno.TryAgain,
+                    "the outcome is not known: the response to the commit was lost, and the file has changed since"
+                ),
+            }
+            : transfer;
+
+    private static bool IsInPlace(Transfer transfer) =>
+        transfer.Capability is { Operation: CapabilityOperation.Write, Updates: not null };
+
     /// <summary>Treats a restored copy as an update, since the disk may hold other data of the file.</summary>
     private static bool IsUpdate(Transfer transfer) => transfer.Capability.ChangesFile || transfer.Restores;
 
@@ -193,6 +211,9 @@ public static class HoldRules
                     facts.Identity.Id,
                     [new FstProtocol.Held(c.File, c.Open) { IsUpdate = IsUpdate(transfer) }]
                 )
+                {
+                    Generation = IsInPlace(transfer) ? c.Generation : 0,
+                }
             )
         );
     }

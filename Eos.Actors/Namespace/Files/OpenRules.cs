@@ -155,7 +155,7 @@ public static class OpenRules
         if (s.Life is Life.Unborn or Life.Gone or Life.Sealed)
             return Refuse(c, new Refusal(Errno.NoEntry, "the directory was removed"));
         if (!s.Opens.TryGetValue(c.Open, out var open))
-            return ReplyWithoutOpen(s, c);
+            return RepeatedCommitRules.Reply(s, c);
         if (ValidateUpload(c, open, facts) is { } wrongUpload)
             return Refuse(c, wrongUpload);
         if (IsNameHeld(s, open))
@@ -239,24 +239,6 @@ public static class OpenRules
             Plan = open.Plan with { Updates = open.Id, Locations = locations, Preserves = null, IsPreserved = false },
             Expires = facts.Now + facts.Settings.OpenExpiry,
         };
-
-    /// <summary>
-    /// Handles a commit for an upload that is no longer open. A retry of a successful commit is acknowledged again; any
-    /// other commit is rejected.
-    /// </summary>
-    private static Decision ReplyWithoutOpen(DirectoryState s, FstProtocol.CommitFile c)
-    {
-        if (!WasCommitted(s, c))
-            return Refuse(
-                c,
-                new Refusal(
-                    Errno.Busy,
-                    "this upload is no longer current: it was superseded by another upload of the same name, was abandoned or timed out"
-                )
-            );
-        var handover = s.Outbox.Values.FirstOrDefault(handover => handover.Successor == c.File);
-        return Decision.Answer(new FstProtocol.Committed(c.Op, c.File)) with { Until = handover?.Number };
-    }
 
     /// <summary>Checks the uploaded data against what the open allows.</summary>
     private static Refusal? ValidateUpload(FstProtocol.CommitFile c, OpenRecord open, Facts facts)
@@ -345,16 +327,6 @@ public static class OpenRules
         return plan.Updates is { } updated
             && (file?.Open != updated || !file.Content.Locations.ToHashSet().SetEquals(plan.Locations));
     }
-
-    /// <summary>Checks whether this commit was applied before, even if its file has since been removed.</summary>
-    /// <remarks>For an update the open must match, because the file existed before.</remarks>
-    private static bool WasCommitted(DirectoryState s, FstProtocol.CommitFile c) =>
-        s.Entries.FileOf(c.File)?.File.Open == c.Open || (!c.IsUpdate && HadFile(s, c));
-
-    private static bool HadFile(DirectoryState s, FstProtocol.CommitFile c) =>
-        s.Away.Contains(c.File)
-        || s.Outbox.Values.Any(handover => handover.File.Id == c.File && !RewriteRules.IsUnfilled(handover.File))
-        || s.Unlinked.Values.Any(files => files.Contains(c.File));
 
     private static Decision Refuse(FstProtocol.CommitFile c, Refusal refusal) =>
         Decision.Answer(new FstProtocol.CommitRefused(c.Op, refusal.Why, refusal.Text));

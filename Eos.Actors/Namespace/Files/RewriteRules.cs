@@ -89,6 +89,9 @@ internal static class RewriteRules
             Mode = old.Mode,
             SetIds = uploaded.Content.Size == 0 && old.Content.Size == 0 ? old.SetIds : 0,
             Accessed = old.Accessed,
+            // A mount that still asks about its update must find it, although another one has rewritten the file.
+            RecentUpdates = old.RecentUpdates,
+            Appends = old.RecentUpdates.Length > 0 ? AppendMarks.OfMounts(old.Appends) : "",
             Opened = old.Opened is { } state && !isOldKept ? state with { Successor = default } : null,
             Origin = isOldKept || old.Inode == uploaded.Id.Value ? default : new Kernel.FileId(old.Inode),
             Attributes = uploaded.Attributes.SetItems(
@@ -102,6 +105,7 @@ internal static class RewriteRules
         WithAppendsOrHoles(file, open, x.Size) with
         {
             Open = x.Open,
+            RecentUpdates = open.Plan.IsRecorded ? RecentUpdates.Add(file.RecentUpdates, x.Open) : "",
             SetIds = 0,
             Attributes = ObjectAttributes.AfterUpdate(file.Attributes),
             Times = file.Times with { Changed = x.Stamp.At, Modified = x.Modified },
@@ -127,5 +131,6 @@ internal static class RewriteRules
             : file with
             {
                 Holes = Holes.After(file.Holes, file.Content.Size, open.Plan.Unwritten, size),
+                Appends = open.Plan.MarksMount ? AppendMarks.AddMount(file.Appends, open.Id) : file.Appends,
             };
 }

@@ -151,6 +151,14 @@ public static partial class DirectoryProtocol
         [Field(46)]
         internal FileSettings? Settings { get; init; }
 
+        /// <summary>Whether the update is added to <see cref="RecentUpdates"/>, which needs format 8.</summary>
+        [Field(100)]
+        internal bool IsRecorded { get; init; }
+
+        /// <summary>Whether the update gets its mount's mark in <see cref="AppendMarks"/>, append or not.</summary>
+        [Field(101)]
+        internal bool MarksMount { get; init; }
+
         /// <summary>Returns the locations of an erasure-coded file that did not store their stripes.</summary>
         public ImmutableArray<FsId> WithoutStripes(ImmutableArray<FsId> stored) =>
             Layout.IsCoded ? LeftBehind(stored) : [];

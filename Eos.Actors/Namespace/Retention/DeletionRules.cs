@@ -64,18 +64,20 @@ public static class DeletionRules
             .Outbox.Values.Where(handover => handover.File.Content.Locations.Contains(q.Fs))
             .Select(handover => handover.File.Id)
             .ToHashSet();
+        var wasCommitted = RepeatedCommitRules.OutcomeOf(s, q);
         return Decision.Answer(
             new FstProtocol.Owned(q.Asked, q.Directory, [.. q.Replicas.Select(Judge)])
             {
                 IsDeletionPaused = !pause.Allows(DeletionKind.Cleanup),
                 IsAfterRestore = pause.Check(DeletionKind.Cleanup) == PauseCause.Restore,
+                WasNeverCommitted = wasCommitted == false,
             }
         );
 
         FstProtocol.Ownership Judge(FstProtocol.Held replica)
         {
             if (replica.IsUpdate)
-                return OwnershipOfUpdate(s, replica);
+                return wasCommitted == true ? FstProtocol.Ownership.Keep : OwnershipOfUpdate(s, replica);
             var file = replica.File;
             // A file in the outbox is not recorded in any other directory yet.
             if (owned.Contains(file) || leaving.Contains(file))

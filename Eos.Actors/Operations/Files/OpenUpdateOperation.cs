@@ -144,6 +144,8 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         if (failed is not null)
             return failed;
 
+        // A gateway may learn of the format late, and the file's list must have no gaps.
+        var isRecorded = Facts.Format >= Levels.LiveFilesFormat || file.RecentUpdates.Length > 0;
         var plan = new DirectoryProtocol.OpenPlan(file.Id, file.Content.Layout, file.Content.Locations, null)
         {
             Replaces = file.Id,
@@ -151,6 +153,8 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             Limit = capability.Allowed,
             IsHeldOpen = Held is not null,
             IsAppend = request.IsAppend,
+            IsRecorded = isRecorded,
+            MarksMount = isRecorded && Held is not null && request.Head.Open is not null,
             Unwritten = Holes.Accept(Held is null ? null : request.Head.Open),
             Bucket = bucket,
             Preserves = copy,
@@ -181,10 +185,12 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
                     Open = opened.Open.Id,
                     Directory = opened.Directory,
                     Lineage = opened.Open.Plan.Lineage,
+                    RecentUpdates = Held is null || plan.MarksMount ? "" : file.RecentUpdates,
                 }
             ) with
             {
-                Appends = request.IsAppend ? file.Appends : "",
+                Appends = request.IsAppend || plan.MarksMount ? file.Appends : "",
+                MarksMount = opened.Open.Plan.MarksMount,
             }
             : Refuse(reply, path);
     }
