@@ -40,7 +40,10 @@ internal static class ErrorText
         {
             SocketException { SocketErrorCode: SocketError.Success } => "the connection was closed",
             SocketException socket => new SocketException((int)socket.SocketErrorCode).Message,
-            Win32Exception system when !IsFromEos(error) => Marshal.GetPInvokeErrorMessage(system.NativeErrorCode),
+            // A WebSocketException has the thread's last errno as its native code, which is unrelated and often 0.
+            Win32Exception system and not WebSocketException when !IsFromEos(error) => Marshal.GetPInvokeErrorMessage(
+                system.NativeErrorCode
+            ),
             NullReferenceException or IndexOutOfRangeException or InvalidCastException => InternalError(error),
             AskTimeoutException => TimedOut,
             _ when IsFromEos(error) => error.Message,

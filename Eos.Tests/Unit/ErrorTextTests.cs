@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Net.WebSockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
@@ -118,6 +119,30 @@ public sealed class ErrorTextTests : IDisposable
         var error = await Assert.ThrowsAsync<HttpRequestException>(() => client.GetAsync(url));
 
         Assert.Equal("Connection refused", ErrorText.Of(error));
+    }
+
+    [Fact]
+    public async Task A_failed_WebSocket_connection_gives_the_socket_error_or_the_HTTP_status()
+    {
+        using var closed = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        await using var starting = await WebServer.StartAsync();
+        starting.Pages["/"] = context =>
+        {
+            context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
+            return Task.CompletedTask;
+        };
+
+        Assert.Equal("Connection refused", await DescribeFailureAsync(((IPEndPoint)closed.LocalEndPoint!).Port));
+        Assert.Equal("the server answered with HTTP 503", await DescribeFailureAsync(new Uri(starting.Url).Port));
+
+        static async Task<string> DescribeFailureAsync(int port)
+        {
+            using var http = new HttpMessageInvoker(DirectHttp.Handler(TimeSpan.FromSeconds(30)));
+            using var socket = new ClientWebSocket();
+            var connecting = socket.ConnectAsync(new Uri($"ws://127.0.0.1:{port}/"), http, CancellationToken.None);
+            return ErrorText.Of(await Assert.ThrowsAsync<WebSocketException>(() => connecting));
+        }
     }
 
     [Fact]
