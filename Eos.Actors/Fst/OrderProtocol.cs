@@ -109,6 +109,10 @@ internal sealed partial record ReplicaOrder(
     /// <summary>For a verification, the metadata to correct from the data found.</summary>
     [Field(17)]
     public FstProtocol.Correction Corrects { get; init; }
+
+    /// <summary>Whether the filesystem only forgets that its copy was bad, because the metadata was wrong.</summary>
+    [Field(130)]
+    public bool ClearsFault { get; init; }
 }
 
 /// <summary>The condition under which a directory lets background work change a file's locations.</summary>

@@ -283,8 +283,24 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
             entry.File.Open,
             next
         ));
+        if (reply is DirectoryProtocol.Done)
+            await ClearFaultsAsync(entry.File);
         return WithOutcome(record, reply);
     }
+
+    /// <summary>
+    /// Has the former locations forget faults that they found by comparing with the outdated entry. No later check
+    /// would clear them on a filesystem that is no longer a location.
+    /// </summary>
+    private Task ClearFaultsAsync(FileRecord outdated) =>
+        Context.OrderAsync(
+            [
+                .. from fs in outdated.Content.Locations
+                where _online.Contains(fs)
+                select new ReplicaOrder(fs, Facts.NewOp(), OrderKind.Look, outdated.Id, "") { ClearsFault = true },
+            ],
+            Timeout
+        );
 
     private async Task<AdminRecord> RecordOfAsync(string state, DirectoryId directory, FileEntry entry)
     {

@@ -85,6 +85,14 @@ internal static class DamageRules
     /// <remarks>A repair order is accepted, because it may follow a boot order and the repair checks again.</remarks>
     public static FilesystemStep OnOrder(FilesystemState s, ReplicaOrder order)
     {
+        if (order.ClearsFault)
+        {
+            var cleared = OnRepaired(s, order.File);
+            return FilesystemStep.To(
+                cleared.State,
+                [.. cleared.Effects, new FilesystemEffect.Reply(OrderResult.Of(order))]
+            );
+        }
         if (s.Booted && order.Kind == OrderKind.List)
         {
             // A directory counts a replica before the filesystem has finalized it.

@@ -160,8 +160,13 @@ internal sealed record RestoreEnd(RestoreJob Job, RestoreOutcome Outcome)
 {
     /// <summary>Whether the local replica is now good, despite earlier findings. A rebuild writes elsewhere.</summary>
     public bool LeavesGoodReplica =>
-        Outcome is RestoreOutcome.Made or RestoreOutcome.Good
-        && Job is { Task: RestoreTask.Heal or RestoreTask.Attach, Order: not { Kind: OrderKind.Rebuild } };
+        Outcome switch
+        {
+            RestoreOutcome.Seen => Job.Task == RestoreTask.Verify && Verdict.Fault == CopyFault.None,
+            RestoreOutcome.Made or RestoreOutcome.Good => Job
+                is { Task: RestoreTask.Heal or RestoreTask.Attach, Order: not { Kind: OrderKind.Rebuild } },
+            _ => false,
+        };
 
     public CopyCheckResult Verdict { get; init; }
 

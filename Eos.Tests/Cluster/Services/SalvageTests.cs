@@ -56,17 +56,34 @@ public sealed class SalvageTests(ServiceInstance instance) : ServiceTest(instanc
         };
         await File.WriteAllBytesAsync(path, ReplicaRecordWire.Write(newer));
 
-        var other = space.Filesystems.Except(moved.Content.Locations).Single();
-        foreach (var (from, to) in PathsOf(space, moved).Zip(PathsOf(space, moved.WithLocations([other]))))
-        {
-            Directory.CreateDirectory(Path.GetDirectoryName(to)!);
-            File.Move(from, to);
-        }
+        MoveOnDisk(space, moved, space.Filesystems.Except(moved.Content.Locations).Single());
 
         Assert.Equal([$"lost {lost.Id}", $"changed {changed.Id}", $"moved {moved.Id}"], await SalvageAsync(space));
         Assert.Equal(3u, (await space.RecordAsync("f70")).Content.Generation);
         foreach (var name in (string[])["f70", "f139"])
             await Instance.Client.GetAsync(space.PathOf(name), new MemoryStream());
+    }
+
+    [Fact]
+    public async Task A_filesystem_stops_counting_a_copy_as_bad_once_the_salvage_has_found_it_elsewhere()
+    {
+        var space = await NewSpaceAsync("plain", 0, 1);
+        var file = await space.PutAsync("f");
+        var former = file.Content.Locations.Single();
+        MoveOnDisk(space, file, space.Filesystems.Single(fs => fs != former));
+        await Instance.RunAsync($"file verify {space.PathOf("f")}");
+        await WaitForBadCopiesAsync(1);
+
+        Assert.Equal([$"moved {file.Id}"], await SalvageAsync(space));
+
+        await WaitForBadCopiesAsync(0);
+
+        Task WaitForBadCopiesAsync(ulong count) =>
+            Eventually.Is(
+                () => Instance.Client.FilesystemsAsync(),
+                all => all.Rows.Single(row => row.Id == former).Report.Usage.Faults.Open == count,
+                $"filesystem {former} counts {count} bad copies"
+            );
     }
 
     [Fact]
@@ -123,6 +140,15 @@ public sealed class SalvageTests(ServiceInstance instance) : ServiceTest(instanc
         Assert.True(outcome.Code == expected, $"{outcome}");
         var lines = outcome.Output.Split('\n').Where(line => line.Contains(space.Directory + "/"));
         return [.. lines.Select(line => $"{line.Split(' ')[0]} {line.Split("fxid=")[1].Split(' ')[0]}")];
+    }
+
+    private static void MoveOnDisk(TestSpace space, FileRecord file, FsId target)
+    {
+        foreach (var (from, to) in PathsOf(space, file).Zip(PathsOf(space, file.WithLocations([target]))))
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(to)!);
+            File.Move(from, to);
+        }
     }
 
     private static List<string> PathsOf(TestSpace space, FileRecord file) =>

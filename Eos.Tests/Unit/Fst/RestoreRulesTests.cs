@@ -1,6 +1,7 @@
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Tests.Support;
+using Eos.Transfers;
 using static Eos.Fst.FilesystemProtocol;
 
 namespace Eos.Tests.Unit.Fst;
@@ -51,6 +52,20 @@ public class RestoreRulesTests
         Assert.Equal(1ul, c.State.Faults.Open);
         c.Take(new Deleted(new DirectoryId(7), [new FileId(4), new FileId(5)], 2, null));
         Assert.Equal(new FstProtocol.FsFaults(1, 1, 2), c.State.Faults);
+    }
+
+    [Fact]
+    public void A_bad_replica_counts_as_good_after_a_clean_read_of_all_its_data_but_not_of_its_record_alone()
+    {
+        Assert.True(EndOf(RestoreTask.Verify, CopyFault.None).LeavesGoodReplica);
+        Assert.False(EndOf(RestoreTask.Verify, CopyFault.BlockChecksum).LeavesGoodReplica);
+        Assert.False(EndOf(RestoreTask.Look, CopyFault.None).LeavesGoodReplica);
+
+        static RestoreEnd EndOf(RestoreTask task, CopyFault fault) =>
+            new(new RestoreJob(task, new ChainGrant(Wanted(5), "", 0), null), RestoreOutcome.Seen)
+            {
+                Verdict = new CopyCheckResult(fault, null),
+            };
     }
 
     [Fact]
