@@ -27,8 +27,9 @@ internal static class DeletionVerbs
         if (pause.Check(DeletionKind.Cleanup) == PauseCause.Restore)
             yield return Warning(
                 "automatic deletion is paused after a restore of the metadata",
-                "Run 'eos ns salvage', rescue what LRU rules or the recycle bin would remove, "
-                    + "and run 'eos service release'."
+                "Files changed since the backup are newer on disk than in the metadata, and cannot be updated until "
+                    + "you run 'eos ns salvage'; '--dry-run' lists them. Then rescue what LRU rules or the recycle bin "
+                    + "would remove, and run 'eos service release'."
             );
 
         foreach (var (jump, advice) in pause.DescribeJumps())

@@ -1,3 +1,4 @@
+using Eos.Admin;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Instance;
@@ -95,6 +96,13 @@ public sealed class DeletionPauseTests
 
         Refusal? Run(Operation job) => JobResult.Of(Memory.Do(job.RunAsync)).Failure;
     }
+
+    [Fact]
+    public void Health_says_after_a_restore_that_changed_files_need_the_salvage() =>
+        Assert.Matches(
+            "newer on disk .* cannot be updated until you run 'eos ns salvage'",
+            Assert.Single(DeletionVerbs.Problems(AfterRestore)).Advice
+        );
 
     [Theory]
     [InlineData(true, 1)]
