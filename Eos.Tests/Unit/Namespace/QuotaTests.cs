@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
+using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
+using Eos.Namespace;
 using Eos.Tests.Support;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -24,6 +26,20 @@ public sealed class QuotaTests
             ))
         );
         _eos.Must(h => new MakeDirectory(h, T, false, 0x5ff));
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    [InlineData(4)]
+    public void A_file_is_charged_for_its_layout_however_many_replicas_it_has_at_the_moment(int replicas)
+    {
+        var layout = LayoutId.Create(LayoutType.Replica, 3, ChecksumType.None);
+        var locations = Enumerable.Range(1, replicas).Select(id => new FsId((uint)id));
+        var content = new Content(1000, Checksum.None, layout, [.. locations]);
+        var file = new FileRecord(new FileId(1), default, default, 0, Times.At(Instant.Epoch), content, NoOptions);
+
+        Assert.Equal(3000ul, Usage.Measure(file).Physical);
     }
 
     /// <summary>Covers scenario 84 of Eos.Tests/Scenarios.</summary>
