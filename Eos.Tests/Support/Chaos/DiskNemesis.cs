@@ -66,19 +66,21 @@ internal sealed class DiskNemesis(EosClient client, SimulatedHardDisks hardDisks
         hardDisks.All[index].Set(DiskCondition.Working);
     }
 
-    public Task EmptyAsync() => HarmAsync(oneOf: 1, path =>
+    public FsId ChooseDisk() => _disks[chance.Next(_disks.Count)].Fs;
+
+    public Task EmptyAsync(FsId fs) => HarmAsync(fs, oneOf: 1, path =>
         {
             File.Delete(path);
             return () => File.Exists(path);
         });
 
-    public Task CutAsync() => HarmAsync(oneOf: 4, path =>
+    public Task CutAsync() => HarmAsync(ChooseDisk(), oneOf: 4, path =>
         {
             new FileStream(path, FileMode.Truncate, FileAccess.Write, FileShare.ReadWrite).Dispose();
             return () => new FileInfo(path) is { Exists: true, Length: > 0 };
         });
 
-    public Task FlipAsync() => HarmAsync(oneOf: 4, path =>
+    public Task FlipAsync() => HarmAsync(ChooseDisk(), oneOf: 4, path =>
         {
             using var copy = File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
             var at = chance.Next((int)RandomAccess.GetLength(copy) - Window);
@@ -129,9 +131,9 @@ internal sealed class DiskNemesis(EosClient client, SimulatedHardDisks hardDisks
     public void Dispose() => _disks.ForEach(disk => disk.Mount.Dispose());
 
     /// <param name="harm">Damages one copy and returns a check for whether it has been repaired.</param>
-    private async Task HarmAsync(int oneOf, Func<string, Func<bool>> harm)
+    private async Task HarmAsync(FsId fs, int oneOf, Func<string, Func<bool>> harm)
     {
-        var (fs, mount) = _disks[chance.Next(_disks.Count)];
+        var mount = _disks.Single(disk => disk.Fs == fs).Mount;
         var harmed = new Dictionary<string, Func<bool>>();
         foreach (var path in mount.Files().Select(name => Path.Combine(mount.Path, name)))
         {

@@ -10,14 +10,19 @@ namespace Eos.Tests.Support.Chaos;
 /// <summary>
 /// <c>./eos chaos --services</c>: users change files while nodes and masters are killed, disk-only nodes are also
 /// paused and partitioned, and disks are damaged, filled and emptied, or slow down, hang and fail. No administrator
-/// intervenes. In the end every acknowledged file must be intact with all its copies, and no change may have failed
-/// outside a fault.
+/// intervenes, except to drain disks. Repairs and drains must finish beside writers that never pause. In the end every
+/// acknowledged file must be intact with all its copies, and no change may have failed outside a fault.
 /// </summary>
 internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis disks, Random chance)
 {
     private const string NoFault = "no harm";
     private const int Gateways = 3;
     private const int DiskNodes = 2;
+
+    /// <summary>At the configured rates of repair and drain, several writes arrive during each copy.</summary>
+    private const int SteadyFileSize = 8 << 20;
+
+    private static readonly TimeSpan DrainTimeout = TimeSpan.FromMinutes(3);
 
     /// <summary>A suspect disk's probation and the pauses between failed repairs double, and can add up.</summary>
     private static readonly TimeSpan SuspectDiskRecovery = TimeSpan.FromMinutes(3);
@@ -40,6 +45,8 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
         "fsck config collect on",
         "fsck config repair on",
         "convert config set status=on",
+        "service config repair rate=2",
+        "service config drain rate=2",
         .. from key in new[] { "scaninterval=15", "scan_rain_interval=15", "balancer=on", "inspector=on", "lru=on" }
         select $"space config default space.{key}",
         .. Layouts.SelectMany(layout =>
@@ -102,13 +109,24 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
             new Random(chance.Next()),
             NoteFailure
         ));
-        using var end = new CancellationTokenSource(time);
-        var working = Array.ConvertAll(users, user => user.WorkAsync(end.Token));
+        var writers = await CreateSteadyWritersAsync();
+        using var end = new CancellationTokenSource();
+        Task[] working =
+        [
+            .. users.Select(user => user.WorkAsync(end.Token)),
+            .. writers.Select(writer => writer.WorkAsync(end.Token)),
+        ];
         try
         {
-            while (!end.IsCancellationRequested)
+            using var timeUp = new CancellationTokenSource(time);
+            await RepairAndDrainBesideAsync(writers);
+            while (!timeUp.IsCancellationRequested)
                 await HarmAsync();
+
+            // The writers stop only now, so that no repair owes its end to their pause.
+            await end.CancelAsync();
             await Task.WhenAll(working);
+            await VerifyAsync(writers);
             await SettlesAsync(users);
         }
         catch (TimeoutException unhealed)
@@ -121,7 +139,16 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
             return 1;
         }
 
+        return await ReportAsync(users, writers);
+    }
+
+    private async Task<int> ReportAsync(ChaosUser[] users, SteadyWriter[] writers)
+    {
         Console.Write((await nodes.CliAsync("service", "ls")).Output);
+        foreach (var writer in writers)
+            Console.WriteLine(
+                $"{writer.Path}: {writer.Acknowledged} writes, longest stall {writer.LongestStall.TotalSeconds:0.0} s"
+            );
         Console.WriteLine($"harm done: {string.Join(", ", _harms.Select(harm => $"{harm.Value} x {harm.Key}"))}");
         foreach (var (failure, count) in _failures.OrderBy(failure => failure.Key, StringComparer.Ordinal))
             Console.WriteLine($"{count, 5} x {failure}");
@@ -134,6 +161,69 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
 
         Console.WriteLine("FAULT: changes have failed while all was well");
         return 1;
+    }
+
+    private async Task<SteadyWriter[]> CreateSteadyWritersAsync()
+    {
+        SteadyWriter[] writers =
+        [
+            .. Layouts.Select(layout => WriterOf($"/eos/dev/{layout}/appended", appendShare: 1)),
+            .. Layouts.Select(layout => WriterOf($"/eos/dev/{layout}/overwritten", appendShare: 0)),
+        ];
+        foreach (var writer in writers)
+            await writer.CreateAsync(SteadyFileSize);
+        return writers;
+
+        SteadyWriter WriterOf(string path, double appendShare) =>
+            new(client, path, appendShare, new Random(chance.Next()), NoteFailure);
+    }
+
+    /// <summary>Has each writer's file drained and repaired once, which random faults would leave to chance.</summary>
+    private async Task RepairAndDrainBesideAsync(SteadyWriter[] writers)
+    {
+        foreach (var fs in await ChooseDisksOfAsync(writers))
+            await DrainAsync(fs);
+        foreach (var fs in await ChooseDisksOfAsync(writers))
+            await InjectAsync("disk emptied", () => disks.EmptyAsync(fs));
+    }
+
+    /// <summary>Returns a few disks that together have a copy of each writer's file.</summary>
+    private static async Task<List<FsId>> ChooseDisksOfAsync(SteadyWriter[] writers)
+    {
+        var files = (await Task.WhenAll(writers.Select(writer => writer.ReadLocationsAsync()))).ToList();
+        List<FsId> chosen = [];
+        while (files.Count > 0)
+        {
+            chosen.Add(files.SelectMany(locations => locations).CountBy(fs => fs).MaxBy(disk => disk.Value).Key);
+            files.RemoveAll(locations => locations.Contains(chosen[^1]));
+        }
+        return chosen;
+    }
+
+    /// <summary>A drain is not a fault, so no change may fail during it.</summary>
+    private async Task DrainAsync(FsId fs)
+    {
+        Console.WriteLine($"{DateTime.UtcNow:HH:mm:ss} drain of filesystem {fs}");
+        Assert.Equal(0, (await nodes.CliAsync("fs", "config", $"{fs}", "configstatus=drain")).Code);
+        await Eventually.Is(
+            () => nodes.CliAsync("fs", "ls", "-m", $"{fs}"),
+            listing => listing.Output.Contains("configstatus=empty", StringComparison.Ordinal),
+            $"filesystem {fs} is drained",
+            DrainTimeout
+        );
+        Assert.Equal(0, (await nodes.CliAsync("fs", "config", $"{fs}", "configstatus=rw")).Code);
+        await WaitUntilHealthyAsync();
+    }
+
+    private async Task VerifyAsync(SteadyWriter[] writers)
+    {
+        foreach (var writer in writers)
+            await Eventually.Is(
+                async () =>
+                    await writer.HasAllWritesAsync() && (await nodes.CliAsync("file", "check", writer.Path)).Code == 0,
+                isWhole => isWhole,
+                $"{writer.Path} has every acknowledged write and all its copies"
+            );
     }
 
     private void NoteFailure(string what, EosException failure)
@@ -156,7 +246,7 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
             ("disk node cut from an uplink", () => CutFromGatewayAsync(ChooseDiskNode(), isLinked: true)),
             ("disk node cut from a third gateway", () => CutFromGatewayAsync(ChooseDiskNode(), isLinked: false)),
             ("master killed", async () => await KillAsync(await FindMasterAsync())),
-            ("disk emptied", disks.EmptyAsync),
+            ("disk emptied", () => disks.EmptyAsync(disks.ChooseDisk())),
             ("copies cut", disks.CutAsync),
             ("bits flipped", disks.FlipAsync),
             ("bits flipped in packs", disks.FlipItemsAsync),
@@ -169,6 +259,11 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
             _round.AddRange(Enumerable.Range(0, harms.Length).OrderBy(_ => chance.Next()));
         var (name, run) = harms[_round[0]];
         _round.RemoveAt(0);
+        await InjectAsync(name, run);
+    }
+
+    private async Task InjectAsync(string name, Func<Task> run)
+    {
         Console.WriteLine($"{DateTime.UtcNow:HH:mm:ss} {name}");
         _harm = name;
         _harms[name] = _harms.GetValueOrDefault(name) + 1;

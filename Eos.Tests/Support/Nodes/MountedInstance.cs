@@ -31,7 +31,7 @@ public sealed class MountedInstance : IAsyncLifetime
 {
     private const string Start = """
         chmod 755 .; mkdir a b spool
-        eos up --nodes 3 > up.log
+        eos up --nodes 3 --fs $DISKS_PER_NODE > up.log
         eos mount a --path /eos/dev --allow-other --spool spool
         token=$(eos token --path /eos/dev/ --tree --permission rwxm --owner root --group root --expires $((EPOCHSECONDS + 9000)))
         EOSAUTHZ=$token eos mount b --spool spool --path /eos/dev --mgm "$(eos status | grep -o ' http=[^ ]*' | sed 's, http=,http://,' | paste -sd,)"
@@ -41,6 +41,11 @@ public sealed class MountedInstance : IAsyncLifetime
     private int _runs;
 
     public static bool CanMount { get; } = Environment.IsPrivilegedProcess && TryMount();
+
+    internal int DisksPerNode { get; init; } = 1;
+
+    /// <summary>Extra environment variables for the nodes, the mounts and the scripts.</summary>
+    internal (string Name, string? Value)[] Variables { get; init; } = [];
 
     public async Task InitializeAsync()
     {
@@ -52,6 +57,9 @@ public sealed class MountedInstance : IAsyncLifetime
         _script["EOS_DATA"] = _script.Of("data");
         _script["ROOT"] = _script.Of(".");
         _script["REPOSITORY"] = Path.GetDirectoryName(RepositoryFile.Path("eos"))!;
+        _script["DISKS_PER_NODE"] = $"{DisksPerNode}";
+        foreach (var (name, value) in Variables)
+            _script[name] = value ?? "";
         try
         {
             await RunScriptAsync(Start);
