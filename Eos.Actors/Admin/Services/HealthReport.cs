@@ -40,6 +40,8 @@ internal sealed record HealthReport(
     /// <summary>The name of the service that counts the files.</summary>
     public const string Service = "health";
 
+    public const string RepairService = "repair";
+
     /// <summary>The filesystem states that the report is based on.</summary>
     public LocationEvaluator? Places { get; init; }
 

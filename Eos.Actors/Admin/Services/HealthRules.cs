@@ -68,7 +68,7 @@ internal static class HealthRules
                 "files are still being counted",
                 "More files may be affected."
             );
-        var repair = report.Find("repair");
+        var repair = report.Find(HealthReport.RepairService);
         if (report.CountFiles(FileState.Degraded) is > 0 and var degraded)
         {
             var advice = repair switch

@@ -27,10 +27,12 @@ internal static class HealthVerbs
         protected override async Task<IFinal> RunAsync()
         {
             var answer = await new HealthOperation(admin.Request.Head, Facts).RunAsync(Context);
+            var section = admin.Request.Verb;
+            if (answer is HealthReport counted && section is "" or "all")
+                answer = await new DegradedFileHealth(counted, admin.Request.Head, Facts).RunAsync(Context);
             if (answer is not HealthReport report)
                 return answer;
 
-            var section = admin.Request.Verb;
             var groups =
                 admin.Has("a") && section is "" or "all" or "placement" ? SpaceHealth.Groups(Facts.Places) : [];
             var advice = section is "" or "all" or "placement" ? GroupAdvice.Lines(admin.View) : [];
@@ -85,6 +87,7 @@ internal static class HealthVerbs
                 await new SourceReader(sources[at], Convert.FromHexString(hex), admin.Request.Head, Facts).RunAsync(
                     Context
                 );
+            var services = page.Items.IsEmpty ? [] : await ServiceRows.ReadServicesAsync(Context) ?? [];
             var records = new List<AdminRecord>();
             var room = MaxPageChars;
             for (; skipped < page.Items.Length && room > 0; skipped++)
@@ -94,7 +97,11 @@ internal static class HealthVerbs
                     is not { } health
                 )
                     continue;
-                records.Add(await RecordOfAsync(page.Items[skipped], health));
+                var record = await RecordOfAsync(page.Items[skipped], health);
+                var failure = DegradedFileHealth.FindFailure(services, page.Items[skipped].File);
+                records.Add(
+                    health.State == FileState.Degraded && failure is not null ? record.Add("failure", failure) : record
+                );
                 room -= records[^1].Pairs.Sum(pair => pair.Key.Length + pair.Value.Length);
             }
 

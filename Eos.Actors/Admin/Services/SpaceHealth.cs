@@ -1,13 +1,14 @@
 using Eos.Fst;
 using Eos.Gateway;
 using Eos.Kernel;
+using Eos.Namespace;
 using Eos.Operations;
 using Eos.Scheduling;
 using Eos.Views;
 
 namespace Eos.Admin;
 
-/// <summary>Produces the <c>eos health</c> problems of spaces too full for a file of their default layout.</summary>
+/// <summary>Produces the <c>eos health</c> problems of spaces that cannot take files of their default layout.</summary>
 internal static class SpaceHealth
 {
     /// <summary>The fraction of free space above the headroom below which a disk is nearly full.</summary>
@@ -30,6 +31,15 @@ internal static class SpaceHealth
                 yield return Full(HealthLevel.Fail, $"space {name} is full");
             else if (LacksFreeSpace(space, choice.Layout, places, NearlyFull))
                 yield return Full(HealthLevel.Warning, $"space {name} is nearly full");
+
+            var stuck = space.ByGroup.Values.SelectMany(group => FindIrreplaceable(group, choice.Layout, places));
+            if (stuck.Order().ToList() is { Count: > 0 } filesystems)
+                yield return new(
+                    HealthLevel.Warning,
+                    "placement",
+                    $"{HealthRules.FormatSubject("filesystem", filesystems)} failing or full, and {GatewayProtocol.OpenUpdate.NoTakeover}, so updates of files there can fail",
+                    "Add a filesystem to the same group, or repair or free the disk."
+                );
         }
     }
 
@@ -92,6 +102,18 @@ internal static class SpaceHealth
                 .DistinctBy(seat => (seat.Node, layout.IsCoded ? seat.Fs : default))
                 .Take(layout.Stripes)
                 .Count();
+    }
+
+    /// <summary>Returns a group's disks that are unfit for updates, if too few others could store one.</summary>
+    private static List<FsId> FindIrreplaceable(GroupMembers group, LayoutId layout, LocationEvaluator places)
+    {
+        var byFitness = group.Entries.ToLookup(seat => !UpdateHealth.IsUnfit(places.View, seat.Fs));
+        var targets = byFitness[true]
+            .Where(seat => places.IsWritable(seat.Fs))
+            .DistinctBy(seat => (seat.Node, layout.IsCoded ? seat.Fs : default));
+        return targets.Count() >= OpenRules.MinCopiesToUpdate(layout, layout.Stripes)
+            ? []
+            : [.. byFitness[false].Select(seat => seat.Fs).Where(fs => places.PresenceOf(fs) == Presence.Online)];
     }
 
     private static HealthProblem Full(HealthLevel level, string text) =>

@@ -96,6 +96,7 @@ internal static class HealthCommand
     private static string LineOf(AdminRecord file)
     {
         var faults = file.ValueOf("faults") is { Length: > 0 } known ? $" ({known})" : "";
-        return $"{file.ValueOf("state"), -8} {file.ValueOf("good")}/{file.ValueOf("nstripes")} {Reports.PathsOf(file)}{faults}";
+        var failure = file.ValueOf("failure") is { Length: > 0 } text ? $": its last repair failed: {text}" : "";
+        return $"{file.ValueOf("state"), -8} {file.ValueOf("good")}/{file.ValueOf("nstripes")} {Reports.PathsOf(file)}{faults}{failure}";
     }
 }

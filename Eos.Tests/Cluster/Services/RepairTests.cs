@@ -64,6 +64,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
         await MustAsync($"fs config {away} configstatus=off");
 
         Assert.Contains($"filesystem {away} is offline", await SaysAsync("WARNING: 1 file is degraded", "health"));
+        await SaysAsync($"WARNING: {space.PathOf("f")} remains degraded: filesystem {away} is offline", "health");
         Assert.Equal($"degraded 1/2 {space.PathOf("f")} ({away}:rep_offline)\n", await MustAsync("health files"));
         Assert.Matches(
             "(?s)Status: locations::incomplete.*Redundancy: d1",
@@ -150,6 +151,20 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
         Assert.Contains($"'eos service queue repair {file.Id}'", await MustAsync($"file verify {space.PathOf("f")}"));
 
         await space.WaitForAllCopiesAsync(bad);
+    }
+
+    [Fact]
+    public async Task Health_names_a_file_that_cannot_be_repaired_and_gives_the_reason()
+    {
+        var space = await NewSpaceAsync("replica", 0, 1);
+        var dead = (await space.PutAsync("f")).Content.Locations[0];
+
+        await MustAsync($"fs config {dead} configstatus=off");
+        await SetAsync("service config repair grace=", "0", "900");
+
+        var path = space.PathOf("f");
+        await SaysAsync($"{path} remains degraded: filesystem {dead} is dead; its last repair failed: .", "health");
+        await SaysAsync($"degraded 1/2 {path} .*: its last repair failed: .", "health files");
     }
 
     [Fact]

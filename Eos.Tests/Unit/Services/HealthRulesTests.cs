@@ -1,9 +1,11 @@
 using Eos.Admin;
+using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Roster;
 using Eos.Scheduling;
 using Eos.Tests.Support;
+using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Services;
@@ -136,6 +138,33 @@ public sealed class HealthRulesTests
         ChangeReport(2, report => report with { Usage = report.Usage with { Headroom = 1000 } });
 
         Assert.Contains("FAIL: space default is full", Health());
+    }
+
+    [Theory]
+    [InlineData("errors", true)]
+    [InlineData("hung", true)]
+    [InlineData("full", true)]
+    [InlineData("slow", false)]
+    public void Health_says_when_no_disk_can_take_over_the_updates_of_a_sick_one(string fault, bool isUnfit)
+    {
+        _eos.AddFilesystem(2);
+        Administer("space", "config", "default", "space.policy.layout=replica");
+        ChangeReport(2, report =>
+            fault == "full"
+                ? report with
+                {
+                    Usage = report.Usage with { Free = 405, Headroom = 400 },
+                }
+                : report with
+                {
+                    Health = report.Health with { Suspicion = Enum.Parse<Suspicion>(fault, true) },
+                }
+        );
+
+        Assert.Equal(isUnfit, UpdateHealth.IsUnfit(_eos.View, new FsId(2)));
+        Assert.Equal(isUnfit, Health().Contains("filesystem 2 is failing or full, and no other disk can take over"));
+        _eos.AddFilesystem(3);
+        Assert.DoesNotContain(OpenUpdate.NoTakeover, Health());
     }
 
     [Fact]

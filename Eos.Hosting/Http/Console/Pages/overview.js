@@ -94,6 +94,7 @@ const filesAtRisk = (files) =>
             ],
             ["Healthy replicas", (file) => `${file.good} of ${file.nstripes}`, "number"],
             ["Errors by disk", (file) => file.faults, "minor"],
+            ["Last failed repair", (file) => file.failure ?? "", "minor"],
         ],
         files,
         "No files are at risk.",
