@@ -95,6 +95,10 @@ internal sealed class EosNodes : IAsyncDisposable
         return StartAllAsync(nodes);
     }
 
+    /// <summary>Creates nodes and does not start them, so that a test can prepare their data folders.</summary>
+    public static EosNodes Create(int count, Func<int, (string, string?)[]> environment, string[] more) =>
+        new(count, environment, more);
+
     /// <summary>Creates nodes with the given remoting ports, and does not start them.</summary>
     public static EosNodes OnPorts(int[] ports, int gateways) =>
         new(ports.Length, _ => [], []) { _ports = ports, _gateways = gateways };
