@@ -55,6 +55,10 @@ public interface IPeers : IDisposable
     internal Task<IDisposable?> PinAsync(ChainGrant at, CancellationToken cancel) =>
         Task.FromResult<IDisposable?>(null);
 
+    /// <inheritdoc cref="VersionSearch.DescribeAsync"/>
+    internal Task<ReplicaRecord?> DescribeAsync(ChainGrant at, CancellationToken cancel) =>
+        Task.FromResult<ReplicaRecord?>(null);
+
     /// <summary>Returns the index of a location's stripe, if known, without reading its data.</summary>
     Task<int> FindStripeAsync(ChainGrant at, CancellationToken cancel);
 }

@@ -40,6 +40,9 @@ internal sealed class RenewingPeers(IPeers peers, Func<CapabilityKeys> keys, ICl
 
     Task<IDisposable?> IPeers.PinAsync(ChainGrant at, CancellationToken cancel) => peers.PinAsync(Renew(at), cancel);
 
+    Task<ReplicaRecord?> IPeers.DescribeAsync(ChainGrant at, CancellationToken cancel) =>
+        peers.DescribeAsync(Renew(at), cancel);
+
     public Task<int> FindStripeAsync(ChainGrant at, CancellationToken cancel) =>
         peers.FindStripeAsync(Renew(at), cancel);
 

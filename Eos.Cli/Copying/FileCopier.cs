@@ -261,7 +261,8 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Fi
             Paced(target),
             ChecksumStream.Knows(expected.Type) ? expected.Type : ChecksumType.None
         );
-        await client.GetAsync(copy.From.Path, summing, progress: progress, options: copy.From.Query, cancel: cancel);
+        (ulong, Checksum)? listed = copy.Size is { } size ? ((ulong)size, expected) : null;
+        await client.GetListedAsync(copy.From.Path, listed, summing, progress, copy.From.Query, cancel);
         await summing.FlushAsync(cancel);
         var read = summing.Finish();
         if (read.Type == expected.Type && read != expected)

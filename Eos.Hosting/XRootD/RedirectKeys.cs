@@ -24,6 +24,9 @@ internal static class RedirectKeys
     /// <summary>The version that a reader has opened; see <see cref="PinnedReads"/>.</summary>
     public const string Version = "mgm.version";
 
+    /// <summary>The generation of that version, which lets the reader continue after appends.</summary>
+    public const string Generation = "mgm.generation";
+
     /// <summary>The id of the cached gateway response for a reader whose version is pinned.</summary>
     public const string PinnedResponse = "mgm.hop";
 

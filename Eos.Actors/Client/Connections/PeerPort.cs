@@ -27,6 +27,12 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
     /// <summary>The query key of a PUT that uploads a stripe from <see cref="StripeRebuild"/>.</summary>
     internal const string RebuiltQuery = "rebuilt";
 
+    /// <summary>The query key of a HEAD that asks for <see cref="RecordHeader"/>.</summary>
+    internal const string RecordQuery = "record";
+
+    /// <summary>The header with the result of <see cref="VersionSearch.DescribeAsync"/>, in base64.</summary>
+    internal const string RecordHeader = "X-Eos-Record";
+
     /// <summary>The header with the holes of a whole replica or stripe (<see cref="BlockHoles.ToText"/>).</summary>
     internal const string HolesHeader = "X-Eos-Holes";
 
@@ -113,6 +119,15 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         using var request = RequestFor(HttpMethod.Get, at, $"&{HoldQuery}=1&{PartQuery}=1");
         request.Headers.Range = new RangeHeaderValue(0, 0);
         return await SendWithTimeoutAsync(at, request, cancel);
+    }
+
+    async Task<ReplicaRecord?> IPeers.DescribeAsync(ChainGrant at, CancellationToken cancel)
+    {
+        using var request = RequestFor(HttpMethod.Head, at, $"&{RecordQuery}=1");
+        using var response = await SendWithTimeoutAsync(at, request, cancel);
+        return response.Headers.TryGetValues(RecordHeader, out var records)
+            ? ReplicaRecordWire.Read(Convert.FromBase64String(records.First()))
+            : null;
     }
 
     public async Task<int> FindStripeAsync(ChainGrant at, CancellationToken cancel)

@@ -1,11 +1,10 @@
 using System.Collections.Immutable;
-using Eos.Fst;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
 
-/// <summary>A seekable stream over one version of a file. Reads fail with ESTALE if that version is gone.</summary>
+/// <summary>A seekable stream over one version of a file. Reads fail with ESTALE if its bytes are gone.</summary>
 /// <remarks>
 /// Readers of archives and documents make small reads and many short seeks. So small reads come from a buffer, a short
 /// forward seek reads on, and another seek requests a bounded range, after which the connection can be reused.
@@ -30,7 +29,7 @@ internal sealed class DownloadStream(EosClient client, string path, Redirect ope
     /// <summary>The factor by which each further request grows while the reader continues in order.</summary>
     private const int RangeGrowth = 16;
 
-    private readonly Redirect _version = opened;
+    private readonly ReadVersion _version = ReadVersion.Of(opened);
     private long _position;
     private bool _isDisposed;
 
@@ -240,8 +239,7 @@ internal sealed class DownloadStream(EosClient client, string path, Redirect ope
             return known;
         try
         {
-            var found = await client.OpenReadAsync(path, excluded, cancel: _cancel);
-            return _location = VersionOf(found) == VersionOf(_version) ? found : throw ChangedError(path);
+            return _location = await client.OpenReadAsync(path, excluded, cancel: _cancel);
         }
         catch (EosException gone) when (gone.Why is Errno.NoEntry or Errno.NotADirectory or Errno.IsADirectory)
         {
@@ -254,7 +252,4 @@ internal sealed class DownloadStream(EosClient client, string path, Redirect ope
         _download?.Dispose();
         _download = null;
     }
-
-    private static (FileId, OpenId, ulong, uint?) VersionOf(Redirect file) =>
-        (file.File, file.Open, file.Size, SignedCapability.Peek(file.Capability)?.Generation);
 }

@@ -7,6 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Client;
 
 /// <summary>Downloads a file or a byte range. If a replica fails, the download resumes from the next one.</summary>
+/// <remarks>It delivers one version. After appends, it reads that from the start of a newer one.</remarks>
 /// <param name="range">The range to read, or null to read the whole file and verify its checksum.</param>
 /// <param name="requestRedirect">Requests a redirect that avoids the given filesystems.</param>
 internal sealed class Download(
@@ -21,14 +22,25 @@ internal sealed class Download(
     private readonly TransferBackoff _pause = new(client.Link.Transfer);
     private int _triesLeft = client.Link.Transfer.Tries - 1;
     private TransferFault? _lastFault;
-    private Redirect? _first;
     private readonly DiskBusyRetries _busy = new();
     private ResponseBody? _body;
     private ChecksumStream? _sum;
     private Checksum _expected = Checksum.None;
 
+    /// <summary>The version that is delivered, or null if it is not known, so that the download can't resume.</summary>
+    private ReadVersion? _version;
+
+    /// <summary>Whether <see cref="Listed"/> describes less than the version that is read.</summary>
+    private bool _hasGrown;
+
     /// <summary>The required file version, by default the first one read. Others fail with ESTALE.</summary>
-    public Redirect? Version { get; set; }
+    public ReadVersion? Version { get; set; }
+
+    /// <summary>
+    /// The size and checksum that the caller has seen in the file's entry. If the file is larger by now, only that
+    /// much is read, and the download fails with EAGAIN unless it has that checksum.
+    /// </summary>
+    public (ulong Size, Checksum Checksum)? Listed { get; set; }
 
     public long Received { get; private set; }
 
@@ -49,7 +61,7 @@ internal sealed class Download(
                 await target.WriteAsync(buffer.Memory[..read], cancel);
                 progress?.Report(Received);
             }
-            if (FindChecksumError() is not { } error)
+            if (_hasGrown || FindChecksumError() is not { } error)
                 return Received;
             if (!target.CanSeek || _triesLeft-- == 0)
                 throw error.ToEosException();
@@ -76,6 +88,9 @@ internal sealed class Download(
                 var read = await _body.ReadAsync(into, cancel);
                 _sum!.Append(into.Span[..read]);
                 Received += read;
+                // The last bytes are withheld, because a receiver that knows the size takes them as the end.
+                if (_hasGrown && (ulong)Received == _version!.Size && read > 0 && FindChecksumError() is not null)
+                    throw FileReplacedError();
                 return read;
             }
             catch (TransferFault busy) when (_busy.Covers(busy.Why, busy.Message))
@@ -124,15 +139,25 @@ internal sealed class Download(
     private async Task<ResponseBody?> ConnectAsync(CancellationToken cancel)
     {
         var redirect = await OpenAsync(cancel);
-        if (range is null && Received > 0 && (ulong)Received == redirect.Size)
+        var version = await SelectVersionAsync(redirect, cancel);
+        var isLonger = redirect.Size > version.Size;
+        var first = (range?.First ?? 0) + Received;
+        var last = isLonger ? Math.Min(range?.Last ?? long.MaxValue, (long)version.Size - 1) : range?.Last;
+        if ((first >= (long)version.Size || first > last) && (Received > 0 || _hasGrown))
             return null;
+
         var server = redirect.Locations.FirstOrDefault();
-        ByteRange? rest = Received == 0 ? range : new ByteRange((range?.First ?? 0) + Received, range?.Last);
+        ByteRange? rest = Received == 0 && !isLonger ? range : new ByteRange(first, last);
         var response = await client.DataPorts.OpenAsync(redirect, rest, cancel);
-        if ((Version ?? (Received > 0 ? _first : null)) is { } version && !Transfer.HasVersion(response, version))
+        if (!Transfer.HasVersion(response, redirect))
         {
-            response.Dispose();
-            throw FileReplacedError();
+            // The server has sent a newer version, which only a download that is not tied to one can begin with.
+            if (Version is not null || Received > 0 || isLonger)
+            {
+                response.Dispose();
+                throw FileReplacedError();
+            }
+            _version = null;
         }
         if (rest is not null && response.StatusCode != HttpStatusCode.PartialContent)
         {
@@ -145,13 +170,36 @@ internal sealed class Download(
         }
         if (_sum is null)
         {
-            _expected = range is null ? Transfer.DigestOf(response) : Checksum.None;
+            var whole = isLonger ? version.Checksum : Transfer.DigestOf(response);
+            _expected = range is null ? whole : Checksum.None;
             _sum = ChecksumStream.Create(ChecksumStream.Knows(_expected.Type) ? _expected.Type : ChecksumType.None);
         }
         _used.Add(server);
         var body = await response.Content.ReadAsStreamAsync(CancellationToken.None);
         return new ResponseBody(redirect, response, body, client.Link.Transfer.Patience);
     }
+
+    /// <summary>Returns the version to deliver, or fails if the redirect does not lead to its bytes.</summary>
+    private async Task<ReadVersion> SelectVersionAsync(Redirect redirect, CancellationToken cancel)
+    {
+        if (Received > 0 && _version is null)
+            throw FileReplacedError();
+        if ((Received > 0 ? _version : Version) is { } required)
+            return _version = await required.IsPrefixOfAsync(redirect, client.DataPorts, cancel)
+                ? required
+                : throw FileReplacedError();
+
+        Restart();
+        _version = ReadVersion.Of(redirect);
+        _hasGrown = false;
+        if (Listed is not var (size, sum) || size >= redirect.Size || !IsVerifiable(sum))
+            return _version;
+
+        _hasGrown = true;
+        return _version = _version with { Size = size, Checksum = sum };
+    }
+
+    private static bool IsVerifiable(Checksum sum) => sum.Hex.Length > 0 && ChecksumStream.Knows(sum.Type);
 
     /// <summary>Requests a redirect. Retries recently failed filesystems if no others are left.</summary>
     private async Task<Redirect> OpenAsync(CancellationToken cancel)
@@ -161,12 +209,7 @@ internal sealed class Download(
             var avoided = client.Suspects.Current;
             try
             {
-                var redirect = await requestRedirect([.. avoided.Union(_bad)]);
-                if (Received == 0)
-                    _first = redirect;
-                else if (redirect.Open != _first!.Open)
-                    throw FileReplacedError();
-                return redirect;
+                return await requestRedirect([.. avoided.Union(_bad)]);
             }
             catch (EosException nowhere) when (nowhere.Why == Errno.NetworkUnreachable)
             {

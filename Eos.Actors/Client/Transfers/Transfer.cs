@@ -20,6 +20,12 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
     /// <summary>The response header with the file's number of in-place updates. Omitted if there were none.</summary>
     public const string GenerationHeader = "X-Eos-Generation";
 
+    /// <summary>The query key of a HEAD with an older generation, which asks for <see cref="ExtendsHeader"/>.</summary>
+    public const string ExtendsQuery = "extends";
+
+    /// <summary>The response header that confirms that the older generation is a prefix of the capability's.</summary>
+    public const string ExtendsHeader = "X-Eos-Extends";
+
     private readonly HttpClient _http = DirectHttp.Client(
         settings.Patience,
         link is null ? PinnedTls.DialAsync : link.ConnectAsync
@@ -93,6 +99,18 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
         using var response = await SendWithTimeoutAsync(redirect, request, cancel);
         var item = response.Headers.TryGetValues(FstProtocol.ItemHeader, out var items) ? items.First() : null;
         return ((ulong)(response.Content.Headers.ContentLength ?? 0), DigestOf(response), item);
+    }
+
+    /// <summary>Checks whether the redirect's version is known to result from an older one by appends alone.</summary>
+    public async Task<bool> ExtendsAsync(GatewayProtocol.Redirect redirect, uint generation, CancellationToken cancel)
+    {
+        using var request = PinnedTls.Request(
+            HttpMethod.Head,
+            HttpUrl.With(redirect.Url, $"{ExtendsQuery}={generation.ToString(CultureInfo.InvariantCulture)}"),
+            redirect.ServerKeys
+        );
+        using var response = await SendWithTimeoutAsync(redirect, request, cancel);
+        return response.Headers.Contains(ExtendsHeader);
     }
 
     public void Dispose() => _http.Dispose();
@@ -183,7 +201,7 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
         };
 
     /// <summary>
-    /// Checks whether a response has the file version that the redirect specifies. After an in-place update, a server
+    /// Checks whether a response has the file version that the redirect specifies. After an overwrite, a server
     /// returns the new data even for an older capability.
     /// </summary>
     public static bool HasVersion(HttpResponseMessage response, GatewayProtocol.Redirect redirect)

@@ -52,8 +52,8 @@ public sealed partial record Capability(
     public CapabilityPace Pace { get; init; } = CapabilityPace.None;
 
     /// <summary>
-    /// For a write, the modification time to set, or null for the upload time. For a read of an empty file, its
-    /// modification time.
+    /// For a write, the modification time to set, or null for the upload time. For a read, the file's
+    /// modification time, which applies if no replica stores that of its version.
     /// </summary>
     [Field(11)]
     public Instant? Modified { get; init; }

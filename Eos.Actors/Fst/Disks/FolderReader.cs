@@ -74,7 +74,7 @@ internal sealed class FolderReader(FolderDisk disk, FolderPaths paths)
             var head = record.Head;
             basis = head.Update is null ? null : OpenToRead(paths.PathOf(head.File));
             var pages = new PageSums(disk.Volume, paths.PagesPath(head.File));
-            var stored = new StoredFile(handle, basis, pages, record, () => StillExists(head.File, open));
+            var stored = new StoredFile(handle, basis, pages, record, () => StillExists(head));
             if ((ulong)stored.Length > head.Size && HasJournal(recordPath))
                 return null; // The first append began after the record was read.
             handle = basis = null;
@@ -99,7 +99,12 @@ internal sealed class FolderReader(FolderDisk disk, FolderPaths paths)
         return record is { Journal.Exists: true };
     }
 
-    private bool StillExists(FileId file, OpenId open) =>
-        disk.IsUnsettled(file, open)
-        || (!disk.Updates.IsMerging(file) && DiskFault.Guard(() => ReadRecord(paths.RecordPath(file)))?.Open == open);
+    /// <summary>Checks whether a version's bytes must still be on the disk, as a replica's are after appends.</summary>
+    private bool StillExists(ReplicaRecord version) =>
+        disk.IsUnsettled(version.File, version.Open)
+        || (
+            !disk.Updates.IsMerging(version.File)
+            && DiskFault.Guard(() => ReadRecord(paths.RecordPath(version.File))) is { } kept
+            && (kept.Open == version.Open || (kept.Stripe is null && kept.Extends(version)))
+        );
 }

@@ -361,7 +361,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
             Lineage = file.Content.Lineage,
             IsExactVersion = _isInSnapshot,
             Snapshot = _snapshot,
-            Modified = file.Content.Size == 0 || _snapshot is not null ? file.Times.Modified : null,
+            Modified = file.Times.Modified,
             Client = client,
             Pace = Pace(
                 SpaceAttributes.SpaceOf(attributes) is { Length: > 0 } named

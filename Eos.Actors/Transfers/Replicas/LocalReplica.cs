@@ -22,6 +22,18 @@ internal sealed class LocalReplica(IStoredBytes stored, DiskLane lane) : IDispos
 
     public ReplicaRecord Head => stored.Head;
 
+    /// <summary>Opens the grant's version, also after appends, or else a newer one. This is a disk call.</summary>
+    public static IStoredBytes OpenVersion(IFilesystemGate gate, ChainGrant grant)
+    {
+        var stored = Open(gate, grant);
+        var capability = grant.Capability;
+        if (stored.Head.Generation <= capability.Generation || capability.Content.Size is null)
+            return stored;
+
+        var version = StoredBytesRules.RecordOf(capability, capability.Modified ?? stored.Head.Modified);
+        return OlderVersion.Select(stored, version);
+    }
+
     /// <summary>Opens the grant's version, or a newer one. This is a disk call.</summary>
     public static IStoredBytes Open(IFilesystemGate gate, ChainGrant grant)
     {

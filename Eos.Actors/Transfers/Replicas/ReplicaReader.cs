@@ -81,7 +81,7 @@ internal sealed class ReplicaReader : IFileBytes
             )
                 await reader.UseRemoteAsync(remote);
         }
-        catch (Exception failure) when (failure is DiskFault or EosException { Why: not Errno.Stale })
+        catch (Exception failure) when (failure is DiskFault or EosException)
         {
             reader.ReportFault(failure);
             await reader.SwitchAsync(failure, cancel);
@@ -92,7 +92,7 @@ internal sealed class ReplicaReader : IFileBytes
         Task OpenHereAsync(CancellationToken abort) => reader.OpenLocalAsync(alone, abort);
     }
 
-    /// <summary>Opens the generation in the capability, or a newer one if the file was updated since.</summary>
+    /// <summary>Opens the generation in the capability, or a newer one if the file was overwritten since.</summary>
     private async Task OpenLocalAsync(bool alone, CancellationToken cancel)
     {
         var capability = _grant.Capability;
@@ -100,12 +100,8 @@ internal sealed class ReplicaReader : IFileBytes
         _local = new LocalReplica(stored, _lane);
         if (stored.Head.Generation > capability.Generation)
         {
-            // The reader of a snapshot needs only a prefix, which appends leave as it is.
-            var hasPrefix =
-                capability is { IsExactVersion: true, Content.Layout.IsCoded: false, Lineage: { } lineage }
-                && stored.Head.Lineage == lineage;
             // A caller that reads this location alone may already have data from another one.
-            var needsOld = (alone || capability.IsExactVersion) && !hasPrefix;
+            var needsOld = alone || capability.IsExactVersion;
             if (needsOld || stored.Head.Stripe is not null) // A conversion may have followed the update.
             {
                 CloseLocal();
@@ -120,7 +116,7 @@ internal sealed class ReplicaReader : IFileBytes
         }
         Record = stored.Head;
 
-        IStoredBytes Open() => LocalReplica.Open(_gate, _grant);
+        IStoredBytes Open() => LocalReplica.OpenVersion(_gate, _grant);
     }
 
     /// <summary>
@@ -241,7 +237,7 @@ internal sealed class ReplicaReader : IFileBytes
             }
             catch (Exception failure) when (failure is DiskFault or PeerFault)
             {
-                if (failure is PeerFault { Why: Errno.Stale })
+                if (failure is PeerFault { Why: Errno.Stale } or DiskFault { Why: Errno.Stale })
                     onStale(failure);
             }
         }
@@ -257,7 +253,8 @@ internal sealed class ReplicaReader : IFileBytes
         IDisposable? spare = null;
         try
         {
-            var fresh = _gate.Disk.Open(Record.File, Record.Open);
+            var stored = _gate.Disk.OpenCurrent(Record.File, Record.Open, Record.Generation);
+            var fresh = OlderVersion.Select(stored, Record);
             spare = fresh;
             var content = _grant.Capability.Content with { Size = Record.Size, Checksum = Record.Checksum };
             if (fresh.Head.Generation != Record.Generation || StoredBytesRules.FindMismatch(fresh, content) is not null)
@@ -318,7 +315,10 @@ internal sealed class ReplicaReader : IFileBytes
     private static Exception ForClient(Exception failure) =>
         failure switch
         {
-            PeerFault { Why: Errno.Stale } changed => new EosException(Errno.Stale, changed.Message),
+            PeerFault { Why: Errno.Stale } or DiskFault { Why: Errno.Stale } => new EosException(
+                Errno.Stale,
+                failure.Message
+            ),
             DiskFault disk => new EosException(TransferRefusal.MapStorageErrno(disk.Why), disk.Message),
             PeerFault peer => new EosException(TransferRefusal.MapStorageErrno(peer.Why), peer.Message),
             // The filesystem is disabled; this is not a permission error.
@@ -333,10 +333,6 @@ internal sealed class ReplicaReader : IFileBytes
             var read = await _local!.ReadAsync(into, at, end, isAbortable: MayHedge, cancel);
             return read > 0 ? read : throw new DiskFault(Errno.InputOutput, Broken("it is truncated").Message);
         }
-        catch (DiskFault changed) when (changed.Why == Errno.Stale)
-        {
-            throw new EosException(Errno.Stale, changed.Message); // The other replicas have changed too.
-        }
         catch (DiskFault broken)
         {
             ReportFault(broken);
@@ -346,7 +342,10 @@ internal sealed class ReplicaReader : IFileBytes
 
     private void ReportFault(Exception failure)
     {
-        if (_hasReported || failure is DiskFault { Why: Errno.TryAgain })
+        if (
+            _hasReported
+            || failure is DiskFault { Why: Errno.TryAgain or Errno.Stale } or EosException { Why: Errno.Stale }
+        )
             return;
         _hasReported = true;
         _gate.FoundBad(

@@ -51,7 +51,9 @@ internal sealed class SnapshotBytes : IFileBytes
     {
         var shown = from.Grant.Capability;
         if (shown.Snapshot is not { } snapshot)
-            return await FileReader.OpenBytesAsync(server.Peers, settings, from, alone, localError, cancel);
+            return shown.Content is { Layout.IsCoded: true, Size: > 0 } && !alone
+                ? await GrowingStripes.OpenAsync(server, from, OpenLiveAsync, cancel)
+                : await OpenLiveAsync(from, cancel);
 
         var reader = new SnapshotBytes(server, settings, from, localError);
         reader._stored = snapshot.StoredGeneration is { } generation
@@ -61,12 +63,15 @@ internal sealed class SnapshotBytes : IFileBytes
                 Generation = generation,
             }
             : await reader.FindStoredAsync(cancel);
-        // A single replica or stripe is served as it is stored, so it must not have later data.
+        // A single replica or stripe is served as it is stored.
         if (alone && !snapshot.IsPrefix)
             return await reader.OpenStoredAsync(alone: true, cancel);
 
         await reader.RunAsync(_ => Task.CompletedTask, cancel);
         return reader;
+
+        Task<IFileBytes> OpenLiveAsync(Admission version, CancellationToken abort) =>
+            FileReader.OpenBytesAsync(server.Peers, settings, version, alone, localError, abort);
     }
 
     public async ValueTask<int> ReadAsync(Memory<byte> into, long at, CancellationToken cancel)
@@ -131,7 +136,7 @@ internal sealed class SnapshotBytes : IFileBytes
 
     private async Task<IFileBytes> OpenStoredAsync(bool alone, CancellationToken cancel)
     {
-        var stored = _stored with { IsExactVersion = true, Lineage = alone ? null : Shown.Snapshot!.Name };
+        var stored = _stored with { IsExactVersion = true, Lineage = Shown.Snapshot!.Name };
         var grant = _client.Grant with
         {
             Capability = stored,

@@ -86,8 +86,7 @@ internal sealed class StripeSource(IPeers peers, IFilesystemGate gate, ChainGran
         if (_own is null)
         {
             var capability = place.Capability;
-            _own = gate.Meter.Pins.Open(place)
-                ?? gate.Disk.OpenCurrent(capability.File, capability.Open, capability.Generation);
+            _own = LocalReplica.Open(gate, place);
             if (_own.Head.Generation > capability.Generation)
                 throw new DiskFault(Errno.Stale, $"file {capability.File} was changed since it was opened");
             if (StoredBytesRules.FindMismatch(_own, capability.Content) is { } why)

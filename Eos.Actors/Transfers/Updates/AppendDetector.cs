@@ -8,15 +8,14 @@ namespace Eos.Transfers;
 /// Finds out whether an update leaves all old bytes as they are, whatever its client has declared. Only the head can
 /// tell, because the other locations get whole blocks or recomputed cells. Not thread-safe.
 /// </summary>
-internal sealed class AppendDetector(Admission to)
+/// <param name="oldSize">The size of the file before the update.</param>
+internal sealed class AppendDetector(Admission to, long oldSize)
 {
     /// <summary>The max number of old bytes that an append may repeat, as a client does that writes pages.</summary>
     private const int MaxRepeatedBytes = BlockTable.UsualBlockSize;
 
     private readonly Capability _update = to.Grant.Capability;
-    private bool _isAppend = to.Grant is { Position: 0, Capability: { CountsAppends: true, Content.Size: not null } };
-
-    private long OldSize => (long)(_update.Content.Size ?? 0);
+    private bool _isAppend = to.Grant is { Position: 0, Capability.CountsAppends: true };
 
     /// <summary>Must be called before the write is applied.</summary>
     public async ValueTask NoteWriteAsync(
@@ -26,14 +25,14 @@ internal sealed class AppendDetector(Admission to)
         CancellationToken cancel
     )
     {
-        if (!_isAppend || at >= OldSize || bytes.IsEmpty)
+        if (!_isAppend || at >= oldSize || bytes.IsEmpty)
             return;
 
-        var overlap = bytes[..(int)Math.Min(bytes.Length, OldSize - at)];
-        _isAppend = OldSize - at <= MaxRepeatedBytes && await IsStoredAsync(file, overlap, at, cancel);
+        var overlap = bytes[..(int)Math.Min(bytes.Length, oldSize - at)];
+        _isAppend = oldSize - at <= MaxRepeatedBytes && await IsStoredAsync(file, overlap, at, cancel);
     }
 
-    public void NoteLength(long length) => _isAppend &= length >= OldSize;
+    public void NoteLength(long length) => _isAppend &= length >= oldSize;
 
     /// <summary>Returns the <see cref="ReplicaRecord.Appends"/> of the new version at this location.</summary>
     public async Task<uint> CountAsync(CancellationToken cancel)

@@ -182,7 +182,6 @@ public sealed class FileUpdater : IAsyncDisposable
     private async Task BeginAsync(CancellationToken cancel)
     {
         var to = new Admission(_grant, _gate);
-        _appends = new AppendDetector(to);
         _changes =
             IsHead && _grant.Capability.Content.Layout.IsCoded
                 ? await StripeChanges.OpenAsync(
@@ -194,6 +193,7 @@ public sealed class FileUpdater : IAsyncDisposable
                     cancel
                 )
                 : await ReplicaChanges.OpenAsync(_dependencies.Peers, _settings, to, Modified, cancel);
+        _appends = new AppendDetector(to, _changes.Length);
     }
 
     /// <summary>Creates a capability to read the old data, part of which is at other locations.</summary>

@@ -73,7 +73,7 @@ internal static class FileJoin
         var list = new MemoryStream();
         foreach (var some in parts.Chunk(MaxConcurrentOpens))
         {
-            foreach (var place in await Task.WhenAll(some.Select(part => part.OpenAsync([], cancel))))
+            foreach (var place in await Task.WhenAll(some.Select(part => part.OpenAsync(cancel))))
                 list.Write(Encoding.ASCII.GetBytes($"{place.Capability}\n"));
         }
 

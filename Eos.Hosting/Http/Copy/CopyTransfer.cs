@@ -140,7 +140,7 @@ internal sealed class CopyTransfer(
         request.Content = new CallbackContent(file.Size, (stream, cancel) =>
         {
             progress.Report(0);
-            return call.Client.GetAsync(call.Path, stream, progress: progress, cancel: cancel);
+            return call.Client.GetListedAsync(call.Path, (file.Size, file.Checksum), stream, progress, null, cancel);
         });
         request.Headers.ExpectContinue = true;
         if (sums.Length > 0)

@@ -276,7 +276,15 @@ internal static class DavTrees
                 {
                     Query = NoOptions.Add(CopyOptions.Source, from),
                 },
-                (bytes, cancel) => call.Client.GetAsync(from, bytes.AsStream(leaveOpen: true), cancel: cancel),
+                (bytes, cancel) =>
+                    call.Client.GetListedAsync(
+                        from,
+                        (source.Size, source.Checksum),
+                        bytes.AsStream(leaveOpen: true),
+                        null,
+                        null,
+                        cancel
+                    ),
                 call.Cancel
             );
         else if (target is null)

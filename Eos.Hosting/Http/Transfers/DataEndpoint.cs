@@ -107,6 +107,9 @@ internal sealed class DataEndpoint(
             return null;
         }
 
+        if (HttpMethods.IsHead(request.Method) && await _downloads.TryDescribeVersionAsync(http, admission))
+            return null;
+
         var isOfPeer = operation == CapabilityOperation.Read && place is not null;
         if (isOfPeer && Guid.TryParse(request.Query[PeerPort.PinQuery].ToString(), out var pin))
             admission = admission.WithPin(pin);

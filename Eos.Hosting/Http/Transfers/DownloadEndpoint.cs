@@ -38,6 +38,24 @@ internal sealed class DownloadEndpoint(DataServer server, IClock clock)
         return await AnswerAsync(http, file);
     }
 
+    /// <summary>Responds to the queries of a reader whose file has changed. Returns false for other requests.</summary>
+    public async Task<bool> TryDescribeVersionAsync(HttpContext http, Admission from)
+    {
+        var headers = http.Response.Headers;
+        if (Digits.Parse<uint>(http.Request.Query[Client.Transfer.ExtendsQuery]) is { } older)
+        {
+            if (await VersionSearch.ExtendsAsync(server.Dependencies.Peers, from, older, http.RequestAborted))
+                headers[Client.Transfer.ExtendsHeader] = older.ToString(CultureInfo.InvariantCulture);
+            return true;
+        }
+
+        if (!http.Request.Query.ContainsKey(PeerPort.RecordQuery))
+            return false;
+        if (await VersionSearch.DescribeAsync(from, http.RequestAborted) is { } record)
+            headers[PeerPort.RecordHeader] = Convert.ToBase64String(ReplicaRecordWire.Write(record));
+        return true;
+    }
+
     private async Task<TransferRefusal?> AnswerAsync(HttpContext http, FileReader file)
     {
         var request = http.Request;

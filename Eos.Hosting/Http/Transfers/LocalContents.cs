@@ -47,6 +47,12 @@ internal sealed class LocalContents(DataEndpoint endpoint, LocalTransfers transf
 
         async Task<bool> SendAllAsync(FileReader file)
         {
+            // The response's headers describe the version that was opened.
+            if (
+                file.Record.Generation > 0
+                && file.Record.Generation > SignedCapability.Peek(from.Capability)?.Generation
+            )
+                return false;
             if (!file.ChecksBlocks && (await file.VerifyAsync([], cancel)).Refusal is not null)
                 return false;
             var refusal = await (part is { } some ? file.SendAsync(some, to, cancel) : file.SendAsync(to, cancel));

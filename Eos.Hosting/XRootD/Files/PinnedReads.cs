@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Security.Cryptography;
+using Eos.Client;
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Transfers;
@@ -31,27 +32,30 @@ internal sealed class PinnedReads(string alias, IClock clock)
         && !IsPinned(path)
         && !path.Query.Keys.Any(key => key.StartsWith("tpc.", StringComparison.Ordinal));
 
-    /// <summary>Opens the file at the gateway. A client that reopens gets its pinned version or ESTALE.</summary>
-    /// <param name="open">Opens the file, excluding the given filesystems.</param>
+    /// <summary>Opens the file. A client that reopens gets its version, with any appends, or ESTALE.</summary>
     public static async Task<Redirect> OpenAtGatewayAsync(
+        EosClient caller,
         RootPath path,
         ImmutableArray<FsId> refused,
-        Func<ImmutableArray<FsId>, Task<Redirect>> open
+        CancellationToken cancel
     )
     {
+        Task<Redirect> Open(ImmutableArray<FsId> without) =>
+            caller.OpenReadAsync(path.Path, without, path.Options, cancel);
+
         if (!IsPinned(path))
-            return await open(refused);
+            return await Open(refused);
         if (path.Value(RedirectKeys.FirstOpen).Length > 0)
         {
             // A filesystem that rejected an older version may have the current one.
-            var newest = await open([]);
+            var newest = await Open([]);
             var tried = SignedCapability.Peek(path.Value(FstProtocol.CapabilityQuery));
-            return tried?.Open == newest.Open ? await open(refused) : newest;
+            return tried?.Open == newest.Open ? await Open(refused) : newest;
         }
         try
         {
-            var answer = await open(refused);
-            return VersionOf(answer) == path.Value(RedirectKeys.Version) ? answer : throw CreateStaleError(path);
+            var answer = await Open(refused);
+            return await HasPinnedBytesAsync(caller, path, answer, cancel) ? answer : throw CreateStaleError(path);
         }
         catch (EosException gone) when (gone.Why is Errno.NoEntry or Errno.IsADirectory)
         {
@@ -90,6 +94,7 @@ internal sealed class PinnedReads(string alias, IClock clock)
         Cache(hop, answer);
         var query = path
             .Query.SetItem(RedirectKeys.Version, VersionOf(answer))
+            .SetItem(RedirectKeys.Generation, GenerationOf(answer))
             .SetItem(RedirectKeys.PinnedResponse, hop);
         return Reply.Redirect(
             RootHost.Format(alias.Length > 0 ? alias : session.ServerAddress.Host),
@@ -106,6 +111,32 @@ internal sealed class PinnedReads(string alias, IClock clock)
 
     /// <summary>Returns the value for <see cref="RedirectKeys.Version"/>.</summary>
     public static string VersionOf(Redirect answer) => $"{answer.File}.{answer.Open}";
+
+    /// <summary>Returns the value for <see cref="RedirectKeys.Generation"/>.</summary>
+    public static string GenerationOf(Redirect answer) => $"{ReadVersion.Of(answer).Generation}";
+
+    /// <summary>Checks whether a response is for the pinned version, or for one that only appends to it.</summary>
+    private static async Task<bool> HasPinnedBytesAsync(
+        EosClient caller,
+        RootPath path,
+        Redirect answer,
+        CancellationToken cancel
+    )
+    {
+        var pinned = path.Value(RedirectKeys.Version);
+        if (pinned == VersionOf(answer))
+            return true;
+        try
+        {
+            return pinned.StartsWith($"{answer.File}.", StringComparison.Ordinal)
+                && Digits.TryParse(path.Value(RedirectKeys.Generation), out uint generation)
+                && await caller.DataPorts.ExtendsAsync(answer, generation, cancel);
+        }
+        catch (TransferFault fault)
+        {
+            throw fault.ToEosException();
+        }
+    }
 
     private static bool IsPinned(RootPath path) => path.Value(RedirectKeys.Version).Length > 0;
 

@@ -59,10 +59,7 @@ internal sealed partial class NameRequests
     {
         ThrowIfInvalid(RequestOptions.ParseToRead(path.Options).Refusal);
         var pinned = pins.Take(path);
-        var found = pinned
-            ?? await PinnedReads.OpenAtGatewayAsync(path, refused, without =>
-                caller.OpenReadAsync(path.Path, without, path.Options, cancel)
-            );
+        var found = pinned ?? await PinnedReads.OpenAtGatewayAsync(caller, path, refused, cancel);
         var needsPin = PinnedReads.NeedsPin(session, path);
         var options = (OpenOptions)request.UInt16(6);
         if (
@@ -78,7 +75,10 @@ internal sealed partial class NameRequests
 
         string Keys() => BuildRedirectQuery(found, refused);
 
-        Reply Again() => RedirectToDataPort(found, refused).WithKey(RedirectKeys.Version, PinnedReads.VersionOf(found));
+        Reply Again() =>
+            RedirectToDataPort(found, refused)
+                .WithKey(RedirectKeys.Version, PinnedReads.VersionOf(found))
+                .WithKey(RedirectKeys.Generation, PinnedReads.GenerationOf(found));
     }
 
     /// <summary>Returns the requested mode plus owner read and write access, or null if no mode is given.</summary>

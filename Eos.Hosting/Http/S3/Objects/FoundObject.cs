@@ -57,16 +57,17 @@ internal sealed record FoundObject(EosClient Client, string Path, FileRecord Fil
 
         if (call.Dependencies.Local() is { } here)
         {
-            known ??= await OpenAsync([], call.Cancel);
-            if (here.Serves(known, isRead: true) && await here.SendAsync(call.Http, known, part))
+            known ??= await OpenCurrentAsync([], call.Cancel);
+            if (
+                IsSameVersion(known)
+                && here.Serves(known, isRead: true)
+                && await here.SendAsync(call.Http, known, part)
+            )
                 return;
         }
 
-        await Client
-            .CreateDownload(Path, part is { } some ? new ByteRange(some.First, some.Last) : null, excluded =>
-                known is not null && excluded.IsEmpty ? Task.FromResult(known) : OpenAsync(excluded, call.Cancel)
-            )
-            .RunAsync(call.Response.Body, null, call.Cancel);
+        ByteRange? range = part is { } some ? new ByteRange(some.First, some.Last) : null;
+        await CopyToAsync(call.Response.Body, range, known, call.Cancel);
     }
 
     private static Task<KeyProtocol.KeyFound> LookUpKeyAsync(
