@@ -37,7 +37,8 @@ internal static class SpaceHealth
                 yield return new(
                     HealthLevel.Warning,
                     "placement",
-                    $"{HealthRules.FormatSubject("filesystem", filesystems)} failing or full, and {GatewayProtocol.OpenUpdate.NoTakeover}, so updates of files there can fail",
+                    $"{HealthRules.FormatSubject("filesystem", filesystems)} failing or full, and "
+                        + $"{GatewayProtocol.OpenUpdate.NoTakeover}, so updates of files there can fail",
                     "Add a filesystem to the same group, or repair or free the disk."
                 );
         }

@@ -97,6 +97,7 @@ internal static class HealthCommand
     {
         var faults = file.ValueOf("faults") is { Length: > 0 } known ? $" ({known})" : "";
         var failure = file.ValueOf("failure") is { Length: > 0 } text ? $": its last repair failed: {text}" : "";
-        return $"{file.ValueOf("state"), -8} {file.ValueOf("good")}/{file.ValueOf("nstripes")} {Reports.PathsOf(file)}{faults}{failure}";
+        var copies = $"{file.ValueOf("good")}/{file.ValueOf("nstripes")}";
+        return $"{file.ValueOf("state"), -8} {copies} {Reports.PathsOf(file)}{faults}{failure}";
     }
 }
