@@ -169,7 +169,7 @@ public sealed class StreamTests(SharedInstance instance)
         {
             Assert.True((await TakeAsync(input, 2 * Mebibyte)).SequenceEqual(bytes[(2 * Mebibyte)..]));
         }
-        catch (EosException gone)
+        catch (EosException gone) when (change != "append")
         {
             Assert.Equal(Errno.Stale, gone.Why);
         }

@@ -93,6 +93,12 @@ internal sealed class PeersInMemory : IPeers
         return Task.FromResult<IDisposable?>(gate.Meter.Pins.Add(gate.Disk, at));
     }
 
+    Task<ReplicaRecord?> IPeers.DescribeAsync(ChainGrant at, CancellationToken cancel) =>
+        VersionSearch.DescribeAsync(
+            _servers[at.Place.Fs].Admit(at.Text, CapabilityOperation.Read, at.Position).Value!,
+            cancel
+        );
+
     public async Task<int> FindStripeAsync(ChainGrant at, CancellationToken cancel)
     {
         using var bytes = await ReadAsync(at, 0, cancel);

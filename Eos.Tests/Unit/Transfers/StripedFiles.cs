@@ -15,14 +15,17 @@ internal sealed class StripedFiles : IDisposable
     private readonly LayoutId _layout;
     private ulong _files;
 
+    /// <param name="layout">An erasure code, or <c>replica</c> for three replicas.</param>
     public StripedFiles(string layout, ChecksumType type = ChecksumType.Adler32)
     {
-        var coded = CodedLayout.Parse(layout)!;
-        _layout = LayoutId.CreateCoded(coded.Type, coded.Stripes, coded.Parities, type, 4);
+        _layout =
+            layout != "replica" && CodedLayout.Parse(layout) is { } coded
+                ? LayoutId.CreateCoded(coded.Type, coded.Stripes, coded.Parities, type, 4)
+                : LayoutId.Create(LayoutType.Replica, 3, type);
         Gates =
         [
             .. Enumerable
-                .Range(1, coded.Stripes)
+                .Range(1, _layout.Stripes)
                 .Select(id => new FakeFilesystemGate(new FolderDisk(_folder.Of($"disk{id}")), (uint)id)),
         ];
         foreach (var gate in Gates)
