@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Runtime.ExceptionServices;
+using Eos.Fst;
 using Eos.Kernel;
 using Eos.Transfers;
 using static Eos.Gateway.GatewayProtocol;
@@ -31,6 +32,9 @@ public sealed class OpenedFile : IAsyncDisposable
 
     /// <summary>The lowest offset of the changes since the last sync.</summary>
     private long _firstOffset = long.MaxValue;
+
+    /// <summary>Whether the changes since the last sync set the length.</summary>
+    private bool _isResized;
 
     /// <summary>The changes since the last sync, kept for a retry, or null if they exceed the limit.</summary>
     private MemoryStream? _replay = new();
@@ -86,8 +90,11 @@ public sealed class OpenedFile : IAsyncDisposable
         ChangeAsync(to => UpdateFrames.WriteAsync(to, offset, bytes, cancel), offset, bytes.Length, cancel);
 
     /// <summary>Truncates the file, or extends it with zeros.</summary>
-    public Task SetLengthAsync(long length, CancellationToken cancel = default) =>
-        ChangeAsync(to => UpdateFrames.WriteLengthAsync(to, length, cancel), length, 0, cancel);
+    public Task SetLengthAsync(long length, CancellationToken cancel = default)
+    {
+        _isResized = true;
+        return ChangeAsync(to => UpdateFrames.WriteLengthAsync(to, length, cancel), length, 0, cancel);
+    }
 
     /// <summary>Commits all changes and waits until they are durable and visible to all readers.</summary>
     public async Task SyncAsync(CancellationToken cancel = default)
@@ -136,13 +143,19 @@ public sealed class OpenedFile : IAsyncDisposable
     private async Task CommitAsync(CancellationToken cancel)
     {
         ImmutableArray<FsId> failed = [];
+        var unanswered = default(UpdateAttempt);
         for (var tries = 1; ; tries++)
         {
             var mayTryAgain = _replay is not null && tries < MaxTries;
             try
             {
                 if (tries > 1)
-                    await ResendAsync(failed, cancel);
+                {
+                    var redirect = await OpenAsync(failed, cancel);
+                    if (unanswered is not null && WasCommitted(unanswered, redirect))
+                        return;
+                    await ResendAsync(redirect, cancel);
+                }
                 _capability = await _changes!.CommitAsync(cancel) ?? _capability;
                 _newFileOptions = null;
                 return;
@@ -152,6 +165,7 @@ public sealed class OpenedFile : IAsyncDisposable
                 var mayMove = _newFileOptions is null && _faults.Add(fault.Fs, fault.Why, SystemClock.Instance.Now);
                 if (!mayTryAgain || !(mayMove || IsTransient(fault.Why)))
                     throw fault.ToEosException(_faults.Explanation);
+                unanswered = fault.MayBeCommitted ? _changes!.Attempt : null;
                 failed = fault.Why is Errno.Communication or Errno.TimedOut ? [fault.Fs] : [];
             }
             catch (EosException refusal) when (mayTryAgain && _faults.StopAvoidingAfter(refusal))
@@ -174,6 +188,11 @@ public sealed class OpenedFile : IAsyncDisposable
         }
     }
 
+    /// <summary>Checks whether changes whose response was lost are stored, and must not undo later ones.</summary>
+    private bool WasCommitted(UpdateAttempt attempt, Redirect next) =>
+        attempt.WasCommittedBefore(SignedCapability.Peek(next.Capability)!)
+        ?? (_isResized ? throw new EosException(Errno.InputOutput, $"{_path}: {UpdateAttempt.UnknownResize}") : false);
+
     /// <summary>Opens the file immediately, so that errors are reported before the first write.</summary>
     internal async Task BeginAsync(OpenIntent intent, CancellationToken cancel)
     {
@@ -190,7 +209,7 @@ public sealed class OpenedFile : IAsyncDisposable
             Mode = intent.Mode,
             Opening = Opening.HandleAllOrNothing,
         };
-        _changes = await BeginAsync([], cancel);
+        _changes = new ChangeStream(_transfer, await OpenAsync([], cancel));
     }
 
     private static bool IsTransient(Errno why) =>
@@ -203,14 +222,14 @@ public sealed class OpenedFile : IAsyncDisposable
         var canResend = _replay?.Length + bytes <= _maxReplayed;
         // Changes that cannot be sent again need an update that allows any offset.
         _firstOffset = canResend ? Math.Clamp(offset, 0, _firstOffset) : 0;
-        _changes ??= await BeginAsync([], cancel);
+        _changes ??= new ChangeStream(_transfer, await OpenAsync([], cancel));
         _tokens.Add(cancel);
         try
         {
             if (_firstOffset < _changes.MinOffset)
             {
                 await _changes.AbortAsync();
-                await ResendAsync([], cancel);
+                await ResendAsync(await OpenAsync([], cancel), cancel);
             }
 
             if (canResend)
@@ -229,9 +248,9 @@ public sealed class OpenedFile : IAsyncDisposable
         }
     }
 
-    private async Task ResendAsync(ImmutableArray<FsId> failed, CancellationToken cancel)
+    private async Task ResendAsync(Redirect redirect, CancellationToken cancel)
     {
-        _changes = await BeginAsync(failed, cancel);
+        _changes = new ChangeStream(_transfer, redirect);
         await _changes.WriteAsync(to => to.WriteAsync(_replay!.ToArray(), cancel), cancel);
     }
 
@@ -242,18 +261,16 @@ public sealed class OpenedFile : IAsyncDisposable
         _changes = null;
         _replay = new MemoryStream();
         _firstOffset = long.MaxValue;
+        _isResized = false;
         _faults = new();
         _tokens.Clear();
     }
 
     /// <param name="failed">The filesystems to avoid for a new file.</param>
-    private async Task<ChangeStream> BeginAsync(ImmutableArray<FsId> failed, CancellationToken cancel) =>
-        new(
-            _transfer,
-            _newFileOptions is { } whole
-                ? await _client.OpenWriteAsync(_path, whole, failed, cancel)
-                : await _client.UpdateHeldAsync(await GetCapabilityAsync(cancel), _firstOffset, _faults.Avoided, cancel)
-        );
+    private async Task<Redirect> OpenAsync(ImmutableArray<FsId> failed, CancellationToken cancel) =>
+        _newFileOptions is { } whole
+            ? await _client.OpenWriteAsync(_path, whole, failed, cancel)
+            : await _client.UpdateHeldAsync(await GetCapabilityAsync(cancel), _firstOffset, _faults.Avoided, cancel);
 
     private async Task<string> GetCapabilityAsync(CancellationToken cancel) =>
         _capability ??= (await _client.OpenUpdateAsync(_path, Opening.Handle, cancel)).Capability;

@@ -5,11 +5,6 @@ using Eos.Wire;
 
 namespace Eos.Mount;
 
-/// <summary>Describes a commit of appends that was sent and may have succeeded.</summary>
-/// <param name="Mark">The id that distinguishes this attempt in the file; see <see cref="AppendMarks"/>.</param>
-/// <param name="Upload">The id of the uploaded file, or 0 if the commit was an in-place update.</param>
-internal sealed record CommitAttempt(long Offset, ulong Mark, FileId Upload);
-
 /// <summary>Identifies one version of a file's stored data.</summary>
 internal sealed record StoredVersion(ulong File, ulong Size, Instant Modified)
 {
@@ -66,6 +61,7 @@ internal sealed class Changes(ulong node, MountContext mount, Spool spool, EosCl
     /// <inheritdoc cref="OpenHandle.Unwritten"/>
     public string Unwritten => AreAppends ? "" : Holes.Between(Written.All);
 
+    /// <summary>The last attempt to commit exactly these changes, or null.</summary>
     public CommitAttempt? PendingAttempt { get; private set; }
 
     /// <summary>The attributes to set with the commit, or null if there are none.</summary>
@@ -92,7 +88,7 @@ internal sealed class Changes(ulong node, MountContext mount, Spool spool, EosCl
                 RetainedLength = row.RetainedLength,
                 EmptiedVersion = row.EmptiedVersion,
                 _hasOnlyAppends = row.AreAppends,
-                PendingAttempt = row.PendingAttempt,
+                PendingAttempt = row.IsAttemptCurrent || row.AreAppends ? row.PendingAttempt : null,
                 Settings = row.Settings,
                 Modified = row.Modified,
             };
@@ -128,7 +124,7 @@ internal sealed class Changes(ulong node, MountContext mount, Spool spool, EosCl
             JournalRanges();
         else
             mount.Journal.Append(Table.Ranges, node, RangesCodec, [(offset, offset + bytes.Length)]);
-        SetModified(SystemClock.Instance.Now);
+        OnDataChanged();
     }
 
     /// <param name="stored">The current version on the server. Data that others add later is not truncated.</param>
@@ -144,14 +140,14 @@ internal sealed class Changes(ulong node, MountContext mount, Spool spool, EosCl
         _hasOnlyAppends =
             Written.Bytes == 0 && (length == 0 || (RetainedLength is null && length == (long)stored.Size));
         JournalRanges();
-        SetModified(SystemClock.Instance.Now);
+        OnDataChanged();
     }
 
     /// <summary>Extends the file to at least the given length, without ever shrinking it.</summary>
     public void Extend(long length)
     {
         (_length, _hasOnlyAppends) = (Math.Max(length, _length ?? 0), false);
-        SetModified(SystemClock.Instance.Now);
+        OnDataChanged();
     }
 
     /// <summary>Clears the pending truncation once it is applied or another writer has replaced the data.</summary>
@@ -171,6 +167,8 @@ internal sealed class Changes(ulong node, MountContext mount, Spool spool, EosCl
     public void SetModified(Instant time)
     {
         Modified = time;
+        if (!AreAppends) // The next attempt must store the time, but appends must never be stored twice.
+            PendingAttempt = null;
         JournalState();
     }
 
@@ -203,6 +201,12 @@ internal sealed class Changes(ulong node, MountContext mount, Spool spool, EosCl
         spool.Dispose();
     }
 
+    private void OnDataChanged()
+    {
+        PendingAttempt = null; // It lacks this change.
+        SetModified(SystemClock.Instance.Now);
+    }
+
     private void JournalRanges()
     {
         mount.Journal.Put(Table.Ranges, node, RangesCodec, Written.All);
@@ -223,6 +227,7 @@ internal sealed class Changes(ulong node, MountContext mount, Spool spool, EosCl
         {
             EmptiedVersion = EmptiedVersion,
             Settings = Settings,
+            IsAttemptCurrent = true,
         };
         mount.Journal.Put(Table.Changes, node, Row.Codec, row);
     }
@@ -241,6 +246,9 @@ internal sealed class Changes(ulong node, MountContext mount, Spool spool, EosCl
 
         public FileSettings? Settings { get; init; }
 
+        /// <summary>False for an older worker, which keeps an attempt after more changes, except for appends.</summary>
+        public bool IsAttemptCurrent { get; init; }
+
         public static readonly Shape<Row> Codec = new(
             "mount-changes",
             (v, w) =>
@@ -258,6 +266,11 @@ internal sealed class Changes(ulong node, MountContext mount, Spool spool, EosCl
                 w.UInt(11, v.EmptiedVersion?.Size ?? 0);
                 w.At(12, v.EmptiedVersion?.Modified ?? Instant.Epoch);
                 w.Part(13, FileSettings.Codec, v.Settings);
+                w.UInt(14, v.PendingAttempt?.Generation ?? 0);
+                w.UInt(15, v.PendingAttempt?.File.Value ?? 0);
+                w.Flag(16, v.PendingAttempt?.MarksMount ?? false);
+                w.Flag(17, v.PendingAttempt?.HasFailed ?? false);
+                w.Flag(18, v.IsAttemptCurrent);
             },
             r => new Row(
                 (MessageKind)r.UInt(1),
@@ -266,11 +279,20 @@ internal sealed class Changes(ulong node, MountContext mount, Spool spool, EosCl
                 (long?)r.Optional(4),
                 r.Flag(5),
                 r.At(6),
-                r.Optional(7) is { } offset ? new CommitAttempt((long)offset, r.UInt(8), new FileId(r.UInt(9))) : null
+                r.Optional(7) is { } offset
+                    ? new CommitAttempt((long)offset, r.UInt(8), new FileId(r.UInt(9)))
+                    {
+                        Generation = (uint)r.UInt(14),
+                        File = new FileId(r.UInt(15)),
+                        MarksMount = r.Flag(16),
+                        HasFailed = r.Flag(17),
+                    }
+                    : null
             )
             {
                 EmptiedVersion = r.Optional(10) is { } file ? new StoredVersion(file, r.UInt(11), r.At(12)) : null,
                 Settings = r.OptionalPart(13, FileSettings.Codec),
+                IsAttemptCurrent = r.Flag(18),
             }
         );
     }

@@ -22,7 +22,16 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
     private readonly Node _node = file.Node;
     private readonly EosClient _client = changes.Writer;
     private readonly TransferRetryPolicy _retries = new(changes.Writer);
+
+    /// <summary>The ids of the uploads that were tried. A small one may commit even after the next has begun.</summary>
+    private readonly HashSet<FileId> _uploads = changes.PendingAttempt is { Upload: { Value: > 0 } id } ? [id] : [];
+
     private bool _isSendingInline;
+
+    private long UploadStart => changes.AreAppends ? changes.Written.All[0].Start : 0;
+
+    /// <summary>Whether an upload stores only an empty file, which an update then fills.</summary>
+    private bool IsSparse => changes.ResultingLength(0) - UploadStart - changes.Written.Bytes > MaxZeros;
 
     /// <summary>Whether a small file gets its first data. Its inode survives any outcome of the upload.</summary>
     private bool IsSmallAndNew =>
@@ -113,19 +122,25 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
 
     private async Task AttemptAsync(Address at)
     {
-        if (changes.RetainedLength == 0 || _node.Stored.Size == 0)
+        if (_node.Stored.Replicas > 0 && WasUploaded(new FileId(_node.Stored.Id)))
+            return;
+
+        // Another writer may have emptied the file after an update of this commit, which only an update finds out.
+        var mayBeStored = _node.Stored.Replicas > 0 && changes.PendingAttempt is { Upload.Value: 0, HasFailed: false };
+        if (changes.RetainedLength == 0 || (_node.Stored.Size == 0 && !mayBeStored))
         {
-            var start = changes.AreAppends ? changes.Written.All[0].Start : 0;
-            var length = changes.ResultingLength(0) - start;
-            if (length - changes.Written.Bytes > MaxZeros)
+            if (IsSparse)
                 await TryUploadAsync(at, 0, 0);
-            else if (await TryUploadAsync(at, start, length))
+            else if (await TryUploadAsync(at, UploadStart, changes.ResultingLength(0) - UploadStart))
                 return;
             changes.ClearTruncation();
         }
 
         await UpdateAsync(at);
     }
+
+    /// <summary>Checks whether a file that has data is this commit's upload, whose response was lost.</summary>
+    private bool WasUploaded(FileId stored) => !IsSparse && _uploads.Contains(stored);
 
     /// <returns>False if another writer has stored data since the file was empty or this mount emptied it.</returns>
     private async Task<bool> TryUploadAsync(Address at, long start, long length)
@@ -153,6 +168,7 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
     private async Task UploadAsync(Redirect redirect, long start, long length)
     {
         mount.Nodes.SetSuccessor(_node, redirect.File);
+        _uploads.Add(redirect.File);
         await SendAsync(
             new CommitAttempt(0, 0, redirect.File),
             to => CopyAsync(start, start + length, (_, piece) => to.WriteAsync(piece)),
@@ -189,18 +205,16 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
         );
         if (redirect.File.Value != _node.Stored.Id)
             throw NodeTable.StaleError();
-        if (
-            changes is { AreAppends: true, PendingAttempt: { } doubt }
-            && WasStored(doubt, redirect, at.Handle is not null)
-        )
+        if (WasUploaded(redirect.File) || WasUpdated(redirect, hasTicket: at.Handle is not null))
         {
+            _node.Pages.Reset(); // Other writers may have followed.
             CacheResult(_node.Stored with { Size = redirect.Size });
             return;
         }
 
         var shift = changes.AreAppends ? (long)redirect.Size - changes.Written.All[0].Start : 0;
         var length = changes.AreAppends ? changes.Written.End + shift : changes.ResultingLength(redirect.Size);
-        var attempt = new CommitAttempt((long)redirect.Size, AppendMarks.Of(redirect.Open), default);
+        var attempt = CommitAttempt.OfUpdate(redirect);
         var result = ResultOf(_node.Stored with { Size = (ulong)length });
         var isOwn = IsBasedOnStored(redirect);
         if (isOwn)
@@ -241,15 +255,17 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
         && Fst.SignedCapability.Peek(update.Capability)?.Content.Checksum == _node.Stored.Checksum
         && (file.Hold.IsDelegated || _node.Stored.Checksum.Hex.Length > 0);
 
-    /// <summary>Checks whether appends whose response was lost were stored, to avoid duplicating them.</summary>
-    private bool WasStored(CommitAttempt doubt, Redirect now, bool hasTicket) =>
-        doubt.Upload != default
-            ? doubt.Upload == now.File
-            : AppendMarks.IsStored(now.Appends, (ulong)doubt.Offset, doubt.Mark, hasTicket ? mount.MountId : null)
-                ?? throw new EosException(
-                    Errno.InputOutput,
-                    "cannot determine whether the append was stored, because too many other appends followed"
-                );
+    /// <summary>Checks whether an update whose response was lost is stored, and must not be repeated.</summary>
+    private bool WasUpdated(Redirect next, bool hasTicket)
+    {
+        if (changes.PendingAttempt is not { Upload.Value: 0 } attempt)
+            return false;
+
+        var ownId = hasTicket ? mount.MountId : default(ulong?);
+        return changes.AreAppends
+            ? attempt.WasAppended(next, ownId)
+            : attempt.WasWritten(next, ownId, mayCut: changes.RetainedLength is not null);
+    }
 
     private async Task SendAsync(CommitAttempt attempt, Func<Stream, Task> write, Func<Stream, Task> send)
     {
@@ -270,9 +286,9 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
         {
             await send(pipe.Reader.AsStream(leaveOpen: true));
         }
-        catch (TransferFault refused) when (refused.Why is Errno.Busy or Errno.Stale)
+        catch (TransferFault refused) when (!refused.MayBeCommitted)
         {
-            changes.SetPendingAttempt(earlierUpload);
+            changes.SetPendingAttempt(attempt.Upload == default ? attempt with { HasFailed = true } : earlierUpload);
             throw;
         }
         finally

@@ -134,7 +134,7 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
     public async Task PrepareWriteAsync(EosClient writer, long? offset, long count)
     {
         // Further appends would make it impossible to recognize those that may already be stored.
-        var areDoubted = Changes is { AreAppends: true, PendingAttempt: not null };
+        var areDoubted = Changes is { AreAppends: true, PendingAttempt.HasFailed: false };
         if (areDoubted || (Changes is not null && Changes.Writer != writer)) // Commit as each writer.
             await CommitAsync();
 

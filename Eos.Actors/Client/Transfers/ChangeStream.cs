@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using Eos.Fst;
 using Eos.Transfers;
 
 namespace Eos.Client;
@@ -18,13 +19,18 @@ internal sealed class ChangeStream
 
     public ChangeStream(Transfer transfer, Gateway.GatewayProtocol.Redirect redirect)
     {
-        MinOffset = Fst.SignedCapability.Peek(redirect.Capability)?.Lineage is null ? 0 : (long)redirect.Size;
+        var capability = SignedCapability.Peek(redirect.Capability);
+        MinOffset = capability?.Lineage is null ? 0 : (long)redirect.Size;
+        Attempt = capability?.Updates is null ? null : UpdateAttempt.Of(capability);
         _sent = SendAsync(transfer, redirect);
         _ = KeepAliveAsync();
     }
 
     /// <summary>The lowest offset that the server lets this request change.</summary>
     public long MinOffset { get; }
+
+    /// <summary>The update that this request commits, or null if it stores a new file.</summary>
+    public UpdateAttempt? Attempt { get; }
 
     /// <summary>Whether the request has failed. If so, <see cref="CommitAsync"/> throws the error.</summary>
     public bool HasFailed => _sent.IsFaulted;

@@ -65,9 +65,16 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
         using var request = PinnedTls.Request(HttpMethod.Patch, redirect.Url, redirect.ServerKeys);
         request.Content = content;
         request.Headers.ExpectContinue = true;
-        using var response = await SendAsync(redirect, request, () => null, limit.Token, cancel);
-        var handle = response.Headers.TryGetValues(FstProtocol.HandleHeader, out var held) ? held.First() : null;
-        return (DigestOf(response), handle);
+        try
+        {
+            using var response = await SendAsync(redirect, request, () => null, limit.Token, cancel);
+            var handle = response.Headers.TryGetValues(FstProtocol.HandleHeader, out var held) ? held.First() : null;
+            return (DigestOf(response), handle);
+        }
+        catch (TransferFault fault) when (!content.HasEnded)
+        {
+            throw new TransferFault(fault.Fs, fault.Why, fault.Message) { IsIncomplete = true };
+        }
     }
 
     /// <summary>Starts a download and returns the headers. <see cref="ResponseBody"/> reads the body.</summary>
@@ -237,6 +244,9 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
     {
         public long Sent { get; private set; }
 
+        /// <summary>Whether the source was read to its end.</summary>
+        public bool HasEnded { get; private set; }
+
         /// <summary>The exception thrown by the caller's stream, if any.</summary>
         public Exception? SourceFailure { get; private set; }
 
@@ -263,6 +273,7 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
                 Sent += read;
                 progress?.Report(Sent);
             }
+            HasEnded = true;
         }
 
         protected override bool TryComputeLength(out long length)

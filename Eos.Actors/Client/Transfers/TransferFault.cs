@@ -23,5 +23,11 @@ internal sealed class TransferFault(FsId fs, Errno why, string text) : Exception
                 or Errno.NoEntry
                 or Errno.AccessDenied;
 
+    /// <summary>Whether an update failed before its last change was sent.</summary>
+    public bool IsIncomplete { get; init; }
+
+    /// <summary>Whether the data may be stored despite the error. A conflict proves that it is not.</summary>
+    public bool MayBeCommitted => !IsIncomplete && Why is not (Errno.Busy or Errno.Stale);
+
     public EosException ToEosException(string more = "") => new(Why, Message + more);
 }

@@ -8,6 +8,10 @@ namespace Eos.Fst;
 /// <param name="Mark">The mark of the update's open; see <see cref="AppendMarks.Of"/>.</param>
 internal sealed record UpdateAttempt(FileId File, uint Generation, ulong Mark)
 {
+    /// <summary>The error for an unknown outcome, if a repetition could cut off the data of others.</summary>
+    public const string UnknownResize =
+        "cannot determine whether the new length was stored, because other writers have changed the file since";
+
     public static UpdateAttempt Of(Capability update) =>
         new(update.File, update.Generation, AppendMarks.Of(update.Open));
 

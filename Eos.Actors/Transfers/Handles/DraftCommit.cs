@@ -6,8 +6,8 @@ namespace Eos.Transfers;
 
 /// <summary>
 /// Commits a draft: applies the written ranges to the file's newest generation as an update, or uploads the file if it
-/// is not stored yet. Resending ranges is harmless, so a commit is retried if it conflicts with another writer or its
-/// outcome is unknown.
+/// is not stored yet. A commit is retried if it conflicts with another writer. After a lost response, the next open
+/// tells whether it has succeeded, because the same changes could then undo those of another writer.
 /// </summary>
 internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, DiskLane lane, Capability opened)
 {
@@ -35,6 +35,9 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
 
     /// <summary>Whether freeing the draft has begun, which rules out a retry.</summary>
     public bool IsConsumed { get; private set; }
+
+    /// <summary>The last attempt if it was sent completely and may have succeeded, or null.</summary>
+    public Capability? Unanswered { get; set; }
 
     private Instant Modified => opened.Modified ?? draft.Modified;
 
@@ -70,7 +73,11 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
                         draft.Extents is [var first, ..] ? first.Start : long.MaxValue
                     ),
                 };
-                await StoreAsync(DraftReopenRequest.GrantOf(await dependencies.Reopen(ask, CancellationToken.None)));
+                var grant = DraftReopenRequest.GrantOf(await dependencies.Reopen(ask, CancellationToken.None));
+                if (WasCommittedBefore(grant.Capability))
+                    await RestartAsync(grant.Capability.File, grant.Capability.Content.Size ?? 0);
+                else
+                    await StoreAsync(grant);
                 return;
             }
             catch (EosException failure) when (IsConsumed)
@@ -117,6 +124,7 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
         var isEncodedOnTheWay = isWhole && to.Capability.Content.Layout.IsCoded;
         var offer = _mayOffer && !_isInPlace && !isEncodedOnTheWay ? draft.Offer(to.Capability.Open) : null;
         _mayOffer = false;
+        Unanswered = null;
         PeerReplica stored;
         try
         {
@@ -125,6 +133,8 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
         }
         catch (PeerFault fault)
         {
+            if (fault.Why is Errno.Busy or Errno.Stale)
+                Unanswered = null;
             if (damage is not null)
                 throw damage;
             _mayMove = !isWhole && _faults.Add(fault.Fs, fault.Why, dependencies.Server.Clock.Now);
@@ -134,7 +144,7 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
         {
             await lane.CloseAsync(offer);
         }
-        await lane.Express.RunAsync(() => draft.Restart(new DraftBasis(file, (long)stored.Size, IsStored: true)));
+        await RestartAsync(file, stored.Size);
 
         async Task SendAsync(Stream into, CancellationToken cancel)
         {
@@ -142,6 +152,7 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
             try
             {
                 await (isWhole ? SendWholeAsync(into, buffer, cancel) : SendChangesAsync(into, buffer, cancel));
+                Unanswered = to.Capability;
             }
             catch (DiskFault fault)
             {
@@ -153,6 +164,24 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
                 ArrayPool<byte>.Shared.Return(buffer);
             }
         }
+    }
+
+    /// <exception cref="EosException">EEXIST, which ends the draft, if a new length may be stored already.</exception>
+    private bool WasCommittedBefore(Capability next)
+    {
+        if (Unanswered is not { } sent || next.Updates is null)
+            return false;
+        if (sent.Updates is null)
+            return sent.File == next.File;
+
+        return UpdateAttempt.Of(sent).WasCommittedBefore(next)
+            ?? (draft.MinLength is null ? false : throw new EosException(Errno.Exists, UpdateAttempt.UnknownResize));
+    }
+
+    private async Task RestartAsync(FileId file, ulong size)
+    {
+        await lane.Express.RunAsync(() => draft.Restart(new DraftBasis(file, (long)size, IsStored: true)));
+        Unanswered = null;
     }
 
     /// <summary>Checks whether to commit in place. Not after a disconnect: a failure would go unnoticed.</summary>

@@ -36,6 +36,9 @@ internal sealed class DraftWriter
     /// </summary>
     private Instant? _commitFailedAt;
 
+    /// <inheritdoc cref="DraftCommit.Unanswered"/>
+    private Capability? _unanswered;
+
     /// <summary>An upper bound on the number of changed blocks, and the last block written.</summary>
     private long _blocks;
     private long _lastBlock;
@@ -283,6 +286,7 @@ internal sealed class DraftWriter
     private Task<TransferRefusal?> ChangeAsync(int bytes, Action<Instant> change) =>
         StepAsync(async () =>
         {
+            _unanswered = null; // That attempt lacks this change.
             await _lane.ForPiece(_draft.Bytes, bytes).RunAsync(() => change(_dependencies.Server.Clock.Now));
             var isLarge =
                 _draft.Extents.Count >= AutoCommitExtents
@@ -326,7 +330,7 @@ internal sealed class DraftWriter
     private async Task CommitAsync(Instant? goneSince)
     {
         await _reader.DisposeAsync();
-        var commit = new DraftCommit(_dependencies, _draft, _lane, _capability);
+        var commit = new DraftCommit(_dependencies, _draft, _lane, _capability) { Unanswered = _unanswered };
         try
         {
             await commit.RunAsync(goneSince);
@@ -335,6 +339,10 @@ internal sealed class DraftWriter
         {
             await EndAsync(keepsDraft: false);
             throw;
+        }
+        finally
+        {
+            _unanswered = commit.Unanswered;
         }
         _hasCommitted = true;
     }
