@@ -29,7 +29,7 @@ public sealed class ConversionTests
 
         await nodes.StartAsync(2);
         Assert.All(nodes.All, node => Assert.Equal("7\n", FormatOf(node)));
-        Assert.Contains("state=finished format=7 messages=3", await MustAsync(nodes[2], "upgrade status -m"));
+        Assert.Contains("state=ready format=7 messages=3", await MustAsync(nodes[2], "upgrade status -m"));
         await Eventually.Is(
             () => nodes.CliAsync("health"),
             health => health.Output.StartsWith("health: OK"),
@@ -42,6 +42,9 @@ public sealed class ConversionTests
         );
         await MustAsync(nodes[2], "rmdir /eos/dev/lab/new");
         await HasFilesAsync(nodes[2]);
+
+        Assert.Contains("success: the instance has format 8", await MustAsync(nodes[2], "upgrade finish"));
+        Assert.All(nodes.All, node => Assert.Equal("8\n", FormatOf(node)));
     }
 
     [Fact]

@@ -6,7 +6,6 @@ using System.Text;
 using Amazon.Runtime;
 using Eos.Kernel;
 using Eos.Tests.Support;
-using Eos.Tests.Support.Chaos;
 
 namespace Eos.Tests.Processes;
 
@@ -152,13 +151,16 @@ public sealed class EarlierFolderTests
         var block = await owner.GetPublicAccessBlockAsync(new() { BucketName = "site" });
         Assert.True(block.PublicAccessBlockConfiguration.BlockPublicPolicy);
         Assert.DoesNotContain("converted the instance", node.Log);
+
+        Assert.Equal("7\n", FormatOf(node));
+        Assert.Contains("success: the instance has format 8", await MustAsync(node, "upgrade finish"));
+        Assert.Equal("8\n", FormatOf(node));
     }
 
     [Fact]
     public async Task A_conversion_continues_after_crashes_and_stops_at_format_7_although_the_build_knows_format_8()
     {
-        using var programs = new TemporaryFolder();
-        await using var node = new EosProcess { Program = NextBuild.Create(programs) };
+        await using var node = new EosProcess();
 
         // The node stops after it has converted the store, because it can't mark its folder.
         var obstacle = Directory.CreateDirectory(Path.Combine(node.Data, "format" + StableStorage.NewSuffix));

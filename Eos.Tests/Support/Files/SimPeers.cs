@@ -67,6 +67,8 @@ internal sealed class SimPeers(SimServers world, Func<bool> isDead) : IPeers
             lost = file.Lost;
         }
         await link.CrossAsync();
+        if (world.LosesResponse(to))
+            throw link.FaultOf(new TransferRefusal(Errno.Communication, "the response is lost"));
         return new PeerReplica(stored.Size, stored.Checksum) { Lost = [.. lost] };
     }
 

@@ -55,6 +55,12 @@ internal sealed class SimServers
     /// <summary>Modifies jobs' orders and messages to directories, in order to disable a safeguard.</summary>
     public Func<object, object> Tamper { get; init; } = message => message;
 
+    /// <summary>Returns true to lose a given message to a directory, or a given response from one.</summary>
+    public Func<object, bool> Loses { get; set; } = _ => false;
+
+    /// <summary>Returns true to lose the response of a data server that has stored an upload or update.</summary>
+    public Func<ChainGrant, bool> LosesResponse { get; set; } = _ => false;
+
     public NamespaceInMemory Eos { get; } = new();
 
     public SimRandom Chances { get; }
@@ -179,6 +185,8 @@ internal sealed class SimServers
     private void Deliver(IForDirectory message, Action<object> answered) =>
         Send(() =>
         {
+            if (Loses(message))
+                return;
             var commit = message as FstProtocol.CommitFile;
             var open = commit is null ? null : Eos.State(message.Directory).Opens.GetValueOrDefault(commit.Open);
             Deciding?.Invoke(message);
@@ -188,7 +196,8 @@ internal sealed class SimServers
             if (open is not null && answer is FstProtocol.Committed)
                 Committed?.Invoke(commit!, open);
             Decided?.Invoke(message);
-            Send(() => answered(answer));
+            if (!Loses(answer))
+                Send(() => answered(answer));
         });
 
     private void TickDirectories()

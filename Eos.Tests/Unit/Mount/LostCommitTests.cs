@@ -1,0 +1,141 @@
+using Eos.Api;
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Mount;
+using Eos.Tests.Support;
+using static Eos.Api.HoldProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Unit.Mount;
+
+/// <summary>Tests what a mount and its head learn about an update after another mount has changed the file.</summary>
+public sealed class LostCommitTests
+{
+    private const string F = "/eos/dev/d/f";
+    private const ulong A = 0xa;
+    private const ulong B = 0xb;
+    private const int Many = RecentUpdates.Max + 2;
+
+    private readonly NamespaceInMemory _eos = new();
+    private readonly FileHeld _held;
+
+    public LostCommitTests()
+    {
+        _eos.Must(h => new MakeDirectory(h, "/eos/dev/d", false, 0x1ff));
+        _eos.Put(F);
+        _eos.HasRoster = true;
+        var id = Assert.IsType<Status>(_eos.Do(h => new Stat(h, F))).Entry.Id;
+        var hold = new HoldFile(HeadOf(A), F, id, HoldKind.Open, MountProtocol.Rights.Write, false);
+        _held = Assert.IsType<FileHeld>(_eos.Do(hold));
+    }
+
+    [Theory]
+    [InlineData(7, true)]
+    [InlineData(8, true)]
+    [InlineData(8, false)]
+    public void A_repeated_commit_gets_its_first_answer(int format, bool isAppend)
+    {
+        _eos.Format = format;
+        var (superseded, stored) = (Open(A, isAppend), Open(A, isAppend));
+        Commit(stored);
+        Append(B, Many);
+
+        Assert.IsType<FstProtocol.Committed>(_eos.Commit(stored, stored.Size + 1));
+        Assert.IsType<FstProtocol.CommitRefused>(_eos.Commit(superseded, superseded.Size + 1));
+    }
+
+    [Theory]
+    [InlineData(8, true, RecentUpdates.Max - 1, true)]
+    [InlineData(8, true, RecentUpdates.Max, null)]
+    [InlineData(8, false, RecentUpdates.Max, false)]
+    [InlineData(8, false, RecentUpdates.Max + 1, null)]
+    [InlineData(7, true, 0, true)]
+    [InlineData(7, true, 1, null)]
+    [InlineData(7, false, 1, null)]
+    public void A_filesystem_learns_the_outcome_of_a_recent_update(int format, bool isStored, int others, bool? outcome)
+    {
+        _eos.Format = format;
+        var update = Assert.IsType<Redirect>(_eos.Do(h => new OpenUpdate(h, F)));
+        if (isStored)
+            Commit(update);
+        Append(B, others);
+
+        var c = SignedCapability.Peek(update.Capability)!;
+        var held = new FstProtocol.Held(c.File, c.Open) { IsUpdate = true };
+        var query = new FstProtocol.WhoOwns(c.Directory, _eos.Head().Op, c.Locations[0], [held])
+        {
+            Generation = c.Generation,
+        };
+        var answer = Assert.IsType<FstProtocol.Owned>(_eos.Tell(query));
+
+        Assert.Equal(outcome == true ? FstProtocol.Ownership.Keep : FstProtocol.Ownership.GivenUp, answer.Verdicts[0]);
+        Assert.Equal(outcome == false, answer.WasNeverCommitted);
+    }
+
+    [Theory]
+    [InlineData(8, true, Many)]
+    [InlineData(8, false, Many)]
+    [InlineData(7, true, 0)]
+    [InlineData(7, false, 0)]
+    public void A_mount_learns_whether_its_truncation_is_stored(int format, bool isStored, int others)
+    {
+        _eos.Format = format;
+        var update = Open(A, isAppend: false);
+        if (isStored)
+            Commit(update);
+        Append(B, others);
+
+        Assert.Equal(isStored, CommitAttempt.OfUpdate(update).WasWritten(Open(A, isAppend: false), A, mayCut: true));
+    }
+
+    [Fact]
+    public void In_format_7_nothing_new_is_stored_and_a_truncation_that_may_be_stored_is_not_repeated()
+    {
+        _eos.Format = 7;
+        var update = Open(A, isAppend: false);
+        Commit(update);
+        var file = Assert.IsType<FileInformation>(_eos.Do(h => new Inform(h, F))).File;
+        Assert.Equal(("", ""), (file.RecentUpdates, file.Appends));
+        Append(B, 1);
+
+        var attempt = CommitAttempt.OfUpdate(update);
+        var next = Open(A, isAppend: false);
+
+        Assert.Throws<EosException>(() => attempt.WasWritten(next, A, mayCut: true));
+        Assert.False(attempt.WasWritten(next, A, mayCut: false));
+        Assert.False((attempt with { HasFailed = true }).WasWritten(next, A, mayCut: true));
+    }
+
+    [Fact]
+    public void A_mount_finds_its_append_after_an_older_server_has_rejected_it_or_another_mount_has_emptied_the_file()
+    {
+        var append = Open(A, isAppend: true);
+        Commit(append);
+        var rewrite = _eos.Do(h => new OpenWrite(h, F, 0, true, null) { Continues = true });
+        Assert.IsType<FstProtocol.Committed>(_eos.Commit(Assert.IsType<Redirect>(rewrite), 0));
+
+        var next = Assert.IsType<Redirect>(_eos.Do(h => new OpenUpdate(h, F) { IsAppend = true }));
+
+        Assert.True((CommitAttempt.OfUpdate(append) with { HasFailed = true }).WasAppended(next, A));
+    }
+
+    private Head HeadOf(ulong mount)
+    {
+        var head = _eos.Head();
+        return head with { Op = head.Op with { Client = MountIds.Mark(head.Op.Client, mount) } };
+    }
+
+    private Redirect Open(ulong mount, bool isAppend)
+    {
+        var head = HeadOf(mount) with { Open = new(_held.Ticket, new(_held.Entry.Id)) };
+        return Assert.IsType<Redirect>(_eos.Do(new OpenUpdate(head, F) { IsAppend = isAppend }));
+    }
+
+    private void Commit(Redirect update) => Assert.IsType<FstProtocol.Committed>(_eos.Commit(update, update.Size + 1));
+
+    private void Append(ulong mount, int times)
+    {
+        for (var i = 0; i < times; i++)
+            Commit(Open(mount, isAppend: true));
+    }
+}
