@@ -1,9 +1,11 @@
+using System.Buffers.Binary;
+using System.IO.Hashing;
 using Eos.Kernel;
 
 namespace Eos.Api;
 
 /// <summary>
-/// Tracks the last in-place updates of a file, oldest first, each as the low 32 bits of its mark in hexadecimal. A
+/// Tracks the last in-place updates of a file, oldest first, each as a 32-bit hash of its open in hexadecimal. A
 /// writer that has lost a response learns from them whether its update was committed.
 /// </summary>
 internal static class RecentUpdates
@@ -13,15 +15,21 @@ internal static class RecentUpdates
     private const int Digits = 8;
 
     public static string Add(string updates, OpenId open) =>
-        updates[(Count(updates) < Max ? 0 : Digits)..] + TextOf(AppendMarks.Of(open));
+        updates[(Count(updates) < Max ? 0 : Digits)..] + HashOf(open);
 
     public static int Count(string updates) => updates.Length / Digits;
 
-    public static bool Contains(string updates, ulong mark)
+    public static bool Contains(string updates, OpenId open)
     {
-        var wanted = TextOf(mark);
+        var wanted = HashOf(open);
         return Enumerable.Range(0, Count(updates)).Any(i => updates.AsSpan(i * Digits, Digits).SequenceEqual(wanted));
     }
 
-    private static string TextOf(ulong mark) => $"{mark & uint.MaxValue:x8}";
+    private static string HashOf(OpenId open)
+    {
+        Span<byte> id = stackalloc byte[24];
+        open.Op.Client.TryWriteBytes(id);
+        BinaryPrimitives.WriteUInt64LittleEndian(id[16..], open.Op.Number);
+        return $"{XxHash32.HashToUInt32(id):x8}";
+    }
 }

@@ -51,10 +51,12 @@ internal sealed record CommitAttempt(long Offset, ulong Mark, FileId Upload)
         if (MarksMount && next.MarksMount && mount is { } id && AppendMarks.Covers(next.Appends, id))
             return false;
 
-        var outcome = SignedCapability.Peek(next.Capability) is { } later
-            ? new UpdateAttempt(File, Generation, Mark).WasCommittedBefore(later)
-            : null;
-        return outcome ?? (mayCut && FalseIfFailed(UpdateAttempt.UnknownResize));
+        // Without the mount's mark, only the file's latest update is known.
+        var later = SignedCapability.Peek(next.Capability);
+        if (later?.Updates is { } latest && AppendMarks.Of(latest) == Mark)
+            return true;
+        var isUnchanged = later?.File == File && later.Generation <= Generation;
+        return !isUnchanged && mayCut && FalseIfFailed(UpdateAttempt.UnknownResize);
     }
 
     private bool FalseIfFailed(string error) => HasFailed ? false : throw new EosException(Errno.InputOutput, error);

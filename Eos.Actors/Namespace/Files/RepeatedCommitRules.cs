@@ -1,4 +1,3 @@
-using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
 
@@ -38,7 +37,7 @@ internal static class RepeatedCommitRules
         var file = s.Entries.FileOf(id)?.File
             ?? s.Outbox.Values.FirstOrDefault(handover => handover.File.Id == id)?.File
             ?? s.DetachedOf(id)?.File;
-        return file is null ? null : new UpdateAttempt(id, generation, AppendMarks.Of(open)).WasCommitted(file);
+        return file is null ? null : new UpdateAttempt(id, generation, open).WasCommitted(file);
     }
 
     /// <summary>Checks whether this commit was applied before, even if its file has since been removed.</summary>

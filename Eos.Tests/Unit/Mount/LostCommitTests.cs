@@ -107,12 +107,12 @@ public sealed class LostCommitTests
     }
 
     [Fact]
-    public void A_mount_finds_its_append_after_an_older_server_has_rejected_it_or_another_mount_has_emptied_the_file()
+    public void A_mount_finds_its_append_after_an_older_server_has_rejected_it_or_another_mount_has_rewritten_the_file()
     {
         var append = Open(A, isAppend: true);
         Commit(append);
-        var rewrite = _eos.Do(h => new OpenWrite(h, F, 0, true, null) { Continues = true });
-        Assert.IsType<FstProtocol.Committed>(_eos.Commit(Assert.IsType<Redirect>(rewrite), 0));
+        var rewrite = _eos.Do(h => new OpenWrite(h, F, 1, true, null) { Continues = true });
+        Assert.IsType<FstProtocol.Committed>(_eos.Commit(Assert.IsType<Redirect>(rewrite), 1));
 
         var next = Assert.IsType<Redirect>(_eos.Do(h => new OpenUpdate(h, F) { IsAppend = true }));
 
