@@ -42,6 +42,8 @@ public static class Manifests
         ChangeTape.Manifest,
         TapeCopyDropped.Manifest,
         TakeVersion.Manifest,
+        SetFill.Manifest,
+        CopiesChanged.Manifest,
         .. KeyCommands.Manifests,
         .. QuotaStore.Manifests,
         .. MoveWire.Manifests,

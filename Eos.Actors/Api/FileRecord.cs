@@ -42,7 +42,7 @@ public sealed partial record Content(
 
     /// <summary>Whether the file lacks stripes or replicas that Eos creates automatically.</summary>
     internal bool IsIncomplete =>
-        LacksStripes || (AwaitsReplicas && !Locations.IsEmpty && Locations.Length < Layout.Stripes);
+        LacksStripes || !Fills.IsEmpty || (AwaitsReplicas && !Locations.IsEmpty && Locations.Length < Layout.Stripes);
 
     /// <summary>Whether the file needs locations but has more or fewer than its layout requires.</summary>
     internal bool IsIrregular => Locations.Length != Layout.Stripes && !NeedsNoPlace;
@@ -67,6 +67,23 @@ public sealed partial record Content(
     /// </summary>
     [Field(70)]
     internal PreservedName? Lineage { get; init; }
+
+    /// <summary>
+    /// The copy that is being created while the file changes, preceded by those that it has superseded. Each of those
+    /// has the log up to the basis of the next.
+    /// </summary>
+    [Field(90)]
+    internal ImmutableArray<Fill> Fills { get; init; } = [];
+
+    internal Fill? ActiveFill => Fills.LastOrDefault();
+
+    internal IEnumerable<StaleCopy> StaleCopies => Fills.SelectMany(fill => fill.Stale);
+
+    /// <summary>The filesystems that have data of the file: its locations, and those that its fills use.</summary>
+    internal ImmutableArray<FsId> Holders =>
+        Fills.IsEmpty
+            ? Locations
+            : [.. Locations.Union(Fills.Select(fill => fill.Target)).Union(StaleCopies.Select(copy => copy.Fs))];
 }
 
 /// <summary>

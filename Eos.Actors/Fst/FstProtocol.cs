@@ -141,6 +141,14 @@ public static partial class FstProtocol
         /// </summary>
         [Field(100)]
         internal uint Generation { get; init; }
+
+        /// <summary>The file whose record the response is to carry, or null. Its idle updates are then ended.</summary>
+        [Field(90)]
+        internal FileId? File { get; init; }
+
+        /// <summary>The fill of <see cref="File"/> whose copy the filesystem has completed, or null.</summary>
+        [Field(91)]
+        internal OpId? CompletedFill { get; init; }
     }
 
     /// <summary>Identifies a replica found on disk, complete or not.</summary>
@@ -201,6 +209,14 @@ public static partial class FstProtocol
         /// </summary>
         [Field(100)]
         internal bool WasNeverCommitted { get; init; }
+
+        /// <summary>The requested file without its attributes, or null if the directory does not have it.</summary>
+        [Field(90)]
+        internal Api.FileRecord? File { get; init; }
+
+        /// <summary>Whether <see cref="File"/> has been updated recently, or has a fill.</summary>
+        [Field(91)]
+        internal bool IsChanging { get; init; }
     }
 
     /// <summary>Specifies what a filesystem must do with a replica. New values may only be appended.</summary>

@@ -26,6 +26,9 @@ internal enum OrderKind
 
     /// <summary>Computes missing stripes and sends them to their new locations.</summary>
     Rebuild = 7,
+
+    /// <summary>Completes the capability's fill, and registers the copy with the directory.</summary>
+    Fill = 8,
 }
 
 /// <summary>The kind of fault found in a replica or stripe. New values may only be appended.</summary>
@@ -90,7 +93,9 @@ internal sealed partial record ReplicaOrder(
     [Field(10)]
     public PlaceCondition? Condition { get; init; }
 
-    /// <summary>The write capability of a conversion, or one line per stripe for a rebuild.</summary>
+    /// <summary>
+    /// The write capability of a conversion, or one line per stripe of a rebuild or source of a fill.
+    /// </summary>
     [Field(11)]
     public string Target { get; init; } = "";
 

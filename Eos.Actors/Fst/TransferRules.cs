@@ -22,6 +22,7 @@ public static class TransferRules
         {
             Begun = id.Value,
             Transfers = s.Transfers.Add(id, new Transfer(c, null) { Begun = facts.Now }),
+            Returns = ReturnRules.OnBegun(s.Returns, c, facts.Identity.Id),
         };
         var confirmed = ConfirmBasis(next, c);
         return confirmed with { Effects = confirmed.Effects.Add(new FilesystemEffect.Reply(new Begun(id))) };

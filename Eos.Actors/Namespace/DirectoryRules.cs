@@ -58,6 +58,7 @@ public static class DirectoryRules
             FstProtocol.AttachReplica c => ReplicaRules.AttachReplica(s, c, facts),
             FstProtocol.CorrectFile c => ReplicaRules.CorrectFile(s, c, facts),
             FstProtocol.WhoOwns { IsBeforeOverwrite: true } q => ReplicaRules.FenceAttachments(s, q, facts),
+            FstProtocol.WhoOwns { File: not null } q => FillRules.Answer(s, q, facts),
             FstProtocol.WhoOwns q => DeletionRules.WhoOwns(s, q, facts.DeletionPause, facts.Now),
             _ => throw new InvalidOperationException($"unhandled message {message.GetType().Name}"),
         };

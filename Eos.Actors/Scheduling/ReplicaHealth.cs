@@ -80,6 +80,9 @@ internal sealed record FileHealth(
     /// <summary>Whether the file needs no location, because it is empty or stored on tape.</summary>
     public bool IsEmpty { get; init; }
 
+    /// <summary>Whether a fill can still bring copies up to date that are no longer locations.</summary>
+    public bool HasStaleCopies { get; init; }
+
     /// <summary>The filesystems, writable or not, that would be better for <see cref="Misplaced"/>.</summary>
     public ImmutableArray<FsId> BetterLocations { get; init; } = [];
 
@@ -95,7 +98,7 @@ internal sealed record FileHealth(
             if (IsEmpty)
                 return FileState.Healthy;
             if (Spare < 0)
-                return Spare + Offline.Length < 0 ? FileState.Lost : FileState.Offline;
+                return Spare + Offline.Length < 0 && !HasStaleCopies ? FileState.Lost : FileState.Offline;
             if (Good.Length < Layout.Stripes)
                 return FileState.Degraded;
             if (All.Count() > Good.Length)
@@ -142,6 +145,7 @@ internal static class ReplicaHealth
         )
         {
             IsEmpty = content.NeedsNoPlace,
+            HasStaleCopies = content.StaleCopies.Any(),
         };
     }
 

@@ -92,7 +92,10 @@ public sealed class FileReader : IAsyncDisposable
         EosException? refusal,
         CancellationToken cancel
     ) =>
-        EmptyFileBytes.AppliesTo(from.Grant.Capability) ? new EmptyFileBytes(from.Grant.Capability)
+        from.Grant.Capability.LogEnd is not null ? await FillLogBytes.OpenAsync(from, cancel)
+        : from.Grant.Capability.Fill is not null
+            ? await ChangingReplica.OpenAsync(from.Gate, from.Grant.Capability, cancel)
+        : EmptyFileBytes.AppliesTo(from.Grant.Capability) ? new EmptyFileBytes(from.Grant.Capability)
         : from.Grant.Capability.Content.Layout.IsCoded && !alone
             ? await StripeReader.OpenAsync(peers, settings, from, refusal, cancel)
         : await ReplicaReader.OpenAsync(peers, from.Gate, from.Grant, alone, refusal, cancel);

@@ -112,7 +112,7 @@ internal static class SpaceHealth
         var targets = byFitness[true]
             .Where(seat => places.IsWritable(seat.Fs))
             .DistinctBy(seat => (seat.Node, layout.IsCoded ? seat.Fs : default));
-        return targets.Count() >= OpenRules.MinCopiesToUpdate(layout, layout.Stripes)
+        return targets.Count() >= FillPolicy.MinCopies(layout, layout.Stripes)
             ? []
             : [.. byFitness[false].Select(seat => seat.Fs).Where(fs => places.PresenceOf(fs) == Presence.Online)];
     }

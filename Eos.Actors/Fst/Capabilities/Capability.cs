@@ -165,6 +165,17 @@ public sealed partial record Capability(
     [Field(121)]
     internal uint Appends { get; init; }
 
+    /// <summary>
+    /// For an update, the fill whose target is the last location. For a read, the fill that the data is read for: any
+    /// version since its basis will do.
+    /// </summary>
+    [Field(90)]
+    internal Fill? Fill { get; init; }
+
+    /// <summary>For a read of the log of <see cref="Fill"/> instead of the file, the last update to return.</summary>
+    [Field(91)]
+    internal OpenId? LogEnd { get; init; }
+
     public ImmutableArray<FsId> Locations => [.. Places.Select(place => place.Fs)];
 
     /// <summary>Returns the capability to read the version that this update changes.</summary>
@@ -176,6 +187,8 @@ public sealed partial record Capability(
             Updates = null,
             Handle = null,
             Client = null,
+            Fill = null,
+            Places = Places.RemoveAll(place => place.Fs == Fill?.Target),
             Generation = Generation - 1,
         };
 
@@ -212,6 +225,8 @@ public sealed partial record Capability(
         && Snapshot == other.Snapshot
         && CountsAppends == other.CountsAppends
         && Appends == other.Appends
+        && Fill == other.Fill
+        && LogEnd == other.LogEnd
         && Generation == other.Generation;
 
     public override int GetHashCode() => HashCode.Combine(Operation, Open, File);

@@ -21,6 +21,8 @@ public interface IDisk
     /// <summary>Null if replicas cannot take over the data of drafts.</summary>
     internal DraftOffers? Offers => null;
 
+    internal FolderFills Fills => throw new DiskFault(Errno.NotSupported, $"{Root} cannot copy a file that changes");
+
     /// <summary>Verifies that the mount holds the expected filesystem, or labels an empty mount.</summary>
     /// <param name="labelled">Whether it was labeled before, so that no label means it is not mounted.</param>
     void Attach(FsId id, string uuid, bool labelled);

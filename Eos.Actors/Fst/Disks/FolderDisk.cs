@@ -19,6 +19,7 @@ public sealed class FolderDisk : IDisk
         Writer = new FolderWriter(this, Paths);
         Updates = new FolderUpdates(this, Paths);
         Journals = new FolderJournals(this, Paths);
+        Fills = new FolderFills(this);
         Listing = new FolderListing(this, Paths);
         CleanStop = new CleanStop(this);
         FreeSpace = new FreeSpace(this);
@@ -39,6 +40,8 @@ public sealed class FolderDisk : IDisk
 
     DraftOffers IDisk.Offers => Offers;
 
+    FolderFills IDisk.Fills => Fills;
+
     internal IVolume Volume
     {
         get => Segments;
@@ -52,6 +55,7 @@ public sealed class FolderDisk : IDisk
     internal FolderWriter Writer { get; }
     internal FolderUpdates Updates { get; }
     internal FolderJournals Journals { get; }
+    internal FolderFills Fills { get; }
     internal FolderListing Listing { get; }
     internal CleanStop CleanStop { get; }
     internal FreeSpace FreeSpace { get; }

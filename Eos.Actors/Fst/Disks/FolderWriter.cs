@@ -145,6 +145,7 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
     public int Delete(IReadOnlyCollection<FileId> all, Func<FileId, bool> mayBeKept)
     {
         disk.CheckLabel();
+        disk.Fills.Delete(all);
         // Discard unsettled opens too. A sweep might keep them if the directory only records that the file moved.
         var unsettled = disk
             .Updates.Unsettled.Union(_failedRenames.Keys)

@@ -49,6 +49,8 @@ internal sealed class PackedDisk : IDisk, IDisposable
 
     DraftOffers IDisk.Offers => _folder.Offers;
 
+    FolderFills IDisk.Fills => _folder.Fills;
+
     private bool HasUnsettledItems => _log.Use(index => index.HasUnsettled);
 
     /// <summary>Called with the record of each item that is deleted.</summary>

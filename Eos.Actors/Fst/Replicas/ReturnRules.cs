@@ -41,6 +41,10 @@ public static class ReturnRules
     public static Returns OnKept(Returns returns, Capability c) =>
         c.MayReturn ? returns with { Recent = returns.Recent.Add(c.File) } : returns;
 
+    /// <summary>Records that a file arrives on this filesystem as a fill, whose log holds acknowledged data.</summary>
+    internal static Returns OnBegun(Returns returns, Capability c, FsId fs) =>
+        c.Fill?.Target == fs ? returns with { Recent = returns.Recent.Add(c.File) } : returns;
+
     /// <summary>Defers the deletion of those files for which the order may be stale.</summary>
     public static FilesystemState Doubt(FilesystemState s, FstProtocol.DropReplicas order)
     {

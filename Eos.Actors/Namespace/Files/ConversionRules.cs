@@ -22,6 +22,8 @@ public static class ConversionRules
             return c.Refuse(Errno.NoEntry, $"'{c.Name}' no longer exists or was modified");
         if (entry.File.Content.Locations.IsEmpty && !entry.File.IsOffline())
             return c.Refuse(Errno.NoDevice, $"'{c.Name}' has no data to convert");
+        if (FillRules.ValidateNoFill(entry.File) is { } filling)
+            return c.Refuse(filling);
         // An earlier conversion does not block this one, because its initiator may have crashed.
         if (WriterRules.IsBeingWritten(s, c.Name))
             return c.Refuse(Errno.Busy, $"'{c.Name}' is being written");
@@ -46,6 +48,8 @@ public static class ConversionRules
     {
         if (FindSource(s, open) is not { } entry)
             return Refuse(Errno.Busy, "the file was removed, renamed or modified during the conversion");
+        if (FillRules.ValidateNoFill(entry.File) is { } filling)
+            return Refuse(Errno.Busy, filling.Text);
         var content = entry.File.Content;
         var hasNewSum = c.Checksum.Type != content.Checksum.Type && c.Checksum.Type == open.Plan.Layout.Checksum;
         if (content.Size != c.Size || (content.Checksum != c.Checksum && !hasNewSum))

@@ -3,6 +3,7 @@ using System.ComponentModel;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
+using Eos.Scheduling;
 using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
@@ -39,6 +40,11 @@ public static class OpenRules
             { } error
         )
             return c.Refuse(error);
+        if (c.Plan.Updates is not null && FillRules.ValidateOpen(s, c.Plan, ((FileEntry)entry!).File) is { } unfit)
+            return c.Refuse(unfit) with
+            {
+                Effects = c.Plan.Fill is { } fill ? DeletionRules.BlockingOrders(s, c.Plan.File, fill.Target) : [],
+            };
         if (OpenStateRules.AwaitDelegation(c, entry as FileEntry, facts) is { } wait)
             return wait;
 
@@ -208,18 +214,23 @@ public static class OpenRules
         Facts facts
     )
     {
+        var (copies, error) = FillRules.Commit(s, open.Plan, old.File, c);
+        if (error is not null)
+            return Refuse(c, error);
+
         var stamp = new Stamp(c.Op, 0, facts.Now);
         if ((open.Plan.Preserves is { } copy ? KeyHistory.Preserve(s, old, copy, stamp) : []) is not { } preserving)
             return Refuse(c, new Refusal(Errno.Busy, "the copy of the previous version no longer exists"));
 
-        var committed = new FileCommitted(stamp, c.Open, c.Size, c.Checksum, c.Locations, c.Modified)
+        var committed = new FileCommitted(stamp, c.Open, c.Size, c.Checksum, copies.Locations, c.Modified)
         {
-            Next = c.Next is { } next ? CreateFollowUpOpen(open, next, c.Locations, facts) : null,
+            Fills = copies.Fills,
+            Next = c.Next is { } next ? CreateFollowUpOpen(open, next, copies.Locations, facts) : null,
         };
         var decision = new Decision(
             [.. preserving, committed],
             new FstProtocol.Committed(c.Op, c.File),
-            [.. open.Plan.LeftBehind(c.Locations).Select(fs => DeletionRules.Order(fs, c.Directory, c.File))]
+            FillRules.DeletionOrders(c.Directory, old.File, copies)
         );
         return open.Plan.Bucket is { } bucket
             ? KeyHistory.KeepUpdated(preserving.Aggregate(s, (state, e) => state.Apply(e)), old, decision, bucket)
@@ -236,7 +247,14 @@ public static class OpenRules
         open with
         {
             Id = next,
-            Plan = open.Plan with { Updates = open.Id, Locations = locations, Preserves = null, IsPreserved = false },
+            Plan = open.Plan with
+            {
+                Updates = open.Id,
+                Locations = locations,
+                Preserves = null,
+                IsPreserved = false,
+                StartsFill = false,
+            },
             Expires = facts.Now + facts.Settings.OpenExpiry,
         };
 
@@ -245,7 +263,7 @@ public static class OpenRules
     {
         if (open.File != c.File)
             return new Refusal(Errno.Invalid, $"the open is for file {open.File}, not {c.File}");
-        if (!HasEnoughCopies(c.Locations.ToHashSet(), open.Plan))
+        if (open.Plan.Updates is null && !HasEnoughCopies(c.Locations.ToHashSet(), open.Plan))
             return new Refusal(Errno.Invalid, "the replicas are not on the planned filesystems");
         if (open.Expires <= facts.Now)
             return new Refusal(Errno.Busy, "the upload took too long");
@@ -260,17 +278,13 @@ public static class OpenRules
     }
 
     /// <summary>
-    /// Checks for all replicas of a new file, or the minimum for stripes and updates, whose missing copies are created
-    /// later.
+    /// Checks for all replicas of a new file, or the min stripes, whose missing ones are created later.
     /// </summary>
     private static bool HasEnoughCopies(HashSet<FsId> stored, OpenPlan plan) =>
-        plan.Layout.IsCoded || plan.Updates is not null
-            ? stored.IsSubsetOf(plan.Locations) && stored.Count >= MinCopiesToUpdate(plan.Layout, plan.Locations.Length)
+        plan.Layout.IsCoded
+            ? stored.IsSubsetOf(plan.Locations)
+                && stored.Count >= FillPolicy.MinCopies(plan.Layout, plan.Locations.Length)
             : stored.SetEquals(plan.Locations);
-
-    /// <summary>Returns the min copies to write: two replicas if present, or one spare stripe.</summary>
-    internal static int MinCopiesToUpdate(LayoutId layout, int places) =>
-        layout.IsCoded ? layout.Needed + 1 : Math.Min(2, places);
 
     /// <summary>Checks whether a pending move has reserved the file's name or its version directory.</summary>
     private static bool IsNameHeld(DirectoryState s, OpenRecord open) =>

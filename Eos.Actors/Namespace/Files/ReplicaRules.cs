@@ -25,6 +25,8 @@ public static class ReplicaRules
         var content = entry.File.Content;
         if (content.Size != c.Size || content.Checksum != c.Checksum)
             return No(Errno.Invalid, "the size or checksum of the replica does not match the file");
+        if (FillRules.ValidateNoFill(entry.File) is { } filling)
+            return No(filling.Why, filling.Text);
         if (DeletionRules.BlockingOrders(s, c.Replica.File, c.Fs) is [var order])
             return No(Errno.Busy, "an earlier replica on that filesystem is not deleted yet").And(order);
 
@@ -61,6 +63,8 @@ public static class ReplicaRules
             || s.Entries.FileOf(q.Replicas[0].File) is not { } entry
         )
             return answer;
+        if (entry.File.Content.Holders.Contains(q.Fs))
+            return Decision.Answer(new FstProtocol.Owned(q.Asked, q.Directory, [FstProtocol.Ownership.Keep]));
 
         var stamp = new Stamp(q.Asked, 0, facts.Now);
         return answer
@@ -110,7 +114,7 @@ public static class ReplicaRules
             return c.Refuse(Errno.NoEntry, $"'{c.Name}' has no replica on filesystem {c.Fs}");
         if (c.Keeping is { } verified && !MatchesVerified(entry.File, verified))
             return c.Refuse(Errno.TryAgain, $"'{c.Name}' has changed since its replicas were verified");
-        if (Validate(c.Condition, s, entry, facts) is { } unmet)
+        if ((FillRules.ValidateNoFill(entry.File) ?? Validate(c.Condition, s, entry, facts)) is { } unmet)
             return c.Refuse(unmet);
         return !c.IsUnregistered && ValidateRedundancy(entry.File, c.Name, c.Fs) is { } needed
             ? c.Refuse(needed)
@@ -154,10 +158,14 @@ public static class ReplicaRules
         return facts.Now - began < condition.YieldFor ? new Refusal(Errno.Busy, "the file is being written") : null;
     }
 
+    /// <remarks>A location that is still listed after an update has applied it, and so is still good.</remarks>
     private static bool MatchesVerified(FileRecord file, VerifiedReplicas verified) =>
         file.Id == verified.File
-        && file.Open == verified.Open
-        && file.Content.Generation == verified.Generation
+        && (
+            file.Content.Generation == verified.Generation
+                ? file.Open == verified.Open
+                : file.Content.Generation > verified.Generation
+        )
         && verified.Good.All(file.Content.Locations.Contains);
 
     /// <summary>Finds a file by name, or by id if it was renamed.</summary>

@@ -100,8 +100,7 @@ internal static class RewriteRules
         };
 
     /// <summary>Returns the file record after an in-place update.</summary>
-    /// <param name="left">The locations that missed the update.</param>
-    public static FileRecord Updated(FileRecord file, OpenRecord open, FileCommitted x, ImmutableArray<FsId> left) =>
+    public static FileRecord Updated(FileRecord file, OpenRecord open, FileCommitted x) =>
         WithAppendsOrHoles(file, open, x.Size) with
         {
             Open = x.Open,
@@ -115,10 +114,12 @@ internal static class RewriteRules
                 Checksum = x.Checksum,
                 Generation = file.Content.Generation + 1,
                 Lineage = open.Plan.Lineage,
-                Locations = file.Content.Locations.RemoveRange(left),
-                AwaitsReplicas = left.IsEmpty
-                    ? file.Content.AwaitsReplicas
-                    : !file.Content.Layout.IsCoded && x.Locations.Length < file.Content.Layout.Stripes,
+                Locations = [.. file.Content.Locations.Intersect(x.Locations).Union(x.Locations)],
+                Fills = x.Fills,
+                AwaitsReplicas =
+                    !file.Content.Layout.IsCoded
+                    && x.Locations.Length < file.Content.Layout.Stripes
+                    && (file.Content.AwaitsReplicas || !open.Plan.LeftBehind(x.Locations).IsEmpty),
             },
         };
 

@@ -159,6 +159,14 @@ public static partial class DirectoryProtocol
         [Field(101)]
         internal bool MarksMount { get; init; }
 
+        /// <summary>For an update, the fill that it starts, or else the file's active one, or null.</summary>
+        [Field(90)]
+        internal Fill? Fill { get; init; }
+
+        /// <summary>Whether <see cref="Fill"/> is new. The file gets it with the commit.</summary>
+        [Field(91)]
+        internal bool StartsFill { get; init; }
+
         /// <summary>Returns the locations of an erasure-coded file that did not store their stripes.</summary>
         public ImmutableArray<FsId> WithoutStripes(ImmutableArray<FsId> stored) =>
             Layout.IsCoded ? LeftBehind(stored) : [];
@@ -249,6 +257,10 @@ public static partial class DirectoryProtocol
         [Field(13)]
         public OpenRecord? Next { get; init; }
 
+        /// <summary>The fills of the file after an update.</summary>
+        [Field(90)]
+        internal ImmutableArray<Fill> Fills { get; init; } = [];
+
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithCommit(this);
 
         Touched IEvent.TouchedIn(DirectoryState before)
@@ -256,7 +268,8 @@ public static partial class DirectoryProtocol
             if (!before.Opens.TryGetValue(Open, out var open))
                 return Touched.Nothing;
             // The file itself may have data to delete at locations that it no longer uses.
-            var leaves = open.Plan.Converts is not null || !open.Plan.LeftBehind(Locations).IsEmpty;
+            var leaves =
+                open.Plan is { Converts: not null } or { Fill: not null } || !open.Plan.LeftBehind(Locations).IsEmpty;
             return Touched.Entry(open.Name, Leaves) with { Detached = leaves ? [open.File] : [] };
         }
     }

@@ -16,7 +16,7 @@ public static class DeletionRules
 {
     /// <summary>Returns the deletion orders for all replicas of a file that is being removed.</summary>
     public static IEnumerable<Effect> OrdersFor(DirectoryId directory, FileRecord file) =>
-        file.Content.Locations.Select(fs => Order(fs, directory, file.Id));
+        file.Content.Holders.Select(fs => Order(fs, directory, file.Id));
 
     public static Effect Order(FsId fs, DirectoryId directory, params ImmutableArray<FileId> files) =>
         new Effect.DeleteReplicas(new FstProtocol.DropReplicas(fs, directory, files));
@@ -77,7 +77,7 @@ public static class DeletionRules
         FstProtocol.Ownership Judge(FstProtocol.Held replica)
         {
             if (replica.IsUpdate)
-                return wasCommitted == true ? FstProtocol.Ownership.Keep : OwnershipOfUpdate(s, replica);
+                return wasCommitted == true ? FstProtocol.Ownership.Keep : OwnershipOfUpdate(s, q.Fs, replica);
             var file = replica.File;
             // A file in the outbox is not recorded in any other directory yet.
             if (owned.Contains(file) || leaving.Contains(file))
@@ -95,15 +95,20 @@ public static class DeletionRules
         }
     }
 
-    /// <summary>Keeps an update if it is the file's current data. A moved file's new directory decides.</summary>
-    private static FstProtocol.Ownership OwnershipOfUpdate(DirectoryState s, FstProtocol.Held update)
+    /// <summary>
+    /// Keeps an update if it is the file's current data, or the last one of a stale copy that a fill relies on. A moved
+    /// file's new directory decides.
+    /// </summary>
+    private static FstProtocol.Ownership OwnershipOfUpdate(DirectoryState s, FsId fs, FstProtocol.Held update)
     {
         if (s.Opens.ContainsKey(update.Open))
             return FstProtocol.Ownership.Wait;
         var file = s.Entries.FileOf(update.File)?.File
             ?? s.Outbox.Values.FirstOrDefault(handover => handover.File.Id == update.File)?.File;
         if (file is not null)
-            return file.Open == update.Open ? FstProtocol.Ownership.Keep : FstProtocol.Ownership.GivenUp;
+            return file.Open == update.Open || file.Content.StaleCopies.Contains(new StaleCopy(fs, update.Open))
+                ? FstProtocol.Ownership.Keep
+                : FstProtocol.Ownership.GivenUp;
         // The file was removed, and its deletion is waiting for this update to be resolved.
         var isHere =
             !s.Away.Contains(update.File) || s.Detached.Find(DirectoryState.DetachedKey(update.File)) is not null;

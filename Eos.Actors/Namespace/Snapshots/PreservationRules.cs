@@ -80,7 +80,7 @@ internal static class PreservationRules
                 null
             )
             {
-                Unlinked = removed.Unlinked.RemoveRange(file.Content.Locations),
+                Unlinked = removed.Unlinked.RemoveRange(file.Content.Holders),
             };
             after = after.WithOutboxEntry(leaves);
             decision = WithoutDeletions(decision, file.Id)

@@ -48,10 +48,11 @@ public sealed partial record DirectoryState
     /// </summary>
     private DirectoryState WithDetached(string lastName, FileRecord file)
     {
-        var next = WithUnlinked(file.Id, file.Content.Locations);
+        var next = WithUnlinked(file.Id, file.Content.Holders);
         if (!next.IsUnlinked(file.Id) && (file.Opened is null || file.Opened.Successor == file.Id))
             return next;
-        return next.WithDetachedEntry(new DetachedEntry(DetachedKey(file.Id), file.WithLocations([]), lastName));
+        var removed = (file with { Content = file.Content with { Fills = [] } }).WithLocations([]);
+        return next.WithDetachedEntry(new DetachedEntry(DetachedKey(file.Id), removed, lastName));
     }
 
     /// <summary>Stores a removed file's record; without replicas, only while a mount may have it open.</summary>

@@ -14,16 +14,16 @@ public sealed partial record DirectoryState
         var file = entry.File.ModifiedAt(x.Stamp.At);
         if (!x.Truncated)
             return WithRecord(entry, file);
-        var content = file.Content with { Size = 0, Checksum = Checksum.None, Locations = [] };
-        var emptied = (
+        var content = file.Content with { Size = 0, Checksum = Checksum.None, Locations = [], Fills = [] };
+        return WithHolders(
+            entry,
             file with
             {
                 Content = content,
                 Holes = "",
                 Attributes = ObjectAttributes.AfterUpdate(file.Attributes),
             }
-        ).WithDropsOf(file.Content.Locations);
-        return WithRecord(entry, emptied).WithUnlinked(file.Id, file.Content.Locations);
+        );
     }
 
     internal DirectoryState WithAccess(FileAccessed x) =>

@@ -87,11 +87,7 @@ public sealed partial record DirectoryState
         var there = Entries.Find(open.Name) as FileEntry;
         if (open.Plan.Updates is not null && there is not null)
         {
-            var left = open.Plan.LeftBehind(x.Locations);
-            var updated = answered
-                .WithoutOpen(x.Open)
-                .WithRecord(there, RewriteRules.Updated(there.File, open, x, left).WithDropsOf(left))
-                .WithUnlinked(open.File, left);
+            var updated = answered.WithoutOpen(x.Open).WithHolders(there, RewriteRules.Updated(there.File, open, x));
             return x.Next is { } next ? updated.WithOpen(next) : updated;
         }
         var old = there?.File;

@@ -201,6 +201,23 @@ public sealed partial record DirectoryState
         return next.WithUnlinked(file, dropped);
     }
 
+    internal DirectoryState WithCopies(CopiesChanged x)
+    {
+        if (FindFile(x.Name, x.File) is not { } entry)
+            return this;
+        var file = entry.File.WithLocations(x.Locations);
+        return WithHolders(entry, file with { Content = file.Content with { Fills = x.Fills } });
+    }
+
+    /// <summary>
+    /// Replaces a file's record, and queues the data of the filesystems that it has left for deletion.
+    /// </summary>
+    private DirectoryState WithHolders(FileEntry entry, FileRecord file)
+    {
+        var left = entry.File.Content.Holders.RemoveRange(file.Content.Holders);
+        return WithRecord(entry, file.WithDropsOf(left)).WithUnlinked(file.Id, left);
+    }
+
     /// <summary>Queues replicas for deletion. If the file remains, the caller also counts them in its record.</summary>
     private DirectoryState WithUnlinked(FileId file, ImmutableArray<FsId> locations)
     {

@@ -12,16 +12,13 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Opens a file for an in-place update. All available replicas change together; the others are dropped at the commit
-/// and recreated. For a handle, the directory stores nothing until a commit.
+/// Opens a file for an in-place update. The copies that <see cref="UpdatePlanner"/> chooses change together; the
+/// others are replaced. For a handle, the directory stores nothing until a commit.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who, OperationFacts facts)
     : OpenOperation(request.Head, who, facts)
 {
-    /// <summary>The max file size for which a client waits for a new replica, in bytes.</summary>
-    private const ulong MaxSizeToAwaitCopy = 64 << 20;
-
     /// <summary>The file if it is already open; if null, the path is resolved and permissions are checked.</summary>
     internal HeldFile? Held { get; init; }
 
@@ -66,11 +63,11 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         var readOnly = isLook ? [] : MountedReadOnly(file.Content);
         if (!readOnly.IsEmpty && file.Content.Locations.Length - readOnly.Length < file.Content.Layout.Needed)
             return Refuse(Errno.ReadOnly, $"{path}: filesystem {readOnly[0]} is mounted read-only; drain it");
-        var serving = (await OrderReplicasAsync(file)).RemoveAll(place => readOnly.Contains(place.Fs));
-        if ((isLook ? serving : await ExcludeDrainedAsync(real, file.Content, serving)) is not { } places)
-            return new Unknown(Op, $"{path}: a replica is being created to replace one on a drained node");
-        if (await ValidateLocationsAsync(path, real, file.Content, places, isLook) is { } tooFew)
-            return tooFew;
+        var online = (await OrderOnlineAsync(file.Content)).RemoveAll(readOnly.Contains);
+        var planner = new UpdatePlanner(request, entry, online, Lost, Facts);
+        var (targets, shortage) = isLook ? planner.PlanRead() : await planner.PlanAsync(real, readOnly, Context);
+        if (targets is null)
+            return shortage!.MayPass ? new Unknown(Op, $"{path}: {shortage.Error.Text}") : Refuse(shortage.Error, path);
         var (directory, missing) = await GetEffectiveDirectoryAsync(real.Parent);
         if (missing is not null)
             return missing;
@@ -86,7 +83,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         var attributes = AttributeRules.Effective(Caller, found.Self);
         var space = SpaceAttributes.SpaceOf(attributes) is { Length: > 0 } named ? named : Facts.Settings.Usual.Space;
         var left = Writer.Uid == 0 ? null : await Quota.AskVolumeLeftAsync(directory, space, file.Owner);
-        var capability = CapabilityFor(path, real, found, file, places) with
+        var capability = CapabilityFor(path, real, found, file, ViewRules.Places(Facts.View(), targets.Locations)) with
         {
             Pace = Pace(space, attributes, RequestOptions.None, writes: true),
             Allowed = left is { } volume
@@ -96,7 +93,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         if (isLook)
             return RedirectTo(capability.ToReadBasis());
         if (Held is { Modified: not null })
-            return await StoreOpenAsync(path, real, directory, found, capability);
+            return await StoreOpenAsync(path, real, directory, found, targets, capability);
         capability = capability with
         {
             Client = await ClientOfAsync(Writer, RequestOptions.None, real, found.Self, writes: true),
@@ -107,6 +104,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
                 real,
                 directory,
                 found,
+                targets,
                 capability with
                 {
                     Handle = HandleHolder.Direct(Writer),
@@ -122,10 +120,19 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         EosPath real,
         KnownPlace directory,
         DirectoryProtocol.Found found,
+        UpdateTargets targets,
         Capability capability
     )
     {
         var file = ((FileEntry)found.Entry!).File;
+        var fills = new FillOrders(Facts, Context, file, ToRepair(capability));
+        var fill = file.Content.ActiveFill;
+        if (
+            targets.StartsFill
+            && (fill = await fills.CreateAsync(Op, targets.Logger!.Value, null, targets.Locations)) is null
+        )
+            return new Unknown(Op, $"{path}: a filesystem did not report its stripe");
+
         var lineage = KeepsSnapshotData(found.Self, file) ? PreservedName.Of(file) : default(PreservedName?);
         var preservation = new PreserveFileOperation(request.Head with { Anchors = [] }, path, found, file, Facts)
         {
@@ -161,6 +168,8 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             SnapshotEpoch = preservation.Epoch,
             IsPreserved = preservation.IsPreserved,
             Lineage = lineage,
+            Fill = fill is null ? null : fill with { Stale = [] },
+            StartsFill = targets.StartsFill,
         };
         var call = Held is null ? Call : Call with { Caller = Writer.Caller with { SpaceRules = Caller.SpaceRules } };
         var ((_, reply), gone) = await AskAtAsync(real.Parent, parent => new DirectoryProtocol.OpenFile(
@@ -175,25 +184,41 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         // A service has changed the locations or layout since the lookup; the client's retry will use them.
         if (reply is DirectoryProtocol.Refused { Why: Errno.Stale })
             return new Unknown(Op, $"{path}: the file changed while it was being opened");
+        if (reply is not DirectoryProtocol.FileOpened { Open: var open } opened)
+            return Refuse(reply, path);
         // A retry gets the open of the first attempt, which cannot commit to a replica created since.
-        if (reply is DirectoryProtocol.FileOpened first && capability.Locations.Except(first.Open.Plan.Locations).Any())
+        if (targets.Locations.Except(open.Plan.Locations).Any() || open.Plan.Fill != plan.Fill)
             return Refuse(Errno.Busy, $"{path}: its replicas have moved while it was being opened");
-        return reply is DirectoryProtocol.FileOpened opened
-            ? RedirectTo(
-                capability with
-                {
-                    Open = opened.Open.Id,
-                    Directory = opened.Directory,
-                    Lineage = opened.Open.Plan.Lineage,
-                    RecentUpdates = Held is null || plan.MarksMount ? "" : file.RecentUpdates,
-                }
-            ) with
-            {
-                Appends = request.IsAppend || plan.MarksMount ? file.Appends : "",
-                MarksMount = opened.Open.Plan.MarksMount,
-            }
-            : Refuse(reply, path);
+        if (targets.StartsFill)
+            await Context.OrderAsync(
+                [fills.OrderFor(FillPolicy.Start(file.Content, fill!), targets.Locations)],
+                TimeSpan.Zero
+            );
+
+        capability = capability with
+        {
+            Open = open.Id,
+            Directory = opened.Directory,
+            Places = ViewRules.Places(Facts.View(), targets.All),
+            Fill = targets.Logger is null ? null : plan.Fill,
+            Lineage = open.Plan.Lineage,
+            RecentUpdates = Held is null || plan.MarksMount ? "" : file.RecentUpdates,
+        };
+        return RedirectTo(capability) with
+        {
+            Appends = request.IsAppend || plan.MarksMount ? file.Appends : "",
+            MarksMount = open.Plan.MarksMount,
+        };
     }
+
+    /// <summary>Returns the capability with which the servers read the file's current version for a new copy.</summary>
+    private static Capability ToRepair(Capability update) =>
+        update.ToReadBasis() with
+        {
+            IoClass = IoClass.UrgentRepair,
+            Pace = CapabilityPace.None,
+            IsWriteOnly = false,
+        };
 
     /// <summary>Checks for an append, after which snapshots show a prefix of the file and need no copy.</summary>
     private bool KeepsSnapshotData(DirectoryRecord directory, FileRecord file) =>
@@ -216,102 +241,23 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             ? new Refusal(Errno.NoDevice, "it has no replica to update; upload the whole file instead")
         : null;
 
-    /// <summary>
-    /// Excludes locations on drained nodes, which may stop during the update, unless too few others exist or can be
-    /// created soon. Returns null while a replacement is being created.
-    /// </summary>
-    private async Task<ImmutableArray<ReplicaPlace>?> ExcludeDrainedAsync(
-        EosPath real,
-        Content content,
-        ImmutableArray<ReplicaPlace> serving
-    )
+    /// <summary>Returns what is online of the locations and the fill's target, with the best head first.</summary>
+    /// <remarks>All handles of a file get the same head, unless its disk fails.</remarks>
+    private async Task<ImmutableArray<FsId>> OrderOnlineAsync(Content content)
     {
-        var drained = ViewRules.Drained(Facts.View());
-        if (!drained.Any(content.Locations.Contains))
-            return serving;
-        var others = serving.RemoveAll(place => drained.Contains(place.Fs));
-        if (others.Length >= OpenRules.MinCopiesToUpdate(content.Layout, content.Locations.Length))
-            return others;
-
-        var mayWait = request.Opening == Opening.Transfer && content.Size <= MaxSizeToAwaitCopy;
-        if (!mayWait || others.Length < content.Layout.Needed)
-            return serving;
-        return await ReplaceLostAsync(real, drained) is Arranged { Work.IsEmpty: false } ? null : serving;
-    }
-
-    /// <summary>Returns null if enough copies are online; transient shortages make the client retry.</summary>
-    private async Task<IFinal?> ValidateLocationsAsync(
-        EosPath path,
-        EosPath real,
-        Content content,
-        ImmutableArray<ReplicaPlace> places,
-        bool isLook
-    )
-    {
-        var online = places.Length;
-        var missing = content.Locations.Except(places.Select(place => place.Fs)).ToList();
-        var least = isLook
-            ? content.Layout.Needed
-            : OpenRules.MinCopiesToUpdate(content.Layout, content.Locations.Length);
-        if (online >= least && (isLook || !missing.Except(ViewRules.Drained(Facts.View())).Any()))
-            return null;
-        var parts = content.Layout.IsCoded ? "stripes" : "replicas";
-        var text = $"{path}: {online} of its {content.Locations.Length} {parts} are online; it needs {least}";
-        if (Facts.IsLearning || JustLost.Any(content.Locations.Contains))
-            return new Unknown(Op, text);
-        if (online >= least)
-            return null;
-
-        var isRestarting = Restarting.Any(missing.Contains);
-        var readOnly = isLook ? [] : MountedReadOnly(content);
-        var replacing = online < content.Layout.Needed ? null : await ReplaceLostAsync(real, readOnly);
-        if (replacing is not Arranged { Work.IsEmpty: false })
-        {
-            var mayPass = isRestarting || HasReturned(missing.Except(readOnly));
-            return mayPass || IsWorthAnotherTry(replacing, content.Layout, least)
-                ? new Unknown(Op, text)
-                : Refuse(Errno.TryAgain, text);
-        }
-        if (request.Opening != Opening.Transfer)
-            return null; // The handle's first commit waits for the new copies.
-        return content.Size <= MaxSizeToAwaitCopy || isRestarting
-            ? new Unknown(Op, text)
-            : Refuse(Errno.Busy, $"{text}; replacements are being created");
-    }
-
-    /// <summary>Checks whether a retry may succeed after no copy was ordered; space is not the only cause.</summary>
-    private bool IsWorthAnotherTry(IFinal? replacing, LayoutId layout, int least) =>
-        replacing switch
-        {
-            Arranged => layout.Stripes >= least, // An earlier attempt's copy has completed the file's locations.
-            Refused => JustLost.Any(),
-            _ => replacing is Unknown,
-        };
-
-    /// <summary>Reads the file again, and orders copies to replace the unavailable ones.</summary>
-    /// <param name="drained">Filesystems to treat as lost even if they are online.</param>
-    private Task<IFinal> ReplaceLostAsync(EosPath file, ImmutableArray<FsId> drained)
-    {
-        var adjust = new AdjustReplicas(request.Head, file.ToString(), KeepsAll: true)
-        {
-            Excluded = [.. Lost, .. drained],
-        };
-        return new AdjustOperation(adjust, HeldFileOperation.RootIdentity, Facts)
-        {
-            Timeout = TimeSpan.Zero,
-            Leaving = drained,
-        }.RunAsync(Context);
-    }
-
-    /// <summary>Returns the available replicas, head first. All handles of a file get the same head.</summary>
-    private async Task<ImmutableArray<ReplicaPlace>> OrderReplicasAsync(FileRecord file)
-    {
-        var locations = file.Content.Locations;
-        var holders = ViewRules.Holders(Facts.View(), locations, Facts.Now, Facts.Settings.OfflineAfter);
+        var all = content.ActiveFill is { } fill
+            ? content.Locations.Remove(fill.Target).Add(fill.Target)
+            : content.Locations;
+        var holders = ViewRules.Holders(Facts.View(), all, Facts.Now, Facts.Settings.OfflineAfter);
         var order = Access.Order(holders, Geotag, Facts.Turn);
         await HasLostAsync(order);
-        var serving = (request.Opening == Opening.Transfer ? order : locations.Intersect(order)).Except(Lost);
-        return ViewRules.Places(Facts.View(), [.. serving.OrderBy(fs => fs != Held?.Head)]);
+        var online = (request.Opening == Opening.Transfer ? order : all.Intersect(order)).Except(Lost);
+        return
+        [
+            .. online.OrderBy(fs =>
+                (request.Avoided.Contains(fs) || UpdateHealth.IsUnfit(Facts.View(), fs), fs != Held?.Head)
+            ),
+        ];
     }
 
     private Capability CapabilityFor(

@@ -14,6 +14,11 @@ namespace Eos.Operations;
 /// </summary>
 internal sealed class ConversionJob(SourceItem item, Conversion wanted, JobStart start) : JobOperation(item, start)
 {
+    /// <summary>
+    /// The bytes per second from which the pause is estimated that a conversion needs between updates.
+    /// </summary>
+    private const ulong AssumedRate = 20_000_000;
+
     /// <summary>The group to move the file out of, keeping its layout; files elsewhere are skipped.</summary>
     public string? SourceGroup { get; init; }
 
@@ -36,8 +41,43 @@ internal sealed class ConversionJob(SourceItem item, Conversion wanted, JobStart
             return Ended(RepairPlan.UnreadableError(health));
 
         IoClass = IsDrain ? IoClass.Repair : IoClass.Background;
+        if (Namespace.FillRules.ValidateNoFill(file) is { } filling)
+            return Ended(filling);
+        var isMove =
+            SourceGroup is not null && (NeedsFill(file) || health.Good.Any(place => place.Group != SourceGroup));
+        if (
+            !isMove
+            && file.Content.Generation > 0
+            && (Facts.Now - file.Times.Changed).TotalSeconds < file.Content.Size / AssumedRate
+        )
+            return Ended(new Refusal(Errno.Busy, "the file is being written; its conversion waits for a pause"));
+
         var (places, full) = Choose(found, health, layout);
-        return Ended(full ?? await ConvertAsync(found, health, layout, places));
+        return Ended(full ?? await (isMove ? MoveAsync(found, places) : ConvertAsync(found, health, layout, places)));
+    }
+
+    /// <summary>
+    /// Moves the copies out of the source group one at a time, which goes on beside the file's writers.
+    /// </summary>
+    private async Task<Refusal?> MoveAsync(FoundFile? found, ImmutableArray<FsId> targets)
+    {
+        for (; found is { Record.Content: var content }; found = await FindAsync())
+        {
+            var health = Places.Evaluate(content, Item.Findings);
+            var leaving = health.All.Where(place => place.Group == SourceGroup).ToList();
+            if (leaving.Count == 0)
+                break;
+            if (!content.Fills.IsEmpty || targets.RemoveRange(content.Locations) is not { IsEmpty: false } free)
+                return new Refusal(Errno.TryAgain, "the locations of the file have changed");
+
+            // The target's node should not get a second copy, not even until the next move.
+            var moved = health.All.Except(leaving).Select(place => place.Node).ToList();
+            var target = Places.Of(free.MinBy(fs => moved.Count(node => node == Places.Of(fs).Node)));
+            var source = leaving.MinBy(place => place.Node != target.Node)!;
+            if (await CopyAsync(found, health, target.Fs, source.Fs) is { } failure)
+                return failure;
+        }
+        return null;
     }
 
     /// <summary>Checks whether the work is done. A queued job may be a rewrite, so it needs newer data too.</summary>
@@ -60,7 +100,9 @@ internal sealed class ConversionJob(SourceItem item, Conversion wanted, JobStart
         var space = wanted.Space.Length > 0 ? wanted.Space : ViewConfiguration.SpaceOf(health.Good[0].Group);
         var request = PlacementRequest.For(space, layout, found.Record.Content.Size, Facts.Turn) with
         {
-            Group = wanted.Group,
+            // A move that was interrupted goes on to the same group.
+            Group = health.Good.FirstOrDefault(place => SourceGroup is not null && place.Group != SourceGroup)?.Group
+                ?? wanted.Group,
             Policy = PlacementPolicy.Parse(wanted.Policy) ?? PlacementPolicy.Scattered,
         };
         var candidates = Facts

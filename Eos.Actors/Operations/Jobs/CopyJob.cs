@@ -34,6 +34,13 @@ internal sealed class CopyJob(SourceItem item, FsId source, FsId target, bool mo
 
         IoClass = IsOptional ? IoClass.Background : IoClass.Repair;
 
+        if (content.ActiveFill is { } fill)
+            return Ended(
+                fill.Target == target
+                    ? await RunFillAsync(found, health, fill)
+                    : Namespace.FillRules.ValidateNoFill(found.Record)
+            );
+
         // A stripe is stored only once, so it is always moved.
         return Ended(await CopyAsync(found, health, target, moves || content.Layout.IsCoded ? source : null));
     }

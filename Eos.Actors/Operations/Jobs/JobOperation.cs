@@ -1,3 +1,4 @@
+using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Namespace;
@@ -13,6 +14,10 @@ internal abstract class JobOperation(SourceItem item, JobStart start)
     /// <summary>How long a repair and a move wait for a writer, since a crashed writer's open lasts a day.</summary>
     protected static readonly TimeSpan RepairWaitForWriter = TimeSpan.FromSeconds(30),
         MoveWaitForWriter = TimeSpan.FromMinutes(10);
+
+    /// <summary>How often a fill asks whether the update that was running at its start has ended.</summary>
+    private const int MaxFillPolls = 50;
+    private static readonly TimeSpan FillPollInterval = TimeSpan.FromMilliseconds(200);
 
     private DirectoryId _directory = item.Directory;
 
@@ -85,8 +90,96 @@ internal abstract class JobOperation(SourceItem item, JobStart start)
                 health.State == FileState.Degraded ? RepairWaitForWriter : MoveWaitForWriter
             ),
         };
-        return RunOrderAsync(order, content.Size / (ulong)content.Layout.Needed);
+        return WriteCopyAsync(found, health, order);
     }
+
+    /// <summary>Runs the order that copies or repairs a file at rest, or else a fill with the same effect.</summary>
+    protected async Task<Refusal?> WriteCopyAsync(FoundFile found, FileHealth health, ReplicaOrder order)
+    {
+        var before = found.Record.Content;
+        if (!NeedsFill(found.Record))
+        {
+            var failure = await RunOrderAsync(order, before.Size / (ulong)before.Layout.Needed);
+            if (failure is null || await FindAsync() is not { } now || !NeedsFill(now.Record))
+                return failure;
+            if (!now.Record.Content.Fills.IsEmpty || !now.Record.Content.Locations.SequenceEqual(before.Locations))
+                return new Refusal(Errno.TryAgain, "the locations of the file have changed");
+            found = now;
+        }
+
+        return await StartFillAsync(found, health, order.Fs, order.Replaces);
+    }
+
+    /// <summary>Runs a new fill, which supersedes any other.</summary>
+    protected async Task<Refusal?> StartFillAsync(FoundFile found, FileHealth health, FsId target, FsId? replaces)
+    {
+        var online = health.All.Where(place => place.Presence == Presence.Online).Select(place => place.Fs);
+        return await OrdersFor(found).CreateAsync(Facts.NewOp(), target, replaces, online) is { } fill
+            ? await RunFillAsync(found, health, fill)
+            : new Refusal(Errno.TryAgain, "cannot determine which stripe to create");
+    }
+
+    /// <summary>Registers a fill unless the file has it already, and has its target complete it.</summary>
+    protected async Task<Refusal?> RunFillAsync(FoundFile found, FileHealth health, Fill fill)
+    {
+        var refusal = await SetFillAsync(found, fill);
+        for (var polls = 1; refusal?.Why == Errno.Busy && polls < MaxFillPolls; polls++)
+        {
+            await Context.DelayAsync(FillPollInterval);
+            refusal = await SetFillAsync(found, fill);
+        }
+
+        // The directory has set the basis.
+        if (
+            refusal is null
+            && await FindAsync() is { Record.Content: var content } now
+            && content.ActiveFill?.Id == fill.Id
+        )
+        {
+            var sources = SourcesOf(health, fill.Replaces, Places.Of(fill.Target).Node)
+                .Intersect(content.Locations)
+                .ToList();
+            Load.Set(Op, [fill.Target, .. sources.Take(content.Layout.Needed)]);
+            var order = OrdersFor(now).OrderFor(content, sources) with
+            {
+                Token = start.Options.Token,
+                Lease = start.Options.Lease,
+            };
+            if ((refusal = await RunOrderAsync(order, content.Size / (ulong)content.Layout.Needed)) is null)
+                return null;
+        }
+
+        // The gateway that has started the fill, or another job, may have completed it.
+        var isDone =
+            await FindAsync() is { Record.Content: { Fills.IsEmpty: true } after }
+            && after.Locations.Contains(fill.Target)
+            && (refusal is null || !found.Record.Content.Locations.Contains(fill.Target));
+        return isDone ? null : refusal ?? new Refusal(Errno.TryAgain, "the locations of the file have changed");
+    }
+
+    /// <inheritdoc cref="SetFill"/>
+    protected async Task<Refusal?> SetFillAsync(FoundFile found, Fill? fill)
+    {
+        var (name, file) = (found.Entry.Name, found.Record);
+        var reply = await ChangeWithOwnIdAsync(call => new SetFill(
+            found.Parent,
+            call,
+            name,
+            file.Id,
+            fill,
+            file.Content.Locations,
+            file.Content.ActiveFill?.Id
+        ));
+        return reply switch
+        {
+            DirectoryProtocol.Done => null,
+            DirectoryProtocol.Refused { Why: not Errno.NoEntry } refused => new Refusal(refused.Why, refused.Text),
+            _ => new Refusal(Errno.TryAgain, "the file has moved, or its directory does not respond"),
+        };
+    }
+
+    private FillOrders OrdersFor(FoundFile found) =>
+        new(Facts, Context, found.Record, ToRead(found.Path, found.Parent, found.Record, []));
 
     /// <summary>
     /// Returns the locations to read from, least busy first, with the one being dropped last. Damaged stripes are

@@ -23,10 +23,11 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
 
     private readonly Dictionary<FsId, (OrderResult Found, OrderKind By)> _checkResults = [];
     private readonly List<FsId> _failedTargets = [];
-    private OpenId _checkedOpen;
+    private FileRecord? _checked;
     private OrderKind? _examination;
     private Refusal? _lastFailure;
     private bool _hasRebuilt;
+    private bool _hasRestartedFill;
 
     /// <summary>The initial check of the copies, or null for none. The indexes of stripes are always queried.</summary>
     public OrderKind? Examines { get; init; }
@@ -53,21 +54,53 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
         {
             if (await FindAsync() is not { } found)
                 return Ended() with { Findings = [] };
-            if (found.Record.Open != _checkedOpen)
+            // An update leaves each location as good or as bad as it was.
+            if (
+                found.Record.Open != _checked?.Open
+                && !(
+                    found.Record.Content.Generation > _checked?.Content.Generation
+                    && found.Record.Content.Layout == _checked.Content.Layout
+                )
+            )
                 _checkResults.Clear();
-            _checkedOpen = found.Record.Open;
+            _checked = found.Record;
 
             var health = AssessHealth(found.Record.Content);
             WasDegraded |= health.State < FileState.Crowded;
             IoClass = Repairs ? RepairPlan.ClassOf(health) : IoClass.Background;
-            var result = NextExamination(health) is var (places, kind)
-                ? await ExamineAsync(found, places, kind)
+            var result =
+                Repairs
+                && found.Record.Content.ActiveFill is { } fill
+                && (CanFinish(fill) || !FillPolicy.NeedsFills(found.Record.Content))
+                    ? await FinishFillAsync(found, health, fill)
+                : NextExamination(health) is var (places, kind) ? await ExamineAsync(found, places, kind)
                 : await StepAsync(found, health);
             if (result is not null)
                 return result;
         }
 
         return Ended(new Refusal(Errno.TryAgain, "the file keeps changing"));
+    }
+
+    private bool CanFinish(Fill fill) => Places.ForJob(fill.Target).IsWritable && !_failedTargets.Contains(fill.Target);
+
+    /// <summary>
+    /// Completes the file's fill, or ends it if its target can't. A needed one is superseded by a later step.
+    /// </summary>
+    /// <returns>The job's result, or null if the job continues.</returns>
+    private async Task<JobResult?> FinishFillAsync(FoundFile found, FileHealth health, Fill fill)
+    {
+        if (!CanFinish(fill))
+            return await SetFillAsync(found, null) is { } refusal ? Ended(refusal) : null;
+
+        var failure = await RunFillAsync(found, health, fill);
+        // A damaged log would fail every attempt, and there may be no other target.
+        if (failure?.Why == Errno.InputOutput && !_hasRestartedFill && health.Spare >= 0)
+        {
+            _hasRestartedFill = true;
+            failure = await StartFillAsync(found, health, fill.Target, fill.Replaces);
+        }
+        return AfterWrite(fill.Target, failure);
     }
 
     /// <summary>Returns the copies to check before the next step, or null if there are none.</summary>
@@ -140,7 +173,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
                 FsId[] places = [fs, .. SourcesOf(health, fs, Places.Of(fs).Node)];
                 Load.Set(Op, [.. places.Take(1 + content.Layout.Needed)]);
                 var order = OrderFor(fs, OrderKind.Repair, found, places);
-                return AfterWrite(fs, await RunOrderAsync(order, content.Size / (ulong)content.Layout.Needed));
+                return AfterWrite(fs, await WriteCopyAsync(found, health, order));
             case RepairStep.Drop when Unexamined(health.Good, OrderKind.Verify) is { Count: > 0 } staying:
                 return await ExamineAsync(found, staying, OrderKind.Verify);
             case RepairStep.Drop drop:
@@ -159,6 +192,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
     /// <summary>Plans a rebuild on one node, unless that would lose holes or a small file's shared syncs.</summary>
     private List<(int Stripe, RepairStep.Copy Copy)> PlanRebuild(FoundFile found, FileHealth health) =>
         _hasRebuilt
+        || NeedsFill(found.Record)
         || found.Record.Content.Size <= SmallBytes
         || _checkResults.Values.Any(verdict => verdict.Found.HoleBytes > 0)
             ? []

@@ -45,6 +45,8 @@ internal sealed class StrayJob(SourceItem item, FsId fs, JobStart start) : JobOp
             return ResultWithTag("");
         if (await FindAsync() is not { } found)
             return await ConcludeOrphanAsync(record);
+        if (found.Record.Content is { Fills.IsEmpty: false } filled && filled.Holders.Contains(fs))
+            return ResultWithTag("");
         if (!Repairs || Places.PresenceOf(fs) != Presence.Online || !Facts.DeletionPause.Allows(DeletionKind.Cleanup))
             return ResultWithTag(Finding.UnregisteredTag);
 

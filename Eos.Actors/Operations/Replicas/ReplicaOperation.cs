@@ -53,31 +53,67 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
         );
 
     protected string Capability(EosPath path, DirectoryId parent, FileRecord file, ImmutableArray<FsId> serving) =>
-        Facts.Sign(
-            new Capability(
-                CapabilityOperation.Read,
-                file.Open,
-                file.Id,
-                parent,
-                path.ToString(),
-                ViewRules.Places(Facts.View(), serving),
-                new CapabilityContent(
-                    file.Content.Layout,
-                    file.Content.Checksum,
-                    file.Content.Size,
-                    0,
-                    Facts.Settings.MaxFileSize,
-                    0
-                ),
-                new CapabilityGrant(file.Owner.Uid, file.Owner.Gid, Facts.Now + Facts.Settings.CapabilityLife)
-            )
-            {
-                Generation = file.Content.Generation,
-                Lineage = file.Content.Lineage,
-                IoClass = IoClass,
-                Pace = new CapabilityPace(Bandwidth, SyncsEach: false),
-            }
-        );
+        Facts.Sign(ToRead(path, parent, file, serving));
+
+    private protected Capability ToRead(
+        EosPath path,
+        DirectoryId parent,
+        FileRecord file,
+        ImmutableArray<FsId> serving
+    ) =>
+        new Capability(
+            CapabilityOperation.Read,
+            file.Open,
+            file.Id,
+            parent,
+            path.ToString(),
+            ViewRules.Places(Facts.View(), serving),
+            new CapabilityContent(
+                file.Content.Layout,
+                file.Content.Checksum,
+                file.Content.Size,
+                0,
+                Facts.Settings.MaxFileSize,
+                0
+            ),
+            new CapabilityGrant(file.Owner.Uid, file.Owner.Gid, Facts.Now + Facts.Settings.CapabilityLife)
+        )
+        {
+            Generation = file.Content.Generation,
+            Lineage = file.Content.Lineage,
+            IoClass = IoClass,
+            Pace = new CapabilityPace(Bandwidth, SyncsEach: false),
+        };
+
+    /// <summary>Checks whether a new copy of the file is to be made by a <see cref="Fill"/>.</summary>
+    private protected bool NeedsFill(FileRecord file) =>
+        Facts.Format >= Levels.LiveFilesFormat && FillPolicy.IsChanging(file, Facts.Now);
+
+    /// <summary>Like <see cref="AwaitOrdersAsync"/>, but leaves the copies of a changing file to the job.</summary>
+    private protected async Task<(Refusal? Failure, string? Job)> AwaitCopiesAsync(
+        FoundFile found,
+        ImmutableArray<ReplicaOrder> orders,
+        string service,
+        StoredJob sequel
+    )
+    {
+        var file = found.Record;
+        var isFutile =
+            NeedsFill(file) && (file.Content.Size > FillPolicy.MaxBytesToRisk || !file.Content.Fills.IsEmpty);
+        if (isFutile && !orders.IsEmpty && await QueueAsync(service, sequel) is { } queued)
+            return (null, queued);
+
+        var result = await AwaitOrdersAsync(orders, service, sequel);
+        return
+            result.Failure is not null
+            && await AskAsync(new LookupFiles(found.Parent, Facts.NewOp(), [file.Id]))
+                is FilesFound { Files: [var now] }
+            && now.File.Open != file.Open
+            && NeedsFill(now.File)
+            && await QueueAsync(service, sequel) is { } job
+            ? (null, job)
+            : result;
+    }
 
     /// <summary>Sends a command's orders and waits for them.</summary>
     /// <param name="sequel">The job that finishes the work if it takes longer, even across a restart.</param>

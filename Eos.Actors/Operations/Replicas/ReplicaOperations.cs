@@ -19,7 +19,9 @@ namespace Eos.Operations;
 public sealed class AdjustOperation(AdjustReplicas request, VirtualIdentity who, OperationFacts facts)
     : ReplicaOperation(request.Head, who, facts)
 {
-    /// <summary>How long a copy off a drained node waits for an update, whose commit it would break.</summary>
+    /// <summary>
+    /// In format 7, how long a copy off a drained node waits for an update, whose commit it would break.
+    /// </summary>
     private static readonly TimeSpan LeavingYield = TimeSpan.FromSeconds(5);
 
     /// <summary>The filesystems to treat as offline, so that their copies are recreated elsewhere.</summary>
@@ -68,7 +70,7 @@ public sealed class AdjustOperation(AdjustReplicas request, VirtualIdentity who,
                 }
         );
         var sequel = RepairOf(file);
-        var (failure, job) = await AwaitOrdersAsync([.. copies], RunnerProtocol.Repair, sequel);
+        var (failure, job) = await AwaitCopiesAsync(found, [.. copies], RunnerProtocol.Repair, sequel);
         if (failure is not null)
             return Refuse(failure, path);
 
@@ -212,7 +214,7 @@ public sealed class CopyReplicaOperation(CopyReplica request, VirtualIdentity wh
             Replaces = request.Moves ? source : null,
         };
         var sequel = new QueuedCopy(source, target, request.Moves).JobFor(found.Record, Op);
-        var (failure, job) = await AwaitOrdersAsync([order], RunnerProtocol.Clone, sequel);
+        var (failure, job) = await AwaitCopiesAsync(found, [order], RunnerProtocol.Clone, sequel);
         if (failure is not null)
             return Refuse(failure, path);
 

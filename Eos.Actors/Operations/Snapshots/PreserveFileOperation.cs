@@ -99,7 +99,7 @@ internal sealed class PreserveFileOperation(
 
         var space = own.FirstOrDefault()?.Space ?? Facts.Settings.Usual.Space;
         var elsewhere = Facts.PlaceUpload(PlacementRequest.For(space, layout, size, Facts.Turn), []);
-        var minCopies = OpenRules.MinCopiesToUpdate(layout, places: 1);
+        var minCopies = FillPolicy.MinCopies(layout, places: 1);
         return elsewhere.Refusal is not null && beside.Length >= minCopies ? (beside, null) : elsewhere;
     }
 

@@ -127,7 +127,7 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
         var health = facts.Places.Evaluate(content, item.Findings);
         if (isUrgent is { } urgent && urgent != health.Spare <= 0)
             return null;
-        if (!NeedsWork(health))
+        if (content.Fills.IsEmpty && !NeedsWork(health))
             return null;
 
         var job = item.Findings.IsEmpty ? new Job("repair", start => new RepairJob(item, start)) : Examine(item);

@@ -73,6 +73,15 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
         );
         Receive<ReplicaOrder>(HandleOrder);
         Receive<CheckLeases>(_ => ExpireOrders());
+        var (sweep, sweeping) = (new FillSweep(gate), Task.CompletedTask);
+        Receive<SweepFills>(
+            _ => sweeping.IsCompleted,
+            _ =>
+            {
+                sweeping = sweep.RunAsync();
+            }
+        );
+        Receive<SweepFills>(_ => { });
         Receive<RestoreEnd>(OnEnded);
         Receive<RestoreJob>(Enqueue);
     }
@@ -82,6 +91,9 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
     /// <param name="peers">Owned by the actor, and disposed when it stops.</param>
     public static Props Props(ActorGate gate, IPeers peers, RestoreSettings settings, TransferSettings transfers) =>
         Akka.Actor.Props.Create(() => new RestoreActor(gate, peers, settings, transfers));
+
+    protected override void PreStart() =>
+        Timers.StartPeriodicTimer(nameof(SweepFills), new SweepFills(), FillSweep.Interval);
 
     protected override void PostStop() => _peers.Dispose();
 
@@ -294,4 +306,6 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
             );
 
     private sealed record CheckLeases;
+
+    private sealed record SweepFills;
 }

@@ -48,7 +48,7 @@ internal sealed class RestoreWork(
         try
         {
             job.Cancel.ThrowIfCancellationRequested();
-            if (job.Target is not null || job.Order?.Kind == OrderKind.Rebuild)
+            if (job.Target is not null || job.Order?.Kind is OrderKind.Rebuild or OrderKind.Fill)
                 return new RestoreEnd(job, await RepairAsync(job, null));
 
             if (job.Task == RestoreTask.Correct)
@@ -98,7 +98,7 @@ internal sealed class RestoreWork(
     private static RestoreTask TaskOf(ReplicaOrder order) =>
         order.Kind switch
         {
-            OrderKind.Copy or OrderKind.Rebuild => RestoreTask.Attach,
+            OrderKind.Copy or OrderKind.Rebuild or OrderKind.Fill => RestoreTask.Attach,
             OrderKind.Repair => RestoreTask.Heal,
             OrderKind.Convert => RestoreTask.Convert,
             OrderKind.Verify when order.Corrects != 0 => RestoreTask.Correct,
@@ -122,8 +122,14 @@ internal sealed class RestoreWork(
             case RestoreTask.Attach when job.Order?.Kind == OrderKind.Rebuild:
                 await StripeRebuild.SendAsync(gate, peers, transfers, job);
                 return RestoreOutcome.Made;
+            case RestoreTask.Attach when job.Order?.Kind == OrderKind.Fill:
+                await new Filler(gate, peers, job).RunAsync();
+                return RestoreOutcome.Made;
             case RestoreTask.Heal when fault is null:
                 return RestoreOutcome.Good;
+            case RestoreTask.Heal when !isOfService:
+                await HealAsync(job, fault);
+                return RestoreOutcome.Made;
             case RestoreTask.Attach when fault is null && !job.IsStripe:
                 await _restorer.AttachAsync(job);
                 return RestoreOutcome.Made;
@@ -133,11 +139,40 @@ internal sealed class RestoreWork(
         }
     }
 
+    /// <summary>
+    /// Repairs the copy of a file at rest. That of a changing one needs a fill, which the master starts.
+    /// </summary>
+    private async Task HealAsync(RestoreJob job, ReplicaFault? fault)
+    {
+        var capability = job.Grant.Capability;
+        if (
+            capability.Content.Size > Scheduling.FillPolicy.MaxBytesToRisk
+            && await FileQuery.AskAsync(gate, capability) is { IsChanging: true }
+        )
+            throw Changing();
+        try
+        {
+            await _restorer.MakeAsync(job, fault);
+        }
+        catch (EosException failure) when (failure.Why is Errno.NoEntry or Errno.TryAgain)
+        {
+            if (
+                await FileQuery.AskAsync(gate, capability) is { IsChanging: true, File: { } file }
+                && file.Open != capability.Open
+            )
+                throw Changing();
+            throw;
+        }
+
+        static EosException Changing() =>
+            new(Errno.Stale, "the file is being written, so the repair service takes over");
+    }
+
     /// <summary>Maps an error to an outcome. Services get all errors immediately and retry on their own.</summary>
     private RestoreOutcome OutcomeOf(RestoreJob job, Errno why) =>
         why switch
         {
-            _ when job.Order?.Lease > TimeSpan.Zero => RestoreOutcome.Failed,
+            _ when job.Order is { Kind: OrderKind.Fill } || job.Order?.Lease > TimeSpan.Zero => RestoreOutcome.Failed,
             Errno.NoEntry when job.Task == RestoreTask.Heal => RestoreOutcome.Good, // The file was removed.
             Errno.Exists when job.IsStripe => RestoreOutcome.Good, // Another job rebuilt the last missing stripe.
             Errno.Busy or Errno.TryAgain when job.Target is null && job.Tries < settings.Tries => RestoreOutcome.NotNow,

@@ -26,6 +26,19 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
         CancellationToken cancel
     )
     {
+        var result = await CheckVersionAsync(capability, whole, rate, cancel);
+        return result.Fault is CopyFault.None or CopyFault.Missing
+            ? result
+            : await new UpdatedCopyCheck(gate, capability).RunAsync(whole, new Pacer(rate, Burst), cancel) ?? result;
+    }
+
+    private async Task<CopyCheckResult> CheckVersionAsync(
+        Capability capability,
+        bool whole,
+        ulong rate,
+        CancellationToken cancel
+    )
+    {
         var lane = LaneOf(capability);
         int? stripe = null;
         IStoredBytes? stored = null;
@@ -155,19 +168,19 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
         if (HasLeftover(c))
             gate.Disk.Discard(c.File, c.Open);
         else if (gate.Disk.IsUnsettled(c.File, c.Open))
-            Settle(c.File, c.Open);
+            Settle(gate.Disk, c.File, c.Open);
     }
 
     /// <summary>Settles an open, since nothing can be stored under an unsettled one.</summary>
-    private void Settle(FileId file, OpenId open)
+    public static void Settle(IDisk disk, FileId file, OpenId open)
     {
         try
         {
-            gate.Disk.Keep(file, open);
+            disk.Keep(file, open);
         }
         catch (DiskFault fault) when (fault.Why == Errno.NoEntry)
         {
-            gate.Disk.Discard(file, open); // An update of missing data can never be merged.
+            disk.Discard(file, open); // An update of missing data can never be merged.
         }
     }
 

@@ -87,8 +87,12 @@ internal sealed class ReplicaChanges : IFileChanges
     public ValueTask DisposeAsync() => _to.Lane.CloseAsync(_update);
 
     /// <summary>Sends the changes to another location.</summary>
-    private Task<PeerReplica> SendAsync(ChainGrant to, CancellationToken cancel) =>
-        _peers.StoreAsync(to, null, SendChangesAsync, _next.Modified, cancel);
+    private async Task<PeerReplica> SendAsync(ChainGrant to, CancellationToken cancel)
+    {
+        var stored = await _peers.StoreAsync(to, null, SendChangesAsync, _next.Modified, cancel);
+        // The target of a fill can compare checksums only when it has all the data.
+        return to.Place.Fs == to.Capability.Fill?.Target ? stored with { Checksum = null } : stored;
+    }
 
     private async Task SendChangesAsync(Stream to, CancellationToken cancel)
     {

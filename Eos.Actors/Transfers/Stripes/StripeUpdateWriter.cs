@@ -14,7 +14,7 @@ internal sealed class StripeUpdateWriter : IAsyncDisposable
     private readonly UpdateBasis _basis;
     private readonly int _ownIndex;
     private readonly ReplicaRecord _next;
-    private readonly Dictionary<int, (ChainLink Link, FsId Fs)> _others = [];
+    private readonly List<(int Index, ChainLink Link, FsId Fs)> _others = [];
     private bool _isComplete;
 
     private StripeUpdateWriter(Admission to, TransferSettings settings, ReplicaRecord next)
@@ -46,12 +46,17 @@ internal sealed class StripeUpdateWriter : IAsyncDisposable
                 var link = await ChainLink.OpenToAsync(peers, place, null, next.Modified, settings);
                 try
                 {
-                    var index = await peers.FindStripeAsync(before with { Position = place.Position }, cancel);
-                    if (index == places._ownIndex || !places._others.TryAdd(index, (link, place.Place.Fs)))
+                    var isFill = place.Place.Fs == place.Capability.Fill?.Target;
+                    var index = isFill
+                        ? place.Capability.Fill!.Stripe!.Value
+                        : await peers.FindStripeAsync(before with { Position = place.Position }, cancel);
+                    // A stripe that is being moved is written to both of its locations.
+                    if (places.HolderOf(index) is { } holder && !(isFill && holder == place.Capability.Fill!.Replaces))
                         throw new EosException(
                             Errno.TryAgain,
                             $"stripe {index} is stored twice, so another stripe is missing"
                         );
+                    places._others.Add((index, link, place.Place.Fs));
                 }
                 catch
                 {
@@ -73,19 +78,19 @@ internal sealed class StripeUpdateWriter : IAsyncDisposable
     {
         await _basis.RunAsync(() => _own.Write(cells[_ownIndex].Span, at), cancel);
         _to.Gate.Meter.Wrote(cells[_ownIndex].Length);
-        foreach (var (index, (link, _)) in _others)
+        foreach (var (index, link, _) in _others)
         {
             link.Write(UpdateFrames.Header(at, cells[index].Length));
             link.Write(cells[index].Span);
         }
-        foreach (var (link, _) in _others.Values)
+        foreach (var (_, link, _) in _others)
             await link.FlushAsync(cancel);
     }
 
     /// <summary>Sets the length of all stripes.</summary>
     public ValueTask SetLengthAsync(long length, CancellationToken cancel)
     {
-        foreach (var (link, _) in _others.Values)
+        foreach (var (_, link, _) in _others)
             link.Write(UpdateFrames.LengthHeader(length));
         return _basis.RunAsync(() => _own.SetLength(length), cancel);
     }
@@ -94,14 +99,14 @@ internal sealed class StripeUpdateWriter : IAsyncDisposable
     public async Task FinishAsync(long length, (ulong Size, Checksum Checksum) file, CancellationToken cancel)
     {
         await SetLengthAsync(length, cancel);
-        var answers = _others.Values.Select(other => other.Link.FinishAsync()).ToArray();
+        var answers = _others.Select(other => other.Link.FinishAsync()).ToArray();
         var sum = Checksum.None;
         await _basis.RunAsync(() => sum = _own.Sum(), cancel);
         var record = _next with { Size = (ulong)length, Checksum = sum, OfFile = file };
         await _to.Lane.CompleteAsync(_own, record);
         try
         {
-            foreach (var (answer, (_, fs)) in answers.Zip(_others.Values))
+            foreach (var (answer, (_, _, fs)) in answers.Zip(_others))
                 if ((await answer).Size != (ulong)length)
                     throw new PeerFault(fs, Errno.InputOutput, $"filesystem {fs} stored a stripe of the wrong length");
             cancel.ThrowIfCancellationRequested();
@@ -117,9 +122,14 @@ internal sealed class StripeUpdateWriter : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _to.Lane.CloseAsync(_own);
-        foreach (var (link, _) in _others.Values)
+        foreach (var (_, link, _) in _others)
             await link.DisposeAsync();
         if (!_isComplete)
             _others.Clear();
     }
+
+    private FsId? HolderOf(int index) =>
+        index == _ownIndex
+            ? _to.Gate.Id
+            : _others.Where(other => other.Index == index).Select(other => (FsId?)other.Fs).FirstOrDefault();
 }

@@ -192,7 +192,8 @@ public sealed class FileUpdater : IAsyncDisposable
                     Modified,
                     cancel
                 )
-                : await ReplicaChanges.OpenAsync(_dependencies.Peers, _settings, to, Modified, cancel);
+                : await LoggedChanges.TryOpenAsync(to, Modified, cancel)
+                    ?? await ReplicaChanges.OpenAsync(_dependencies.Peers, _settings, to, Modified, cancel);
         _appends = new AppendDetector(to, _changes.Length);
     }
 
@@ -243,7 +244,9 @@ public sealed class FileUpdater : IAsyncDisposable
     private async Task<ReplicaRecord> FinishAsync(OpenId? next, CancellationToken cancel)
     {
         var record = await _changes!.CompleteAsync(await _appends!.CountAsync(cancel), cancel);
-        if (!IsHead)
+        if (_changes is LoggedChanges)
+            _gate.End(_transfer);
+        else if (!IsHead)
             await HoldAsync(record);
         _isFinished = true;
         await _changes.DisposeAsync();

@@ -37,6 +37,8 @@ internal sealed class UpdateGate(IFilesystemGate gate, DataServerParts dependenc
             Open = capability.Updates!.Value,
             Updates = null,
             Generation = capability.Generation - 1,
+            Fill = null,
+            Places = capability.Places.RemoveAll(place => place.Fs == capability.Fill?.Target && place.Fs != Id),
             IsWriteOnly = false,
             Pace = CapabilityPace.None,
             Grant = capability.Grant with { Expires = dependencies.Clock.Now + CapabilityGrant.UsualLife },

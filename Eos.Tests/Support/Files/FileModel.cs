@@ -139,7 +139,7 @@ internal sealed class FileModel
         if (copies == places.Length && file.Damaged is { } healed && IsSettled(_world[healed], found))
             file.Damaged = null;
         var stripes = places.Select(fs => $"{fs}:{Inspect(found, file, fs)}");
-        var least = OpenRules.MinCopiesToUpdate(layout, layout.Stripes) - (file.Damaged is null ? 0 : 1);
+        var least = Scheduling.FillPolicy.MinCopies(layout, layout.Stripes) - (file.Damaged is null ? 0 : 1);
         Assert.True(copies >= least, $"{name} has {copies} good copies: {string.Join(' ', stripes)}");
     }
 

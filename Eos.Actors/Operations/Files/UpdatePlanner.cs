@@ -1,0 +1,191 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Scheduling;
+using Eos.Views;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>The reason why an update cannot be opened now.</summary>
+/// <param name="MayPass">Whether the client is to retry without seeing the error.</param>
+internal sealed record UpdateShortage(Refusal Error, bool MayPass);
+
+/// <summary>
+/// Finds the filesystems for one update. It goes on without locations that are offline, failing or about to restart. If
+/// too few remain, another disk takes over by a <see cref="Fill"/>.
+/// </summary>
+/// <param name="online">See <see cref="UpdatePlacement.Online"/>.</param>
+/// <param name="lost">The filesystems that have just refused a connection.</param>
+internal sealed class UpdatePlanner(
+    OpenUpdate request,
+    FileEntry entry,
+    ImmutableArray<FsId> online,
+    ImmutableHashSet<FsId> lost,
+    OperationFacts facts
+)
+{
+    private static readonly ImmutableHashSet<FsId> None = [];
+
+    private readonly UpdatePlacement _placement = new(entry.File, online);
+    private readonly ImmutableArray<FsId> _drained = ViewRules.Drained(facts.View());
+
+    private Content Content => entry.File.Content;
+
+    private bool HasFills => facts.Format >= Levels.LiveFilesFormat;
+
+    private ImmutableArray<FsId> OnlineLocations => online.RemoveAll(fs => !Content.Locations.Contains(fs));
+
+    /// <summary>The filesystems that the file's redundancy depends on, and that are not online.</summary>
+    private IEnumerable<FsId> Missing =>
+        (FillPolicy.NeedsFills(Content) ? Content.Locations.Add(Content.ActiveFill!.Target) : Content.Locations).Except(
+            online
+        );
+
+    /// <summary>Returns the locations for reading the file through a handle.</summary>
+    public (UpdateTargets? Targets, UpdateShortage? Shortage) PlanRead() =>
+        OnlineLocations.Length >= Content.Layout.Needed
+            ? (new(OnlineLocations), null)
+            : (
+                null,
+                Shortage(
+                    Content.Layout.Needed,
+                    MayReturnSoon(facts.Settings.LossPatience) || IsRestarting || HasReturned([])
+                )
+            );
+
+    /// <param name="real">The path of the file, with symbolic links resolved.</param>
+    /// <param name="readOnly">The locations that are mounted read-only.</param>
+    public async Task<(UpdateTargets? Targets, UpdateShortage? Shortage)> PlanAsync(
+        EosPath real,
+        ImmutableArray<FsId> readOnly,
+        IOperationContext context
+    )
+    {
+        var min = FillPolicy.MinCopies(Content);
+        // The time in which a node's loss is noticed counts toward the writer's stall too.
+        if (Missing.Except(_drained).Any() && MayReturnSoon(facts.Settings.LossPatience / (HasFills ? 2 : 1)))
+            return (null, Shortage(min, mayPass: true));
+
+        var avoided = request.Avoided.ToImmutableHashSet();
+        var unwanted = avoided.Union(
+            online.Where(fs => _drained.Contains(fs) || UpdateHealth.IsUnfit(facts.View(), fs))
+        );
+        if ((Choose(unwanted) ?? ChooseInPlace(unwanted)) is { } targets)
+            return (targets, null);
+
+        var copying = HasFills ? null : await OrderCopyAsync(real, unwanted, readOnly, context);
+        if (copying is Arranged { Work.IsEmpty: false })
+            return AwaitCopy(min);
+        if (Choose(avoided) is { } lastResort)
+            return (lastResort, null);
+        if (_placement.Existing(None) is not null)
+            return (
+                null,
+                new(
+                    new(Errno.InputOutput, $"filesystem {request.Avoided[0]} has failed; {OpenUpdate.NoTakeover}"),
+                    MayPass: false
+                )
+            );
+
+        var mayPass = copying switch
+        {
+            Arranged => Content.Layout.Stripes >= min, // An earlier attempt's copy has completed the locations.
+            _ => copying is Unknown
+                || (OnlineLocations.Length >= Content.Layout.Needed && JustLost(facts.Settings.LossPatience).Any()),
+        };
+        var shortage = Shortage(
+            min,
+            mayPass || MayReturnSoon(facts.Settings.LossPatience) || IsRestarting || HasReturned(readOnly)
+        );
+        return (
+            null,
+            OnlineLocations.Length < Content.Layout.Needed ? shortage : WithText(shortage, OpenUpdate.NoTakeover)
+        );
+    }
+
+    /// <summary>Checks whether a missing filesystem was lost so recently that it may be back in a moment.</summary>
+    private bool MayReturnSoon(TimeSpan within) => facts.IsLearning || JustLost(within).Any(Missing.Contains);
+
+    private bool IsRestarting =>
+        Missing.Any(fs => _drained.Contains(fs) && facts.Places.PresenceOf(fs) == Presence.Away);
+
+    /// <summary>Checks whether a filesystem that the open missed is now online, so that a retry will find it.</summary>
+    private bool HasReturned(ImmutableArray<FsId> readOnly) =>
+        Missing.Except(readOnly).Except(lost).Any(fs => facts.Places.PresenceOf(fs) == Presence.Online);
+
+    private IEnumerable<FsId> JustLost(TimeSpan within) =>
+        lost.Union(ViewRules.JustLost(facts.View(), facts.Now, within));
+
+    private UpdateTargets? Choose(ImmutableHashSet<FsId> excluded)
+    {
+        if (_placement.Existing(excluded) is { } existing)
+            return existing;
+        if (!HasFills)
+            return null;
+
+        var unable = facts.Candidates.Where(one =>
+            _drained.Contains(one.Fs) || UpdateHealth.IsUnfit(facts.View(), one.Fs)
+        );
+        var notAsTarget = unable.Select(one => one.Fs).Union(lost).ToHashSet();
+        var candidates = facts.Candidates.Select(one =>
+            notAsTarget.Contains(one.Fs) ? one with { Writable = false } : one
+        );
+        return _placement.WithNewFill(excluded, candidates, entry.Unlinked, facts.Turn);
+    }
+
+    /// <summary>
+    /// Lets a working disk replace its own copy, which has failed the update by being missing or damaged.
+    /// </summary>
+    private UpdateTargets? ChooseInPlace(ImmutableHashSet<FsId> excluded) =>
+        request
+            .Avoided.Where(fs =>
+                HasFills
+                && OnlineLocations.Contains(fs)
+                && facts.Places.IsWritable(fs)
+                && !UpdateHealth.IsUnfit(facts.View(), fs)
+            )
+            .Select(fs => _placement.WithFillInPlace(excluded, fs))
+            .FirstOrDefault();
+
+    private async Task<IFinal?> OrderCopyAsync(
+        EosPath real,
+        ImmutableHashSet<FsId> unwanted,
+        ImmutableArray<FsId> readOnly,
+        IOperationContext context
+    )
+    {
+        // A large file, or the handle of one, uses a drained node for as long as that runs.
+        var mayWait = request.Opening == Opening.Transfer && Content.Size <= CopyBeforeUpdate.MaxSize;
+        var leaving = mayWait ? unwanted : unwanted.Except(_drained);
+        return _placement.Existing(leaving) is null && OnlineLocations.Except(leaving).Count() >= Content.Layout.Needed
+            ? await CopyBeforeUpdate.OrderAsync(request.Head, real, lost, [.. leaving.Union(readOnly)], facts, context)
+            : null;
+    }
+
+    private (UpdateTargets? Targets, UpdateShortage? Shortage) AwaitCopy(int min)
+    {
+        if (request.Opening != Opening.Transfer)
+            return (new(OnlineLocations), null); // The handle's first commit waits for the new copies.
+
+        var shortage = WithText(
+            Shortage(min, Content.Size <= CopyBeforeUpdate.MaxSize || IsRestarting),
+            "replacements are being created"
+        );
+        return (null, shortage with { Error = shortage.Error with { Why = Errno.Busy } });
+    }
+
+    private UpdateShortage Shortage(int min, bool mayPass)
+    {
+        var parts = Content.Layout.IsCoded ? "stripes" : "replicas";
+        var text = $"{OnlineLocations.Length} of its {Content.Locations.Length} {parts} are online; it needs {min}";
+        return new(new(Errno.TryAgain, text), mayPass);
+    }
+
+    private static UpdateShortage WithText(UpdateShortage shortage, string more) =>
+        shortage with
+        {
+            Error = shortage.Error with { Text = $"{shortage.Error.Text}; {more}" },
+        };
+}
