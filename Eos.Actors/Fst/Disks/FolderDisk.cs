@@ -13,7 +13,8 @@ public sealed class FolderDisk : IDisk
     {
         Root = Path.TrimEndingDirectorySeparator(Path.GetFullPath(root));
         Paths = new FolderPaths(Root);
-        Segments = new SegmentVolume(LocalVolume.Instance, Root);
+        FreeSpace = new FreeSpace(this);
+        Segments = new SegmentVolume(LocalVolume.Instance, Root, FreeSpace);
         Offers = new DraftOffers(this);
         Reader = new FolderReader(this, Paths);
         Writer = new FolderWriter(this, Paths);
@@ -22,7 +23,6 @@ public sealed class FolderDisk : IDisk
         Fills = new FolderFills(this);
         Listing = new FolderListing(this, Paths);
         CleanStop = new CleanStop(this);
-        FreeSpace = new FreeSpace(this);
         Census = new ReplicaCensus(this);
         _label = new FolderLabel(this, Root);
         _interrupted = new InterruptedUploads(this, Paths);
@@ -45,7 +45,7 @@ public sealed class FolderDisk : IDisk
     internal IVolume Volume
     {
         get => Segments;
-        init => Segments = new SegmentVolume(value, Root);
+        init => Segments = new SegmentVolume(value, Root, FreeSpace);
     }
 
     internal SegmentVolume Segments { get; private init; }

@@ -10,6 +10,7 @@ namespace Eos.Fst;
 internal sealed class FolderUpdate : BlockUpdate, IUpdate
 {
     private readonly OpenId _basisOpen;
+    private readonly long _basisLength;
     private IVolumeFile _handle;
     private long _reservedBytes;
     private bool _isComplete;
@@ -19,6 +20,7 @@ internal sealed class FolderUpdate : BlockUpdate, IUpdate
         : base(disk, basis, record)
     {
         _basisOpen = basis.Record.Open; // Loads the table while its damage can still be repaired.
+        _basisLength = basis.Length;
         try
         {
             _handle = disk.Volume.Open(path, FileMode.CreateNew, FileAccess.ReadWrite);
@@ -113,6 +115,7 @@ internal sealed class FolderUpdate : BlockUpdate, IUpdate
         _sums ??= ComputeSums();
         Guarded(() =>
         {
+            ReserveSharedBlocks();
             _handle.SetLength(Length);
             _handle.Sync();
             Disk.Writer.WriteRecord(
@@ -163,6 +166,25 @@ internal sealed class FolderUpdate : BlockUpdate, IUpdate
         var missing = Disk.Updates.ReserveSpace(Record, _reservedBytes, BlockSize);
         _reservedBytes += BlockSize;
         return missing;
+    }
+
+    /// <summary>Reserves the space for the changed blocks that the merge can't overwrite in place.</summary>
+    private void ReserveSharedBlocks()
+    {
+        using var alone = Disk.Writer.LockOf(Record.File).EnterScope();
+        string[] paths = [Disk.PathOf(Record.File), Disk.Paths.PartPath(Record.File, _basisOpen)];
+        if (Array.Find(paths, Disk.Volume.Exists) is not { } path) // The basis may not have its final name yet.
+            return;
+
+        using var data = Disk.Volume.Open(path, FileMode.Open, FileAccess.ReadWrite);
+        var written = Changes.Select(block => (block.Start, (long)block.Length));
+        var movesEnd = BasisEnd != _basisLength || Length != _basisLength;
+        var copied = PrepareMerge(data, written, movesEnd, _reservedBytes);
+        if (copied > 0)
+            Disk.FreeSpace.Reserve(
+                () => Disk.Updates.ReserveSpace(Record, _reservedBytes, copied),
+                () => Disk.Updates.ReleaseSpace(Record)
+            );
     }
 
     private void CopyFromBasis(long block)

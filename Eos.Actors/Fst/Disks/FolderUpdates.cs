@@ -9,7 +9,7 @@ namespace Eos.Fst;
 /// A complete update has its changed blocks in <c>&lt;fid&gt;.&lt;client&gt;-&lt;n&gt;.part</c> and lists them in its
 /// record. Finalizing it copies the blocks into the replica, replaces the replica's record, and removes both temporary
 /// files. After a crash at any point, this can be repeated, and the new data is readable meanwhile. Until then,
-/// <c>&lt;fid&gt;.&lt;client&gt;-&lt;n&gt;.room</c> reserves the space by which the replica will grow.
+/// <c>&lt;fid&gt;.&lt;client&gt;-&lt;n&gt;.room</c> reserves the space for new blocks and for those copied on write.
 /// </remarks>
 internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
 {
@@ -62,8 +62,14 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
         };
     }
 
-    public bool Has(FileId file) =>
-        disk.Journals.IsClaimed(file) || (!_updates.IsEmpty && _updates.Any(update => update.Key.File == file));
+    public bool Has(FileId file) => disk.Journals.IsClaimed(file) || HasPartFile(file);
+
+    /// <summary>
+    /// Checks for an update, also of an earlier run, that may have reserved the space for its merge. Cloning or linking
+    /// the data would make the merge need more. Needs the file's lock.
+    /// </summary>
+    public bool AwaitsMerge(FileId file) =>
+        HasPartFile(file) || disk.Journals.HasPending(file) || disk.CleanStop.LeftoversOf([file]).Any();
 
     /// <summary>Checks whether a file's data is being changed, so that a checksum mismatch is no damage.</summary>
     public bool IsMerging(FileId file) => _merging.ContainsKey(file);
@@ -87,7 +93,7 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
     /// <summary>Reserves more space for copying an update into the replica.</summary>
     /// <param name="held">The number of bytes already reserved.</param>
     /// <returns>The number of bytes that the file system cannot preallocate, and that must be free instead.</returns>
-    public ulong ReserveSpace(ReplicaRecord update, long held, int more)
+    public ulong ReserveSpace(ReplicaRecord update, long held, long more)
     {
         using var room = disk.Volume.Open(
             paths.ReservationPath(update.File, update.Open),
@@ -95,6 +101,17 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
             FileAccess.Write
         );
         return room.Reserve(held, more) ? 0 : (ulong)(held + more);
+    }
+
+    public void ReleaseSpace(ReplicaRecord update)
+    {
+        var path = paths.ReservationPath(update.File, update.Open);
+        if (!disk.Volume.Exists(path))
+            return;
+
+        using (var room = disk.Volume.Open(path, FileMode.Open, FileAccess.Write))
+            room.SetLength(0); // XFS frees the blocks of a removed file only in the background.
+        disk.Volume.Remove(path);
     }
 
     public void Keep(ReplicaRecord record)
@@ -123,14 +140,18 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
         }
     }
 
-    /// <summary>Transfers the reserved space to the replica before an upload can take it.</summary>
+    private bool HasPartFile(FileId file) => !_updates.IsEmpty && _updates.Any(update => update.Key.File == file);
+
+    /// <summary>Truncates the replica, and transfers the reserved space to it before an upload can take it.</summary>
     private void TransferReservation(ReplicaRecord record, IVolumeFile to)
     {
         var runs = record.Update!.Runs;
         var size = record.Blocks!.BlockSize;
         lock (disk.FreeSpace.Lock)
         {
-            disk.Volume.Remove(paths.ReservationPath(record.File, record.Open));
+            ReleaseSpace(record);
+            if (to.Length > record.Update.BasisEnd)
+                to.SetLength(record.Update.BasisEnd);
             for (var run = 0; run < runs.Length; run += 2)
             {
                 var start = (long)runs[run] * size;
@@ -150,12 +171,13 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
         var buffer = ArrayPool<byte>.Shared.Rent(size);
         try
         {
-            if (to.Length > update.BasisEnd)
-                to.SetLength(update.BasisEnd);
-            TransferReservation(record, to);
-            foreach (var block in update.Written) // Unwritten ranges stay sparse.
-                if (Copy(from, to, block * size, buffer.AsSpan(0, size)) == BlockTable.UsualBlockSize)
-                    pages.Add(block, buffer);
+            using (disk.FreeSpace.Hold(update.Written.Sum(block => to.PrepareOverwrite(block * size, size))))
+            {
+                TransferReservation(record, to);
+                foreach (var block in update.Written) // Unwritten ranges stay sparse.
+                    if (Copy(from, to, block * size, buffer.AsSpan(0, size)) == BlockTable.UsualBlockSize)
+                        pages.Add(block, buffer);
+            }
             to.SetLength((long)record.Size);
             to.Sync();
         }

@@ -90,12 +90,12 @@ internal sealed class FolderUpload : IResumableUpload
     void IResumableUpload.Share(IStoredBytes next) =>
         Guarded(() =>
         {
-            if (next is StoredFile { SingleFile: { } bytes } && _handle.TryClone(bytes, _written))
-            {
-                _reserved = Math.Max(_reserved, _shared = _written + next.Length);
-                if (_handle.Length > _shared)
-                    _handle.SetLength(_reserved = _shared); // The source had a later append.
-            }
+            if (!TryClone(next))
+                return;
+
+            _reserved = Math.Max(_reserved, _shared = _written + next.Length);
+            if (_handle.Length > _shared)
+                _handle.SetLength(_reserved = _shared); // The source had a later append.
         });
 
     long IResumableUpload.Link(IStoredBytes part)
@@ -174,6 +174,15 @@ internal sealed class FolderUpload : IResumableUpload
             _keepOnDispose = true;
         });
 
+    private bool TryClone(IStoredBytes source)
+    {
+        if (source is not StoredFile { SingleFile: { } bytes, Head.File: var file })
+            return false;
+
+        lock (_disk.Writer.LockOf(file))
+            return !_disk.Updates.AwaitsMerge(file) && _handle.TryClone(bytes, _written);
+    }
+
     /// <summary>Links a part's file, unless it is packed or has ever been updated.</summary>
     private bool TryLink(IStoredBytes part)
     {
@@ -183,7 +192,7 @@ internal sealed class FolderUpload : IResumableUpload
         lock (_disk.Writer.LockOf(head.File)) // The part may not have its final name yet.
         {
             var source = IsKept() ? _disk.PathOf(head.File) : _disk.Paths.PartPath(head.File, head.Open);
-            if (_disk.Volume.Stat(source)?.Length != part.Length)
+            if (_disk.Volume.Stat(source)?.Length != part.Length || _disk.Updates.AwaitsMerge(head.File))
                 return false;
             if (!_disk.Segments.TryAttach(_path, source, _written, ref _handle))
                 return false;

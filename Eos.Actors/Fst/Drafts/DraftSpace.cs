@@ -24,7 +24,10 @@ internal sealed class DraftSpace(IDraftStore store, IDraftFile file, DraftData d
         var missing = end() + bytes - from;
         if (missing <= 0)
             return true;
-        var room = (long)Math.Min(store.FreeBytes, long.MaxValue);
+        var free = store.FreeBytes;
+        if (free < (ulong)missing && store.TryRefreshFreeBytes())
+            free = store.FreeBytes;
+        var room = (long)Math.Min(free, long.MaxValue);
         if (room < missing)
             return false;
         var wanted = missing + Math.Min(Math.Min(from + missing, MaxAhead), (room - missing) / 4);

@@ -17,12 +17,14 @@ internal sealed class FolderDraftStore(IDisk disk) : IDraftStore
     {
         get
         {
-            var free = Guarded(() => _volume.GetFreeSpace(disk.Root).Free);
+            var free = Guarded(() => FreeSpace.Measure(_volume, disk.Root));
             return free - Math.Min(free, disk.Headroom);
         }
     }
 
     public DraftOffers? Offers => disk.Offers;
+
+    public bool TryRefreshFreeBytes() => Guarded(() => _volume.TryRefreshFreeSpace(disk.Root));
 
     public string PathOf(string name) => Path.Combine(_folder, name);
 

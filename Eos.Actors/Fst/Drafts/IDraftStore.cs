@@ -11,6 +11,9 @@ internal interface IDraftStore
     /// <summary>The free bytes, excluding the headroom.</summary>
     ulong FreeBytes { get; }
 
+    /// <inheritdoc cref="IVolume.TryRefreshFreeSpace"/>
+    bool TryRefreshFreeBytes();
+
     /// <summary>Null if replicas cannot take over the data of drafts.</summary>
     DraftOffers? Offers { get; }
 

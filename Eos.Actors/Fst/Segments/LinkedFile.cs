@@ -4,10 +4,12 @@ namespace Eos.Fst;
 
 /// <summary>
 /// A file that is open for writing and may have other hard links, whose contents must not change. Writes of the bytes
-/// that it already has are skipped. The first real change replaces it with a private copy.
+/// that it already has are skipped. The first real change replaces it with a private copy, or fails with ENOSPC
+/// if that would use the headroom.
 /// </summary>
 /// <param name="names">The lock under which the path is valid. The caller of the constructor holds it.</param>
-internal sealed class LinkedFile(IVolume real, TempFolder temp, Lock names, Func<string> path) : IVolumeFile
+internal sealed class LinkedFile(IVolume real, TempFolder temp, FreeSpace space, Lock names, Func<string> path)
+    : IVolumeFile
 {
     private const int BufferSize = BlockTable.UsualBlockSize;
 
@@ -39,6 +41,12 @@ internal sealed class LinkedFile(IVolume real, TempFolder temp, Lock names, Func
 
     public bool Reserve(long at, long length) => _file.Reserve(at, length);
 
+    public long PrepareOverwrite(long at, long length)
+    {
+        Unshare(long.MaxValue);
+        return _file.PrepareOverwrite(at, length);
+    }
+
     public void Free(long at, long length)
     {
         if (!_isShared)
@@ -62,10 +70,10 @@ internal sealed class LinkedFile(IVolume real, TempFolder temp, Lock names, Func
         if (!_isShared)
             return;
 
+        if (IsLinked())
+            ReplaceWithCopy(Math.Min(length, Length));
         lock (names)
         {
-            if (real.Stat(path())?.Links > 1)
-                ReplaceWithCopy(length);
             var own = real.Open(path(), FileMode.Open, FileAccess.ReadWrite); // Another handle may have made the copy.
             _file.Dispose();
             _file = own;
@@ -74,13 +82,29 @@ internal sealed class LinkedFile(IVolume real, TempFolder temp, Lock names, Func
         }
     }
 
+    private bool IsLinked()
+    {
+        lock (names)
+            return real.Stat(path())?.Links > 1;
+    }
+
     private void ReplaceWithCopy(long length)
     {
         using var name = temp.Reserve();
         using var copy = real.Open(name.Path, FileMode.CreateNew, FileAccess.Write);
+        if (length > 0)
+            space.Extend(copy, 0, length); // Under the lock of the names, this could deadlock with a reservation.
+
+        using var alone = names.EnterScope();
+        if (!IsLinked())
+        {
+            name.Remove();
+            return;
+        }
+
         using var buffer = MemoryPool<byte>.Shared.Rent(BufferSize);
         for (var at = 0L; at < length && _file.Read(buffer.Memory.Span, at) is > 0 and var read; at += read)
-            copy.Write(buffer.Memory.Span[..read], at);
+            copy.Write(buffer.Memory.Span[..(int)Math.Min(read, length - at)], at);
         copy.Sync();
         real.Move(name.Path, path());
     }

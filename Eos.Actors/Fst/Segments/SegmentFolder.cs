@@ -12,6 +12,7 @@ namespace Eos.Fst;
 internal sealed class SegmentFolder(
     IVolume real,
     TempFolder temp,
+    FreeSpace space,
     Lock names,
     string path,
     Action<SegmentFolder> closed
@@ -55,7 +56,7 @@ internal sealed class SegmentFolder(
         lock (names)
             return access == FileAccess.Read
                 ? real.Open(PathOf(Path, start), FileMode.Open, access, options: FileOptions.SequentialScan)
-                : new LinkedFile(real, temp, names, () => PathOf(Path, start));
+                : new LinkedFile(real, temp, space, names, () => PathOf(Path, start));
     }
 
     /// <summary>Adds a link to the source, or an empty segment if it is null. The caller holds the lock.</summary>

@@ -8,7 +8,7 @@ namespace Eos.Fst;
 /// Lets a replica take over the data of other files without copying it, on file systems that cannot share extents. Its
 /// data is then a hard link, or a folder of them, which this volume presents as one ordinary file. Thread-safe.
 /// </summary>
-internal sealed class SegmentVolume(IVolume real, string root) : IVolume
+internal sealed class SegmentVolume(IVolume real, string root, FreeSpace space) : IVolume
 {
     /// <summary>The max number of segments of a file. Opening the file lists them all.</summary>
     private const int MaxSegments = 10_000;
@@ -32,7 +32,9 @@ internal sealed class SegmentVolume(IVolume real, string root) : IVolume
             return real.Stat(path) switch
             {
                 { IsFolder: true } => new SegmentedFile(OpenFolder(path), access),
-                { Links: > 1 } when access != FileAccess.Read => new LinkedFile(real, Temp, LockOf(path), () => path),
+                { Links: > 1 } when access != FileAccess.Read => new LinkedFile(real, Temp, space, LockOf(path), () =>
+                    path
+                ),
                 _ => real.Open(path, mode, access, isExclusive, options),
             };
     }
@@ -147,6 +149,8 @@ internal sealed class SegmentVolume(IVolume real, string root) : IVolume
 
     public (ulong Free, ulong Device) GetFreeSpace(string root) => real.GetFreeSpace(root);
 
+    public bool TryRefreshFreeSpace(string root) => real.TryRefreshFreeSpace(root);
+
     /// <summary>Turns an ordinary file into its own first segment, atomically.</summary>
     private bool TryMakeFolder(string path)
     {
@@ -169,7 +173,7 @@ internal sealed class SegmentVolume(IVolume real, string root) : IVolume
     private SegmentFolder OpenFolder(string path)
     {
         if (!_open.TryGetValue(path, out var folder))
-            return _open[path] = new SegmentFolder(real, Temp, LockOf(path), path, OnClosed);
+            return _open[path] = new SegmentFolder(real, Temp, space, LockOf(path), path, OnClosed);
         folder.Use();
         return folder;
     }

@@ -58,6 +58,12 @@ internal sealed class SegmentedFile(SegmentFolder folder, FileAccess access) : I
         return PiecesOf(at, length).All(piece => piece.Segment.Reserve(piece.Offset, piece.Length));
     }
 
+    public long PrepareOverwrite(long at, long length)
+    {
+        using var alone = _lock.EnterScope();
+        return PiecesOf(at, length).Sum(piece => piece.Segment.PrepareOverwrite(piece.Offset, piece.Length));
+    }
+
     public void Free(long at, long length)
     {
         using var alone = _lock.EnterScope();

@@ -8,6 +8,9 @@ internal abstract class BlockUpdate : IUpdate
 {
     protected static readonly uint CrcOfHole = Castagnoli.Compute(new byte[BlockTable.UsualBlockSize]);
 
+    /// <summary>The bytes for the record and partial pages, which a merge may copy on write too.</summary>
+    private const int MergeOverhead = 128 << 10;
+
     private IStoredBytes _basis;
     private BlockTable? _blocks;
     private DiskFault? _failure;
@@ -64,6 +67,29 @@ internal abstract class BlockUpdate : IUpdate
             Changed.RemoveWhere(block => block * BlockSize >= length);
         BasisEnd = Math.Min(BasisEnd, length);
         Length = length;
+    }
+
+    /// <summary>
+    /// Replaces the hard links that the merge would change, and returns the space that it needs for blocks that are
+    /// copied on write. Needs the file's lock, under which clones and links are made.
+    /// </summary>
+    /// <param name="written">The ranges that the merge writes.</param>
+    /// <param name="movesEnd">Whether the merge truncates or extends the data at <see cref="BasisEnd"/>.</param>
+    /// <param name="reserved">The bytes that are already reserved for the changed blocks.</param>
+    protected long PrepareMerge(
+        IVolumeFile data,
+        IEnumerable<(long Start, long Length)> written,
+        bool movesEnd,
+        long reserved = 0
+    )
+    {
+        var copied = written.Sum(range => data.PrepareOverwrite(range.Start, range.Length));
+        if (movesEnd && BasisEnd > 0)
+            copied += data.PrepareOverwrite(BasisEnd - 1, 1);
+
+        // Ranges that are close together count the same shared extent more than once.
+        copied = Math.Min(copied, ((long)Changed.Count * BlockSize) - reserved);
+        return copied > 0 ? copied + MergeOverhead : 0;
     }
 
     /// <summary>Enforces the hole limit. Holes of earlier updates count too, or small steps could bypass it.</summary>

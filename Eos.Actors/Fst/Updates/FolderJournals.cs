@@ -62,6 +62,12 @@ internal sealed class FolderJournals(FolderDisk disk, FolderPaths paths)
         return record?.Journal?.ReadPending()?.Record.Open == open;
     }
 
+    public bool HasPending(FileId file)
+    {
+        using var record = OpenToRead(file);
+        return record?.Journal?.ReadPending() is not null;
+    }
+
     /// <summary>Checks whether a sweep would find something to finalize or remove.</summary>
     public bool HasLeftovers(FileId file)
     {
@@ -219,6 +225,19 @@ internal sealed class FolderJournals(FolderDisk disk, FolderPaths paths)
 
     private void CopyPatches(RecordJournal journal, JournalEntry entry, IVolumeFile data)
     {
+        var reserved = journal.CountReserved(entry);
+        using (disk.FreeSpace.Hold(reserved))
+        {
+            if (reserved > 0)
+                journal.File.SetLength(journal.File.Length - reserved);
+            WritePatches(journal, entry, data);
+        }
+        if (entry.CutAt is not null || !entry.Patches.IsEmpty)
+            data.SyncData();
+    }
+
+    private void WritePatches(RecordJournal journal, JournalEntry entry, IVolumeFile data)
+    {
         if (entry.CutAt is { } cut)
         {
             // Truncation frees the reserved space, which no upload may take.
@@ -230,8 +249,6 @@ internal sealed class FolderJournals(FolderDisk disk, FolderPaths paths)
         }
         foreach (var patch in entry.Patches)
             journal.File.CopyTo(journal.PatchesStart + patch.Position, patch.Length, data, patch.Start);
-        if (entry.CutAt is not null || !entry.Patches.IsEmpty)
-            data.SyncData();
     }
 
     private void Shrink(FileId file, RecordJournal journal)

@@ -119,7 +119,6 @@ internal sealed class JournaledUpdate : BlockUpdate
         var changed = Sums().Changed;
         Guarded(() =>
         {
-            ReserveSparseBlocks();
             SyncTail();
             using var alone = _claim.Enter();
             var overlay = _claim.Journal.Kept?.Overlay ?? BlockOverlay.None;
@@ -132,6 +131,7 @@ internal sealed class JournaledUpdate : BlockUpdate
                 IsCut ? BasisEnd : null,
                 [.. _patches.All]
             );
+            ReserveForMerge(entry);
             Disk.Journals.Change(Record.File, () => _claim.Journal.Prepare(entry, _patches.Bytes));
             Disk.CheckLabel();
             _isComplete = true;
@@ -258,10 +258,17 @@ internal sealed class JournaledUpdate : BlockUpdate
             Disk.Journals.Change(Record.File, _claim.Data.SyncData);
     }
 
-    /// <summary>Allocates changed blocks that may be sparse, so that no merge of a patch needs free space.</summary>
+    /// <summary>Reserves the space that the merge needs. Keep the lock until the entry is pending.</summary>
+    private void ReserveForMerge(JournalEntry entry)
+    {
+        var copied = PrepareMerge(_claim.Data, entry.Patches.Select(patch => (patch.Start, patch.Length)), IsCut);
+        if (copied > 0)
+            Disk.FreeSpace.Extend(_claim.Journal.File, _claim.Journal.EndWith(entry, _patches.Bytes), copied);
+        ReserveSparseBlocks();
+    }
+
     private void ReserveSparseBlocks()
     {
-        using var alone = _claim.Enter();
         if (IsCut && Length > (long)_before.Size)
             _claim.Journal.RequestTrim(); // If the update is dropped, no tail shows that it has reserved space.
         var sparse = Changed.Where(block =>

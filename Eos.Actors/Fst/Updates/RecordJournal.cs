@@ -6,6 +6,7 @@ namespace Eos.Fst;
 /// <remarks>
 /// It starts at the first page after the record, and has a page for the root, two slots that take turns holding the
 /// kept and the pending entry, and the data of the patches. An entry that is too large for a slot follows the patches.
+/// Last comes the space that is reserved for merging the pending entry into blocks that are copied on write.
 /// </remarks>
 /// <param name="file">The record file, which the caller owns.</param>
 internal sealed class RecordJournal(IVolumeFile file, long recordLength)
@@ -78,7 +79,20 @@ internal sealed class RecordJournal(IVolumeFile file, long recordLength)
         Store(Root with { Pending = new JournalPointer(offset, bytes.Length, Castagnoli.Compute(bytes)) });
     }
 
-    /// <summary>Durably makes the pending entry the kept one. This needs no free space.</summary>
+    /// <summary>Returns the offset of the first page that is unused after <see cref="Prepare"/>.</summary>
+    public long EndWith(JournalEntry entry, long patchBytes) =>
+        StartAfter(Math.Max(file.Length, PatchesStart + patchBytes + JournalEntry.Codec.Encode(entry).Length));
+
+    /// <summary>Returns the number of bytes at the end of the file that are reserved for the pending entry.</summary>
+    public long CountReserved(JournalEntry pending)
+    {
+        var patchBytes = pending.Patches.Select(patch => patch.Position + patch.Length).DefaultIfEmpty().Max();
+        var end = StartAfter(Math.Max(PatchesStart + patchBytes, Start + Root.Pending.Offset + Root.Pending.Length));
+        var unused = file.Length - end;
+        return unused > RetainedPatchBytes ? unused : 0;
+    }
+
+    /// <summary>Durably makes the pending entry the kept one. This overwrites only the root.</summary>
     public void KeepPending() => Store(new JournalRoot(Root.Pending, default));
 
     public void DropPending() => Store(Root with { Pending = default });

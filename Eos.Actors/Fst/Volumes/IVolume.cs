@@ -81,6 +81,9 @@ internal interface IVolume
 
     /// <summary>Returns the free bytes and a device id. Cheaper than <see cref="Measure"/>.</summary>
     (ulong Free, ulong Device) GetFreeSpace(string root);
+
+    /// <summary>Makes recently released space count as free, which is slow. Returns false if it does anyway.</summary>
+    bool TryRefreshFreeSpace(string root) => false;
 }
 
 /// <param name="Links">The number of hard links of a file.</param>
@@ -121,6 +124,13 @@ internal interface IVolumeFile : IByteSource
 
     /// <summary>Reserves space without changing the length. Returns false if that is not supported.</summary>
     bool Reserve(long at, long length);
+
+    /// <summary>Replaces a hard link that has the range with a private copy, or throws ENOSPC.</summary>
+    /// <returns>
+    /// The free bytes that an overwrite of the range still needs, because its blocks are copied on write.
+    /// <see cref="Reserve"/> does not cover those.
+    /// </returns>
+    long PrepareOverwrite(long at, long length);
 
     /// <summary>Releases the space of an unused byte range, if the file system supports that.</summary>
     void Free(long at, long length);

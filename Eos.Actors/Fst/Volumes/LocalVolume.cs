@@ -118,8 +118,11 @@ internal sealed class LocalVolume : IVolume
         if (!OperatingSystem.IsLinux())
             return ((ulong)new DriveInfo(root).AvailableFreeSpace, 0);
         var counts = Posix.StatFilesystem(root);
-        return (counts.Unit * counts.Available, counts.Id);
+        var free = counts.Unit * counts.Available;
+        return (free - Math.Min(free, BtrfsSpace.CountUnreported(root, counts.Id)), counts.Id);
     }
+
+    public bool TryRefreshFreeSpace(string root) => OperatingSystem.IsLinux() && BtrfsSpace.TryCommit(root);
 
     private sealed class LocalFile(SafeFileHandle handle, string path) : IVolumeFile
     {
@@ -184,6 +187,9 @@ internal sealed class LocalVolume : IVolume
         }
 
         public bool Reserve(long at, long length) => OperatingSystem.IsLinux() && Posix.Reserve(handle, at, length);
+
+        public long PrepareOverwrite(long at, long length) =>
+            OperatingSystem.IsLinux() ? SharedExtents.MeasureOverwrite(handle, at, length) : 0;
 
         public void Free(long at, long length)
         {

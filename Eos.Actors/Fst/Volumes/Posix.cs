@@ -94,7 +94,8 @@ internal static partial class Posix
         }
     }
 
-    private static DiskFault Fault(string path)
+    /// <summary>Returns the error of the last call.</summary>
+    public static DiskFault Fault(string path)
     {
         var error = (Errno)Marshal.GetLastPInvokeError();
         return new DiskFault(error, $"{path}: {error.Text()}") { HResult = (int)error };

@@ -19,6 +19,8 @@ internal abstract class ForwardingFile(IVolumeFile real) : IVolumeFile
 
     public bool Reserve(long at, long length) => real.Reserve(at, length);
 
+    public long PrepareOverwrite(long at, long length) => real.PrepareOverwrite(at, length);
+
     public void Free(long at, long length) => real.Free(at, length);
 
     public void StartWriteBack(long at, long length) => real.StartWriteBack(at, length);

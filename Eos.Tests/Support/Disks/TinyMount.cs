@@ -18,6 +18,23 @@ public sealed class FullDiskFactAttribute : FactAttribute
         }
     }
 
+    public bool NeedsBtrfs
+    {
+        get;
+        set
+        {
+            field = value;
+            if (!value || TinyMount.CanMountBtrfs)
+                return;
+
+            // The trial mount has loaded the kernel's module, if there is one and the image could be made.
+            var lacksKernel = TinyMount.Run("sh", "-c", "command -v mkfs.btrfs >&2 && ! test -d /sys/fs/btrfs") == "";
+            Skip ??= lacksKernel
+                ? $"{SuiteDiscoverer.Unsupported}this kernel has no Btrfs"
+                : "needs loop devices and the Debian package btrfs-progs";
+        }
+    }
+
     public bool NeedsXRootD
     {
         get;
@@ -34,6 +51,7 @@ public sealed class TinyMount : IDisposable
 {
     private static readonly Lazy<bool> TmpfsProbe = new(() => CanCreate(() => new TinyMount(1)));
     private static readonly Lazy<bool> XfsProbe = new(() => CanCreate(Xfs));
+    private static readonly Lazy<bool> BtrfsProbe = new(() => CanCreate(Btrfs));
 
     private readonly TemporaryFolder _folder = new();
     private readonly TemporaryFolder? _image;
@@ -64,6 +82,8 @@ public sealed class TinyMount : IDisposable
 
     public static bool CanMountXfs => XfsProbe.Value;
 
+    public static bool CanMountBtrfs => BtrfsProbe.Value;
+
     public string Path => _folder.Path;
 
     /// <summary>A readable description of the filesystem type.</summary>
@@ -83,6 +103,8 @@ public sealed class TinyMount : IDisposable
     }
 
     public static TinyMount Xfs() => new(new TemporaryFolder(), 320, "xfs");
+
+    public static TinyMount Btrfs() => new(new TemporaryFolder(), 320, "btrfs");
 
     /// <summary>Fills the disk and returns the path of the filler file.</summary>
     /// <param name="isDone">Stops the filling early when it returns true.</param>

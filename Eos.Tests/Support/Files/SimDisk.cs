@@ -3,6 +3,19 @@ using Eos.Tests.Support.Raft;
 
 namespace Eos.Tests.Support.Files;
 
+/// <summary>The blocks of a simulated disk that are copied when they are overwritten.</summary>
+public enum SimSharing
+{
+    /// <summary>None, as on ext4.</summary>
+    None,
+
+    /// <summary>Those of clones, as on XFS.</summary>
+    Clones,
+
+    /// <summary>All that were synced, as on Btrfs.</summary>
+    All,
+}
+
 /// <summary>
 /// An in-memory disk that loses unsynced data, fills up, and can fail any call. As in ext4 and XFS, name changes are
 /// persisted in order, so a power cut preserves a prefix of them.
@@ -43,6 +56,11 @@ internal sealed class SimDisk(SimRandom chances, IClock clock)
 
     public SimDisk MountPoint => field ??= new SimDisk(chances, clock);
 
+    public SimSharing Sharing { get; set; }
+
+    /// <summary>The space of shared pages. It is never freed, as if a snapshot kept each of them.</summary>
+    public long SharedBytes { get; set; }
+
     /// <summary>A change counter, which lets checks cache their results.</summary>
     public long Changes { get; set; }
 
@@ -60,7 +78,7 @@ internal sealed class SimDisk(SimRandom chances, IClock clock)
 
     public long Free => _capacity == Plenty ? Plenty : Math.Max(0, _capacity - Used);
 
-    private long Used => _names.Values.Distinct().Sum(inode => inode?.Space ?? 0);
+    private long Used => SharedBytes + _names.Values.Distinct().Sum(inode => inode?.Space ?? 0);
 
     /// <summary>Limits the free space to the given number of bytes, or removes the limit if null.</summary>
     public void LimitFreeSpace(long? bytes) => _capacity = Used + bytes ?? Plenty;

@@ -13,6 +13,9 @@ internal sealed class SimInode
     private Dictionary<long, byte[]> _stored = [];
     private readonly SortedSet<long> _dirty = [];
     private readonly HashSet<long> _reserved = [];
+
+    /// <summary>The pages whose space belongs to the disk, so that a write to them takes new space.</summary>
+    private readonly HashSet<long> _shared = [];
     private long _storedLength;
 
     /// <summary>The min length of the file since the last sync.</summary>
@@ -25,9 +28,33 @@ internal sealed class SimInode
     /// <summary>The volume of the process that holds the exclusive lock.</summary>
     public SimVolume? LockedBy { get; set; }
 
-    public long Space => (long)(_cached.Count + _reserved.Count) * PageSize;
+    public long Space => (long)(_cached.Count + _reserved.Count - _shared.Count) * PageSize;
 
     public long SpaceMissing(long at, long length) => PagesOf(at, length).Count(IsHole) * (long)PageSize;
+
+    public long SpaceShared(long at, long length) =>
+        _shared.Count == 0 ? 0 : PagesOf(at, length).Count(_shared.Contains) * (long)PageSize;
+
+    /// <summary>Syncs and shares all pages. Returns the bytes that <see cref="Space"/> no longer counts.</summary>
+    public long Share()
+    {
+        Sync();
+        var before = Space;
+        _shared.UnionWith(_cached.Keys);
+        return before - Space;
+    }
+
+    /// <summary>Appends the shared pages of another file at a page boundary, which takes no space.</summary>
+    public void Clone(SimInode source, long at)
+    {
+        SetLength(at);
+        foreach (var (page, bytes) in source._cached)
+        {
+            Write(bytes, at + (page * PageSize));
+            _shared.Add((at / PageSize) + page);
+        }
+        Length = at + source.Length;
+    }
 
     public void Reserve(long at, long length) => _reserved.UnionWith([.. PagesOf(at, length).Where(IsHole)]);
 
@@ -67,6 +94,7 @@ internal sealed class SimInode
         Cut(_cached, length);
         _dirty.RemoveWhere(page => page * PageSize >= length);
         _reserved.RemoveWhere(page => page * PageSize >= length);
+        _shared.RemoveWhere(page => page * PageSize >= length);
         _shortest = Math.Min(_shortest, length);
         Length = length;
     }
@@ -104,6 +132,7 @@ internal sealed class SimInode
         WriteOut(() => chances.Chance(share), resizes: chances.Chance(0.5));
         _cached = new(_stored);
         _reserved.Clear();
+        _shared.IntersectWith(_cached.Keys);
         Length = long.MaxValue;
         SetLength(_storedLength);
         Sync();
@@ -137,6 +166,7 @@ internal sealed class SimInode
     private byte[] Dirty(long page)
     {
         _reserved.Remove(page);
+        _shared.Remove(page);
         if (_dirty.Add(page))
             _cached[page] = _cached.GetValueOrDefault(page)?.ToArray() ?? new byte[PageSize];
         return _cached[page];

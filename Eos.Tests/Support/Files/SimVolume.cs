@@ -191,6 +191,8 @@ internal sealed class SimVolume(SimDisk own, Action? dies) : IVolume
     {
         private bool _isClosed;
 
+        private SimInode Inode => inode;
+
         public long Length
         {
             get
@@ -218,7 +220,7 @@ internal sealed class SimVolume(SimDisk own, Action? dies) : IVolume
                 var end = (at + disk.Chances.Below(Math.Max(1, bytes.Length))) / SimInode.PageSize * SimInode.PageSize;
                 Put(bytes[..(int)Math.Max(0, end - at)], at);
             });
-            if (inode.SpaceMissing(at, bytes.Length) > disk.Free)
+            if (inode.SpaceMissing(at, bytes.Length) + inode.SpaceShared(at, bytes.Length) > disk.Free)
                 throw Failure(Errno.NoSpace);
             Put(bytes, at);
         }
@@ -241,6 +243,8 @@ internal sealed class SimVolume(SimDisk own, Action? dies) : IVolume
                 throw Failure(Errno.InputOutput);
             }
             inode.Sync();
+            if (disk.Sharing == SimSharing.All)
+                disk.SharedBytes += inode.Share();
             disk.Syncs++;
         }
 
@@ -250,6 +254,19 @@ internal sealed class SimVolume(SimDisk own, Action? dies) : IVolume
             if (inode.SpaceMissing(at, length) > disk.Free)
                 throw new DiskFault(Errno.NoSpace, "no room for the file");
             inode.Reserve(at, length);
+            return true;
+        }
+
+        public long PrepareOverwrite(long at, long length) => inode.SpaceShared(at, length);
+
+        public bool TryClone(IVolumeFile source, long at)
+        {
+            if (disk.Sharing == SimSharing.None || source is not OpenFile other || at % SimInode.PageSize != 0)
+                return false;
+
+            Begin();
+            disk.SharedBytes += other.Inode.Share();
+            inode.Clone(other.Inode, at);
             return true;
         }
 
