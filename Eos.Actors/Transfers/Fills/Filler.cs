@@ -25,12 +25,15 @@ internal sealed class Filler(IFilesystemGate gate, IPeers peers, RestoreJob job)
     private readonly DiskLane _lane = gate.Meter.Scheduler.For(job.Grant.Capability);
     private DirectoryId _directory = job.Grant.Capability.Directory;
 
+    /// <summary>The directory of the newest logged update. The file may have moved there, or away from there.</summary>
+    private DirectoryId? _lastUpdatedIn;
+
     private FillKey Key => new(job.File, _fill.Id);
 
     private FolderFills Fills => gate.Disk.Fills;
 
     /// <exception cref="EosException">
-    /// ENOENT if the file no longer has the fill; EBUSY if it must be run again.
+    /// EAGAIN if the file has moved or no longer has the fill; EBUSY if it must be run again.
     /// </exception>
     public async Task RunAsync()
     {
@@ -117,11 +120,7 @@ internal sealed class Filler(IFilesystemGate gate, IPeers peers, RestoreJob job)
     private async Task<List<LoggedUpdate>> ListAsync()
     {
         var logged = await _lane.Express.RunAsync(() => Fills.ListUpdates(Key), job.Cancel);
-        if (
-            logged.MaxBy(update => update.Generation) is { } newest
-            && newest.Generation > job.Grant.Capability.Generation
-        )
-            _directory = newest.Directory;
+        _lastUpdatedIn = logged.MaxBy(update => update.Generation)?.Directory;
         return logged;
     }
 
@@ -129,7 +128,7 @@ internal sealed class Filler(IFilesystemGate gate, IPeers peers, RestoreJob job)
 
     private FileRecord RequireFill(FstProtocol.Owned state) => HasFill(state) ? state.File! : throw Canceled();
 
-    private static EosException Canceled() => new(Errno.NoEntry, "the file has moved, or no longer needs this copy");
+    private static EosException Canceled() => new(Errno.TryAgain, "the file has moved, or no longer needs this copy");
 
     private async Task<FstProtocol.Owned> PollAsync(
         Func<Task<FstProtocol.Owned>> ask,
@@ -145,10 +144,21 @@ internal sealed class Filler(IFilesystemGate gate, IPeers peers, RestoreJob job)
         }
     }
 
-    /// <remarks>Waits out a failover of the directory, which would otherwise cost all the data copied so far.</remarks>
+    /// <summary>Queries the file's directory, and follows a move that a later update has revealed.</summary>
     private async Task<FstProtocol.Owned> AskAsync(ImmutableArray<OpenId> opens, bool isComplete = false)
     {
-        var query = FileQuery.For(gate, _directory, job.File, opens) with
+        var state = await AskAsync(_directory, opens, isComplete);
+        if (state.File is not null || _lastUpdatedIn is not { } other || other == _directory)
+            return state;
+
+        _directory = other;
+        return await AskAsync(other, opens, isComplete);
+    }
+
+    /// <remarks>Waits out a failover of the directory, which would otherwise cost all the data copied so far.</remarks>
+    private async Task<FstProtocol.Owned> AskAsync(DirectoryId directory, ImmutableArray<OpenId> opens, bool isComplete)
+    {
+        var query = FileQuery.For(gate, directory, job.File, opens) with
         {
             CompletedFill = isComplete ? _fill.Id : null,
         };
