@@ -42,14 +42,13 @@ internal static class FillRules
         }
 
         // The commit of an update that began without the fill moves the basis, so the copy must not begin before it.
-        if (c.Fill is null || WriterRules.FindOpen(s, c.Name) is not { Plan: { Updates: not null, Fill: null } } update)
-            return decision;
-        return OpenRules.IsInUse(update, facts)
+        var unlogged = c.Fill is null ? [] : UpdatesOf(s, file.Id).FindAll(update => update.Plan.Fill is null);
+        return unlogged.Exists(update => OpenRules.IsInUse(update, facts))
             ? decision with
             {
                 Reply = c.Refuse(Errno.Busy, "the file is being written").Reply,
             }
-            : decision.And(new OpensEnded(stamp, [update.Id]));
+            : WithEnded(decision, unlogged, stamp);
     }
 
     /// <summary>Answers the target of a fill, and completes the fill if the query reports that.</summary>
@@ -60,8 +59,9 @@ internal static class FillRules
             return Decision.Answer(owned);
 
         var stamp = new Stamp(q.Asked, 0, facts.Now);
-        var update = WriterRules.FindOpen(s, entry.Name) is { Plan.Updates: not null } open ? open : null;
-        var isRunning = update is not null && OpenRules.IsInUse(update, facts);
+        var updates = UpdatesOf(s, file.Id);
+        var idle = updates.FindAll(update => !OpenRules.IsInUse(update, facts));
+        var isRunning = idle.Count < updates.Count;
         var decision = Decision.Answer(Describe(file));
         if (file.Content.ActiveFill is not { } fill || fill.Target != q.Fs)
             return decision;
@@ -74,7 +74,7 @@ internal static class FillRules
                 : FillPolicy.Complete(file.Content);
             decision = Change(s, entry, next, stamp, Describe(file with { Content = next }));
         }
-        return update is null || isRunning ? decision : decision.And(new OpensEnded(stamp, [update.Id]));
+        return WithEnded(decision, idle, stamp);
 
         FstProtocol.Owned Describe(FileRecord record) =>
             owned with
@@ -146,6 +146,13 @@ internal static class FillRules
 
     public static ImmutableArray<Effect> DeletionOrders(DirectoryId directory, FileRecord file, Content next) =>
         [.. file.Content.Holders.Except(next.Holders).Select(fs => DeletionRules.Order(fs, directory, file.Id))];
+
+    /// <summary>Returns the open updates of a file, including those under a name that it had before.</summary>
+    private static List<OpenRecord> UpdatesOf(DirectoryState s, FileId file) =>
+        [.. s.Opens.Values.Where(open => open.File == file && open.Plan.Updates is not null).OrderBy(open => open.Name)];
+
+    private static Decision WithEnded(Decision decision, List<OpenRecord> opens, Stamp stamp) =>
+        opens.Count == 0 ? decision : decision.And(new OpensEnded(stamp, [.. opens.Select(open => open.Id)]));
 
     private static Refusal? ValidateStart(DirectoryState s, FileRecord file, Fill fill) =>
         s.UnlinkedOf(file.Id).Contains(fill.Target)
