@@ -182,6 +182,9 @@ public sealed partial record FileRecord(
             },
         };
 
+    /// <summary>Returns a record that claims no data on any filesystem.</summary>
+    internal FileRecord WithoutCopies() => (this with { Content = Content with { Fills = [] } }).WithLocations([]);
+
     internal FileRecord WithDropsOf(ImmutableArray<FsId> places)
     {
         var content = Content with { Drops = Content.Drops + (uint)places.Length };

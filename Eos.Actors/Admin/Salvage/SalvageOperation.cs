@@ -260,7 +260,7 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
         )
             return null;
         if (file.IsOnTape() && file.Content.Size > 0)
-            return await ChangeAsync("evicted", directory, entry, file.WithLocations([]));
+            return await ChangeAsync("evicted", directory, entry, file.WithoutCopies());
 
         var state = SalvageRules.Archives(await EffectiveAsync(parent)) ? "ask-tape" : "lost";
         return await RecordOfAsync(state, directory, entry with { File = file });

@@ -60,7 +60,7 @@ internal static class TapeNotices
             if (staying.Find(file => file.Id == entry.File.Id) is { } now && !IsArchivedAgain(entry.File, now))
                 continue;
 
-            var file = entry.File.WithLocations([]);
+            var file = entry.File.WithoutCopies();
             var notice = new Handover(after.Handed + 1, stamp.Op, default, entry.Name, file, VersionRules.All, null);
             after = after.WithOutboxEntry(notice);
             decision = decision.And(new TapeCopyDropped(stamp, notice)).And(HandoverRules.Order(after, notice));

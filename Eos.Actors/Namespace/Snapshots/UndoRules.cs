@@ -109,7 +109,8 @@ internal static class UndoRules
         var references = new List<ReadOnlyMemory<byte>>();
         if (old is FileEntry { File: var file })
         {
-            old = new FileEntry(at.Name, file with { Content = file.Content with { Locations = [] }, Opened = null });
+            var content = file.Content with { Locations = [], Fills = [] };
+            old = new FileEntry(at.Name, file with { Content = content, Opened = null });
             if (file.Content.Size > 0)
                 references.Add(UndoKeys.Contents(mark, PreservedName.Of(file)));
             references.Add(UndoKeys.InodeLocation(mark, file.Inode));

@@ -51,8 +51,7 @@ public sealed partial record DirectoryState
         var next = WithUnlinked(file.Id, file.Content.Holders);
         if (!next.IsUnlinked(file.Id) && (file.Opened is null || file.Opened.Successor == file.Id))
             return next;
-        var removed = (file with { Content = file.Content with { Fills = [] } }).WithLocations([]);
-        return next.WithDetachedEntry(new DetachedEntry(DetachedKey(file.Id), removed, lastName));
+        return next.WithDetachedEntry(new DetachedEntry(DetachedKey(file.Id), file.WithoutCopies(), lastName));
     }
 
     /// <summary>Stores a removed file's record; without replicas, only while a mount may have it open.</summary>

@@ -74,7 +74,7 @@ public sealed partial record DirectoryState
     private DirectoryState WithReturned(FileId file) =>
         Outbox
             .Values.Where(handover => handover.File.Id == file)
-            .Aggregate(this, (state, left) => state.WithOutboxEntry(left with { File = left.File.WithLocations([]) }));
+            .Aggregate(this, (state, left) => state.WithOutboxEntry(left with { File = left.File.WithoutCopies() }));
 
     internal DirectoryState WithAdopted(FileAdopted x)
     {
