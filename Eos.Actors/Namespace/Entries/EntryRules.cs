@@ -268,6 +268,9 @@ public static class EntryRules
         var isWaiting = s.Unlinked.GetValueOrDefault(c.Fs)?.Contains(file.Id) == true;
         if (c.Tag == PlaceTag.Add && isPlace)
             return c.Refuse(Errno.Exists, $"filesystem {c.Fs} is already a location of '{c.Name}'");
+        // Removing a location deletes nothing, and is the only way to give up a dead disk.
+        if (c.Tag != PlaceTag.Remove && FillRules.ValidateNoFill(file) is { } filling)
+            return c.Refuse(filling);
         if (c.Tag != PlaceTag.Add && !isPlace && !isWaiting)
             return c.Refuse(Errno.NoEntry, $"filesystem {c.Fs} is not a location of '{c.Name}'");
 

@@ -120,6 +120,8 @@ internal static class TapeRules
             return Release(c, file, facts);
         if (WriterRules.FindOpen(s, c.Name) is not null && !file.Content.Locations.IsEmpty)
             return c.Refuse(Errno.Busy, "the file is being written");
+        if (FillRules.ValidateNoFill(file) is { } filling)
+            return c.Refuse(Errno.Busy, filling.Text);
         if (c.Fs is { } only && !file.Content.Locations.Contains(only))
             return c.Refuse(Errno.NoEntry, $"the file has no replica on filesystem {only}");
         // An empty file keeps its replicas, because it cannot be read without one.
