@@ -179,6 +179,8 @@ internal sealed class FsResyncOperation(
         {
             if (file.Record is not { } record || EosPath.Parse(file.Path).Path is not { } path)
                 continue;
+            if (!record.Content.Locations.Contains(Fs))
+                continue; // The data that a fill uses is not expected to match the file.
             var capability = Capability(path, file.Parent, record, [Fs, .. Serving(record).Remove(Fs)]);
             looks.Add((record, new ReplicaOrder(Fs, Op, OrderKind.Look, record.Id, capability) { IsRepair = true }));
         }

@@ -120,7 +120,7 @@ internal abstract class FsRowsOperation(Administer request, FsId fs, VirtualIden
         }
         var reply = name.Length > 0 ? await AskAsync(Lookup(directory, name)) : null;
         var found = (reply as DirectoryProtocol.Found)?.Entry as FileEntry;
-        if (found?.File.Id != file || !found.File.Content.Locations.Contains(fs))
+        if (found?.File.Id != file || !found.File.Content.Holders.Contains(fs))
             found = null;
         var shown = name.Length > 0 ? name : file.ToString();
         return new FsFile(file, path is null ? name : path.Child(shown).ToString(), directory, found?.File)

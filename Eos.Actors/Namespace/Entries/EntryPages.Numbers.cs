@@ -29,7 +29,7 @@ public sealed partial class EntryPages
         return FindById(child.Value, head => head.Children).OfType<ChildEntry>().FirstOrDefault();
     }
 
-    /// <summary>Returns those of the files that are in this directory and have a replica on the filesystem.</summary>
+    /// <summary>Returns those of the files that are in this directory and have data on the filesystem.</summary>
     public IReadOnlySet<FileId> WithReplicaOn(FsId fs, IEnumerable<FileId> files)
     {
         var wanted = files.ToHashSet();
@@ -37,13 +37,13 @@ public sealed partial class EntryPages
             return wanted;
         if (_idIndex is { IsRead: true } numbers)
         {
-            wanted.RemoveWhere(file => numbers.Find(file)?.Locations.Contains(fs) != true);
+            wanted.RemoveWhere(file => numbers.Find(file)?.Holders.Contains(fs) != true);
             return wanted;
         }
         return Search([.. wanted.Select(f => f.Value).Order()], head => head.Files)
             .SelectMany(page => page.Entries)
             .OfType<FileEntry>()
-            .Where(f => wanted.Contains(f.File.Id) && f.File.Content.Locations.Contains(fs))
+            .Where(f => wanted.Contains(f.File.Id) && f.File.Content.Holders.Contains(fs))
             .Select(f => f.File.Id)
             .ToHashSet();
     }

@@ -6,11 +6,11 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-/// <summary>The name of an entry that was looked up by id and, for a file, its locations.</summary>
-internal sealed record NumberedEntry(string Name, ImmutableArray<FsId> Locations)
+/// <summary>The name of an entry that was looked up by id and, for a file, the filesystems with its data.</summary>
+internal sealed record NumberedEntry(string Name, ImmutableArray<FsId> Holders)
 {
     public static NumberedEntry FromEntry(DirectoryEntry entry) =>
-        new(entry.Name, entry is FileEntry file ? file.File.Content.Locations : []);
+        new(entry.Name, entry is FileEntry file ? file.File.Content.Holders : []);
 }
 
 /// <summary>
@@ -72,11 +72,11 @@ internal sealed class NumberTable
 
         public void Add(ulong number, NumberedEntry entry)
         {
-            if (!_known.TryGetValue(entry.Locations, out var locations))
+            if (!_known.TryGetValue(entry.Holders, out var locations))
             {
                 locations = _locations.Count;
-                _locations.Add(entry.Locations);
-                _known.Add(entry.Locations, locations);
+                _locations.Add(entry.Holders);
+                _known.Add(entry.Holders, locations);
             }
             _rows.Add(new Row(number, _names.WrittenCount, locations));
 

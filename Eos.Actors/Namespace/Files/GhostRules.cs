@@ -44,7 +44,7 @@ public static class GhostRules
             .OfType<FileEntry>()
             .Select(moved => moved.File)
             .Concat(s.Outbox.Values.Select(handover => handover.File))
-            .Where(file => file.Content.Locations.Contains(fs))
+            .Where(file => file.Content.Holders.Contains(fs))
             .Select(file => file.Id)
             .ToHashSet();
 }

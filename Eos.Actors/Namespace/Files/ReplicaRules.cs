@@ -63,8 +63,6 @@ public static class ReplicaRules
             || s.Entries.FileOf(q.Replicas[0].File) is not { } entry
         )
             return answer;
-        if (entry.File.Content.Holders.Contains(q.Fs))
-            return Decision.Answer(new FstProtocol.Owned(q.Asked, q.Directory, [FstProtocol.Ownership.Keep]));
 
         var stamp = new Stamp(q.Asked, 0, facts.Now);
         return answer

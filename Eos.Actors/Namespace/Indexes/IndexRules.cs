@@ -111,7 +111,7 @@ public static class IndexRules
         {
             case FileEntry file:
                 yield return (Files, Key(file.File.Id), Value(new Spot(directory, file.Name)));
-                foreach (var fs in file.File.Content.Locations)
+                foreach (var fs in file.File.Content.Holders)
                     yield return (Replicas, Key(fs, file.File.Id), Key(directory));
                 if (file.File.Content.IsIncomplete)
                     yield return (Incomplete, Key(file.File.Id), Key(directory));
@@ -184,17 +184,17 @@ public static class IndexRules
             yield return new Row(Shares, ShareKey(file), spot);
         if (HasHomeRow((FileEntry)move.Entry))
             yield return new Row(Homes, HomeKey(move.NewName), spot);
-        foreach (var fs in file.Content.Locations)
+        foreach (var fs in file.Content.Holders)
             yield return new Row(Replicas, Key(fs, file.Id), Key(move.Target));
     }
 
     /// <summary>Returns the rows of a file in the outbox, which has no name but must be found by drains.</summary>
     private static IEnumerable<Row> HandoverRows(DirectoryState s, DirectoryId self, ulong number)
     {
-        if (s.Outbox.GetValueOrDefault(number)?.File is not { Content.Locations.IsEmpty: false } file)
+        if (s.Outbox.GetValueOrDefault(number)?.File is not { Content.Holders.IsEmpty: false } file)
             yield break;
         yield return new Row(Files, Key(file.Id), Value(new Spot(self, "")));
-        foreach (var fs in file.Content.Locations)
+        foreach (var fs in file.Content.Holders)
             yield return new Row(Replicas, Key(fs, file.Id), Key(self));
     }
 

@@ -61,7 +61,7 @@ public static class DeletionRules
         var unlinked = s.Unlinked.GetValueOrDefault(q.Fs) ?? [];
         var owned = s.Entries.WithReplicaOn(q.Fs, q.Replicas.Select(replica => replica.File));
         var leaving = s
-            .Outbox.Values.Where(handover => handover.File.Content.Locations.Contains(q.Fs))
+            .Outbox.Values.Where(handover => handover.File.Content.Holders.Contains(q.Fs))
             .Select(handover => handover.File.Id)
             .ToHashSet();
         var wasCommitted = RepeatedCommitRules.OutcomeOf(s, q);

@@ -125,7 +125,7 @@ internal abstract class DrainService : IService
         };
 
         Job JobOf(SourceItem item, ServiceContext now, Tally tally) =>
-            item.Entry?.File.Content.Locations.Contains(fs.Id) == true
+            item.Entry?.File.Content.Holders.Contains(fs.Id) == true
                 ? Plan(item, fs, now) with
                 {
                     Ended = progress.Note,

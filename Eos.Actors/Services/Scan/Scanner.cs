@@ -245,9 +245,7 @@ internal sealed class Scanner(
     {
         var files = await LookUpAsync(suspects.Select(suspect => suspect.Row));
         var bad = suspects.FindAll(suspect =>
-            files.TryGetValue(suspect.File.Id, out var now)
-            && now.Open == suspect.File.Open
-            && now.Content.Locations.Contains(gate.Id)
+            files.TryGetValue(suspect.File.Id, out var now) && now.Open == suspect.File.Open
         );
         suspects.Clear();
         foreach (var (row, file, fault, lacksOnlyRecord) in bad)
@@ -260,13 +258,15 @@ internal sealed class Scanner(
         return bad.Count;
     }
 
+    /// <summary>Returns the files that have a location here. The index also lists those of fills.</summary>
     private async Task<Dictionary<FileId, FileRecord>> LookUpAsync(IEnumerable<Row> rows)
     {
         var files = new Dictionary<FileId, FileRecord>();
         foreach (var ofDirectory in rows.GroupBy(row => row.Directory, row => row.File))
         foreach (var some in ofDirectory.Chunk(LookupFiles.Max))
         foreach (var file in await names.LookUpAsync(ofDirectory.Key, [.. some]))
-            files[file.Id] = file;
+            if (file.Content.Locations.Contains(gate.Id))
+                files[file.Id] = file;
         return files;
     }
 
