@@ -68,6 +68,10 @@ internal static class FileInfoText
                 [.. content.Locations.Select((fs, i) => Replica(i, fs, info, seen, proxy))]
             )
         );
+        if (content.ActiveFill is { } fill)
+            Line($"(being copied) $ {fill.Target}");
+        foreach (var fs in content.Holders.Except(content.Locations).Where(fs => fs != content.ActiveFill?.Target))
+            Line($"(outdated, kept until the copy is complete) $ {fs}");
         foreach (var fs in info.Unlinked)
             Line($"(undeleted) $ {fs}");
         return text.Append("*******\n").ToString();

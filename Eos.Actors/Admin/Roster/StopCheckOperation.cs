@@ -1,13 +1,14 @@
 using Eos.Kernel;
 using Eos.Operations;
 using Eos.Roster;
+using Eos.Scheduling;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
 /// <summary>
-/// Fails with EBUSY if stopping a node would make a file with a redundant layout unreadable. Checks all files known to
-/// be unhealthy, then the node's other files until a time limit.
+/// Fails with EBUSY if stopping a node would make a file with a redundant layout unreadable, or interrupt the fill that
+/// gives it its only redundancy. Checks all files known to be unhealthy, then the node's other files until a time limit.
 /// </summary>
 internal sealed class StopCheckOperation(NodeInfo node, Head head, OperationFacts facts)
     : Operation(head, RecycleBin.Keeper, facts)
@@ -54,11 +55,10 @@ internal sealed class StopCheckOperation(NodeInfo node, Head head, OperationFact
                     || await new SourceReader(source, after, _head, Facts).RunAsync(Context) is not SourcePage page
                 )
                     return new Unknown(Op, "not all files were checked");
-                if (page.Items.FirstOrDefault(NeedsNode) is { Entry.Name: var name } item)
-                {
-                    var path = await AscendAsync(item.Directory, new([name]));
-                    return Busy($"without {node.Name}, {PlainText.Name(path?.ToString() ?? name)} can't be read");
-                }
+                if (page.Items.FirstOrDefault(NeedsNode) is { } unreadable)
+                    return Busy($"without {node.Name}, {await NameOfAsync(unreadable)} can't be read");
+                if (page.Items.FirstOrDefault(IsFilledOnNode) is { } filled)
+                    return Busy($"{node.Name} is making the only spare copy of {await NameOfAsync(filled)}");
 
                 after = page.Next;
             }
@@ -75,6 +75,19 @@ internal sealed class StopCheckOperation(NodeInfo node, Head head, OperationFact
         var health = Facts.Places.Evaluate(content, item.Findings);
         var left = health.Good.Concat(health.Surplus).Count(copy => copy.Node != node.DataAddress);
         return layout.Stripes > layout.Needed && health.Spare >= 0 && left < layout.Needed;
+    }
+
+    private bool IsFilledOnNode(SourceItem item) =>
+        item.Entry is { File.Content: { ActiveFill: { } fill } content }
+        && FillPolicy.NeedsFills(content)
+        && Facts.Places.Of(fill.Target) is { Presence: Presence.Online } target
+        && target.Node == node.DataAddress;
+
+    private async Task<string> NameOfAsync(SourceItem item)
+    {
+        var name = item.Entry!.Name;
+        var path = await AscendAsync(item.Directory, new([name]));
+        return PlainText.Name(path?.ToString() ?? name);
     }
 
     private Refused Busy(string why) =>

@@ -1,3 +1,4 @@
+using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Operations;
@@ -26,7 +27,7 @@ internal sealed class DegradedFileHealth(HealthReport report, Head head, Operati
             ?.Text;
 
     /// <param name="failure">The result of <see cref="FindFailure"/>.</param>
-    public static string Explain(FileHealth health, string? failure)
+    public static string Explain(FileHealth health, Fill? fill, string? failure)
     {
         List<string> reasons =
         [
@@ -38,6 +39,8 @@ internal sealed class DegradedFileHealth(HealthReport report, Head head, Operati
         ];
         if (reasons.Count == 0)
             reasons.Add($"it has {health.Good.Length} of {health.Layout.Stripes} copies");
+        if (fill is not null)
+            reasons.Add($"a new copy on filesystem {fill.Target} is not complete yet");
         if (failure is not null)
             reasons.Add($"its last repair failed: {failure}");
         return string.Join("; ", reasons);
@@ -54,7 +57,7 @@ internal sealed class DegradedFileHealth(HealthReport report, Head head, Operati
         {
             if ((await AscendAsync(item.Directory, []))?.Child(item.Entry!.Name) is not { } path)
                 continue;
-            var text = $"{path} remains degraded: {Explain(health, failure)}";
+            var text = $"{path} remains degraded: {Explain(health, item.Entry.File.Content.ActiveFill, failure)}";
             problems = problems.Add(new(HealthLevel.Warning, "files", text, "See 'eos health files'."));
         }
 
