@@ -184,6 +184,12 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         // A service has changed the locations or layout since the lookup; the client's retry will use them.
         if (reply is DirectoryProtocol.Refused { Why: Errno.Stale })
             return new Unknown(Op, $"{path}: the file changed while it was being opened");
+        if (
+            reply is DirectoryProtocol.Refused { Why: Errno.Busy } busy
+            && targets.StartsFill
+            && ((FileEntry)found.Entry).Unlinked.Contains(fill!.Target)
+        )
+            return new Unknown(Op, $"{path}: {busy.Text}"); // The directory has just repeated the deletion order.
         if (reply is not DirectoryProtocol.FileOpened { Open: var open } opened)
             return Refuse(reply, path);
         // A retry gets the open of the first attempt, which cannot commit to a replica created since.
