@@ -8,7 +8,7 @@ namespace Eos.Admin;
 
 /// <summary>
 /// Fails with EBUSY if stopping a node would make a file with a redundant layout unreadable, or interrupt the fill that
-/// gives it its only redundancy. Checks all files known to be unhealthy, then the node's other files until a time limit.
+/// is its only redundancy. Checks all files known to be unhealthy, then the node's other files until a time limit.
 /// </summary>
 internal sealed class StopCheckOperation(NodeInfo node, Head head, OperationFacts facts)
     : Operation(head, RecycleBin.Keeper, facts)

@@ -149,7 +149,11 @@ internal static class FillRules
 
     /// <summary>Returns the open updates of a file, including those under a name that it had before.</summary>
     private static List<OpenRecord> UpdatesOf(DirectoryState s, FileId file) =>
-        [.. s.Opens.Values.Where(open => open.File == file && open.Plan.Updates is not null).OrderBy(open => open.Name)];
+        [
+            .. s
+                .Opens.Values.Where(open => open.File == file && open.Plan.Updates is not null)
+                .OrderBy(open => open.Name),
+        ];
 
     private static Decision WithEnded(Decision decision, List<OpenRecord> opens, Stamp stamp) =>
         opens.Count == 0 ? decision : decision.And(new OpensEnded(stamp, [.. opens.Select(open => open.Id)]));
