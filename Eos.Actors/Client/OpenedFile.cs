@@ -166,13 +166,17 @@ public sealed class OpenedFile : IAsyncDisposable
                 if (!mayTryAgain || !(mayMove || IsTransient(fault.Why)))
                     throw fault.ToEosException(_faults.Explanation);
                 unanswered = fault.MayBeCommitted ? _changes!.Attempt : null;
+                // Only the server knows the id of a new file, so a resend requires that the name has not changed.
+                if (fault.MayBeCommitted && _newFileOptions is { } options && _changes!.Terms is { } terms)
+                    _newFileOptions = options with { Overwrite = !terms.IsNew, Replaces = terms.Replaces };
                 failed = fault.Why is Errno.Communication or Errno.TimedOut ? [fault.Fs] : [];
             }
             catch (EosException refusal) when (mayTryAgain && _faults.StopAvoidingAfter(refusal))
             {
                 continue;
             }
-            catch (EosException taken) when (taken.Why == Errno.Exists)
+            catch (EosException taken)
+                when (taken.Why == Errno.Exists || (taken.Why == Errno.Stale && _newFileOptions is not null))
             {
                 throw new EosException(
                     Errno.Communication,

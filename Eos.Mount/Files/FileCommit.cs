@@ -49,7 +49,8 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
         return await _retries.RunAsync(
             async () =>
             {
-                if (isFirst && IsSmallAndNew && mount.InlineUploads.ShouldInline())
+                // An inline upload has no lookup after its open, which would find the data of an earlier one.
+                if (isFirst && IsSmallAndNew && !file.Hold.MayHaveData && mount.InlineUploads.ShouldInline())
                     return await UploadInlineAsync(at);
 
                 await AttemptAsync(at);

@@ -62,6 +62,8 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
     /// <summary>Restores the tickets of open files from the previous worker.</summary>
     public static void Inherit(MountContext parts, Dictionary<ulong, OpenFile> open)
     {
+        foreach (var file in open.Values)
+            file.Hold.MayHaveData = true; // That worker may have missed the response to a first upload.
         foreach (var (id, tickets) in parts.Journal.Inherited(Table.Tickets, Ticket.ListCodec))
         {
             if (!open.TryGetValue(id, out var file))

@@ -57,6 +57,17 @@ public static partial class GatewayProtocol
         [Field(36)]
         internal string Abandons { get; init; } = "";
 
+        /// <summary>
+        /// The file of an earlier attempt whose outcome is unknown, or 0. The open fails with
+        /// <see cref="ResentError"/> if the directory knows that it was stored, whatever has become of it since.
+        /// </summary>
+        [Field(140)]
+        internal FileId Resends { get; init; }
+
+        internal static Refusal ResentError { get; } = new(Errno.Exists, "an earlier attempt has stored the file");
+
+        internal static bool IsResentError(string text) => text.EndsWith(ResentError.Text, StringComparison.Ordinal);
+
         /// <summary>The name of the file that a staged upload will replace and whose quota it may use.</summary>
         [Field(32)]
         internal string Supersedes { get; init; } = "";

@@ -22,6 +22,7 @@ internal sealed class ChangeStream
         var capability = SignedCapability.Peek(redirect.Capability);
         MinOffset = capability?.Lineage is null ? 0 : (long)redirect.Size;
         Attempt = capability?.Updates is null ? null : UpdateAttempt.Of(capability);
+        Terms = capability?.Handle;
         _sent = SendAsync(transfer, redirect);
         _ = KeepAliveAsync();
     }
@@ -31,6 +32,8 @@ internal sealed class ChangeStream
 
     /// <summary>The update that this request commits, or null if it stores a new file.</summary>
     public UpdateAttempt? Attempt { get; }
+
+    public HandleTerms? Terms { get; }
 
     /// <summary>Whether the request has failed. If so, <see cref="CommitAsync"/> throws the error.</summary>
     public bool HasFailed => _sent.IsFaulted;

@@ -19,6 +19,9 @@ internal sealed class ReplayStream(Stream inner, long limit, CancellationToken c
 
     public bool IsSeekable => inner.CanSeek;
 
+    /// <summary>The size of the source, which is final once it has been read to its end.</summary>
+    public ulong Size => _size ?? _read;
+
     public bool CanRewind => inner.CanSeek || _replayBuffer is not null;
 
     /// <summary>

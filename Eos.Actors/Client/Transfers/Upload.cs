@@ -88,7 +88,10 @@ internal sealed class Upload(
         IFinal answer;
         try
         {
-            answer = await _open.OpenAsync(head => wanted.ToConcurrentRequest(head, _path, avoided), cancel);
+            answer = await _open.OpenAsync(
+                head => wanted.ToConcurrentRequest(head, _path, avoided) with { Resends = _tried.LastOrDefault() },
+                cancel
+            );
         }
         catch (EosException full)
             when (full.Why is Errno.NoSpace or Errno.NoNetwork or Errno.TryAgain
@@ -105,6 +108,8 @@ internal sealed class Upload(
         {
             if (await FindEarlierSuccessAsync(cancel) is { } stored)
                 return stored;
+            if (OpenWrite.IsResentError(exists.Message)) // The file was renamed, replaced or removed since.
+                return new(_tried[^1], wanted.Size ?? source.Size, Checksum.None);
             throw;
         }
 
@@ -166,7 +171,8 @@ internal sealed class Upload(
         }
 
         source.ThrowIfFailed();
-        var mayBeStored = fault.IsServerFault || (_tried.Count > 1 && fault.Why is Errno.Exists or Errno.Stale);
+        var mayBeStored =
+            fault.IsServerFault || (_tried.Count > 1 && fault.Why is Errno.Exists or Errno.Stale or Errno.Busy);
         if (mayBeStored && await FindEarlierSuccessAsync(cancel) is { } stored)
             return stored; // Only the response was lost.
 

@@ -271,6 +271,10 @@ internal sealed partial record HandleTerms(
     /// <summary>Whether the directory has stored the open and data is streamed directly to the locations.</summary>
     [Field(4)]
     public bool IsDirect { get; init; }
+
+    /// <summary>The file that an upload found under its name, or null if there was none or it is not known.</summary>
+    [Field(140)]
+    public FileId? Replaces { get; init; }
 }
 
 /// <summary>A filesystem that holds or will hold a file's data, and the address of its data port.</summary>

@@ -20,6 +20,9 @@ public static class OpenRules
 
     public static Decision OpenFile(DirectoryState s, OpenFile c, Facts facts)
     {
+        if (RepeatedCommitRules.WasUploaded(s, c.Resends))
+            return c.Refuse(Gateway.GatewayProtocol.OpenWrite.ResentError);
+
         var entry = s.Entries.Find(c.Name);
         c = KeyRules.Restrict(s, c, entry, facts);
         c = c with

@@ -32,6 +32,10 @@ internal static class RepeatedCommitRules
             ? OutcomeOf(s, update.File, update.Open, q.Generation)
             : null;
 
+    /// <summary>Checks whether an upload is known to have stored the new file with this id.</summary>
+    public static bool WasUploaded(DirectoryState s, FileId file) =>
+        file != default && (s.Entries.FileOf(file) is not null || HadFile(s, file));
+
     private static bool? OutcomeOf(DirectoryState s, FileId id, OpenId open, uint generation)
     {
         var file = s.Entries.FileOf(id)?.File

@@ -35,6 +35,10 @@ public static partial class DirectoryProtocol
         [Field(9)]
         internal InlineCommit? Inline { get; init; }
 
+        /// <inheritdoc cref="Gateway.GatewayProtocol.OpenWrite.Resends"/>
+        [Field(140)]
+        internal FileId Resends { get; init; }
+
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForNewEntries;
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => OpenRules.OpenFile(directory, this, facts);

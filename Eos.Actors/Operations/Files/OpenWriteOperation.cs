@@ -99,6 +99,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
                 IsConcurrent = request.IsConcurrent,
                 MustExist = mustExist || ReservedNames.MustExist(path),
                 Inline = commit,
+                Resends = request.Resends,
             },
             links
         );
@@ -331,7 +332,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             request.Opening == Opening.HandleAllOrNothing
             || options.TargetSize is not null
             || options.Checksum.Length > 0;
-        return new HandleTerms(holder.Write(), isAllOrNothing, IsNew: replaced is null);
+        return new HandleTerms(holder.Write(), isAllOrNothing, IsNew: replaced is null) { Replaces = replaced };
     }
 
     /// <summary>Creates the plan from the request, allocating an id for the file's version directory.</summary>

@@ -60,12 +60,15 @@ internal sealed class ReopenOperation(HandleProtocol.Reopen request, VirtualIden
             Mode = holder.Mode,
             Replaces = replaces,
             Beside = mayTakeDraft ? Opened.Locations : [],
+            Resends = request.File == Opened.File ? default : request.File,
         };
         var operation = new OpenWriteOperation(upload, who, Facts)
         {
             Modified = request.Modified,
             InPlace = request.IsInPlace ? Opened.Locations : [],
         };
-        return await operation.RunAsync(Context);
+        var answer = await operation.RunAsync(Context);
+        // The next attempt finds the file if it was committed just now, and not removed.
+        return answer is Refused refused && OpenWrite.IsResentError(refused.Text) ? GoneError : answer;
     }
 }

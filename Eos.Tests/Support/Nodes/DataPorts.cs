@@ -44,6 +44,9 @@ public sealed class DataPorts : IGatewayLink
 
     public EosClient Client() => new(this, Claim.Nobody);
 
+    /// <summary>Makes a stored file disappear from its path, as a rename does.</summary>
+    public void Unlink(string path) => _opens.TryRemove(path, out _);
+
     /// <summary>Returns a capability to write a file to all ports, chained in order.</summary>
     public Capability Chain(ulong file) => _ports[0].ToWrite(file, [.. _ports.Skip(1)]);
 
@@ -120,6 +123,8 @@ public sealed class DataPorts : IGatewayLink
         {
             case OpenWrite { IsTrial: true }:
                 return new Done(op);
+            case OpenWrite w when _ports.Any(p => p.Gate.Committed.Any(stored => stored.File == w.Resends)):
+                return Refused.For(op, OpenWrite.ResentError);
             case OpenWrite w:
                 var places = _ports.Where(p => !w.Excluded.Contains(p.Gate.Id)).Take(2).ToArray();
                 if (places.Length < 2)

@@ -138,6 +138,22 @@ public sealed class TransferTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_file_that_was_renamed_before_its_commit_response_was_lost_is_not_stored_twice()
+    {
+        var gate = _ports.Ports[0].Gate;
+        gate.AfterCommit = _ =>
+        {
+            _ports.Unlink(Path);
+            return new EosException(Errno.TryAgain, "the outcome is not known");
+        };
+
+        var stored = await _client.PutAsync(Path, new UnseekableSource(Bytes[..100_000]));
+
+        var only = Assert.Single(_ports.Ports.SelectMany(port => port.Gate.Committed));
+        Assert.Equal((only.File, 100_000ul), (stored.File, stored.Size));
+    }
+
+    [Fact]
     public async Task An_error_of_the_source_stream_is_thrown_to_the_caller_without_a_retry()
     {
         var failure = await Assert.ThrowsAsync<IOException>(() =>
