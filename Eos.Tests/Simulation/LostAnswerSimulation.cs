@@ -96,6 +96,14 @@ public class LostAnswerSimulation
         }
     }
 
+    [Fact]
+    public void A_draft_that_outlives_its_server_does_not_repeat_its_truncation_after_an_append()
+    {
+        var run = new Run(Levels.LiveFilesFormat, appends: 1, renames: false);
+
+        Assert.Equal(Run.Old[..1] + run.Appended, run.PlayRestart());
+    }
+
     private sealed class Run(int format, int appends, bool renames)
     {
         public const string Old = "old";
@@ -130,6 +138,36 @@ public class LostAnswerSimulation
 
             var file = Stored;
             return (error, Assert.Single(file.Content.Locations.Select(fs => Read(fs, file)).Distinct()));
+        }
+
+        /// <summary>Kills a draft's server when its truncation is committed, and appends before it starts.</summary>
+        /// <returns>The contents of the file after the server has dealt with the draft.</returns>
+        public string PlayRestart()
+        {
+            _world.Loop.Run(async () =>
+            {
+                await CreateAsync();
+                var head = _world[Stored.Content.Locations[0]];
+                _world.Loses = message =>
+                {
+                    if (message is FstProtocol.Committed)
+                        head.Kill();
+                    return false;
+                };
+                Assert.NotEqual(Errno.None, await SyncAsync(handle => handle.SetLengthAsync(1, default)));
+                _world.Loses = _ => false;
+
+                // The draft can't be committed until the other writer has appended.
+                head.Restart();
+                head.Process.HasLostGateway = true;
+                await _world.Loop.PauseAsync(TimeSpan.FromSeconds(1));
+                Assert.Equal(Errno.None, await AppendAsync("b"));
+                head.Process.HasLostGateway = false;
+                await _world.Loop.PauseAsync(TimeSpan.FromSeconds(30));
+            });
+
+            var file = Stored;
+            return Assert.Single(file.Content.Locations.Select(fs => Read(fs, file)).Distinct());
         }
 
         /// <summary>Appends in one request, as an HTTP client does.</summary>

@@ -203,7 +203,7 @@ internal sealed class Draft : IDisposable
     {
         var body = new byte[BasisSize];
         BinaryPrimitives.WriteUInt64LittleEndian(body, basis.File.Value);
-        body[^1] = (byte)((basis.IsStored ? 1 : 0) | (basis.HasCheckpoint ? 2 : 0));
+        body[^1] = (byte)((basis.IsStored ? 1 : 0) | (basis.HasCheckpoint ? 2 : 0) | (basis.MayBeCut ? 4 : 0));
         _log.Write(0, new DraftRecord(DraftKind.Basis, basis.Length, Modified), body);
         Basis = basis;
     }
@@ -275,6 +275,7 @@ internal sealed class Draft : IDisposable
         Basis = new DraftBasis(file, basis.Number, IsStored: (buffer[BasisSize - 1] & 1) != 0)
         {
             HasCheckpoint = (buffer[BasisSize - 1] & 2) != 0,
+            MayBeCut = (buffer[BasisSize - 1] & 4) != 0,
         };
         (Length, Modified) = (basis.Number, basis.At);
 
@@ -298,4 +299,7 @@ internal readonly record struct DraftBasis(FileId File, long Length, bool IsStor
 {
     /// <summary>Whether the client requires the changes to be committed atomically.</summary>
     public bool HasCheckpoint { get; init; }
+
+    /// <summary>Whether a commit of changes that set the length has begun, and so may have succeeded.</summary>
+    public bool MayBeCut { get; init; }
 }

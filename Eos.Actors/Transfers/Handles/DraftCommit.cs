@@ -39,6 +39,12 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
     /// <summary>The last attempt if it was sent completely and may have succeeded, or null.</summary>
     public Capability? Unanswered { get; set; }
 
+    /// <summary>
+    /// The time of the last change if an earlier connection or process may have stored a new length, or null. The
+    /// commit fails if another writer has modified the file since, because it could cut off that writer's data.
+    /// </summary>
+    public Instant? MayBeCutSince { get; init; }
+
     private Instant Modified => opened.Modified ?? draft.Modified;
 
     /// <summary>Whether the disk is short of space, assuming that it receives all copies of the file.</summary>
@@ -65,7 +71,7 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
                 var size = draft.Basis.IsStored ? default(ulong?) : (ulong)draft.Length;
                 var ask = new DraftReopenRequest(draft.Capability, draft.Basis.File, Modified, size)
                 {
-                    DisconnectedAt = goneSince,
+                    DisconnectedAt = MayBeCutSince ?? goneSince,
                     IsInPlace = _isInPlace,
                     Avoided = _faults.Avoided,
                     FirstOffset = Math.Min(
@@ -118,8 +124,9 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
     {
         var file = to.Capability.File;
         var isWhole = to.Capability.Updates is null;
-        if (isWhole) // Lets the next attempt check whether this one succeeded.
-            await lane.Express.RunAsync(() => draft.Rebase(draft.Basis with { File = file }));
+        var basis = draft.Basis with { File = file, MayBeCut = draft.MinLength is not null };
+        if (isWhole || basis != draft.Basis) // Lets the next attempt check whether this one succeeded.
+            await lane.Express.RunAsync(() => draft.Rebase(basis));
         var damage = default(DiskFault);
         var isEncodedOnTheWay = isWhole && to.Capability.Content.Layout.IsCoded;
         var offer = _mayOffer && !_isInPlace && !isEncodedOnTheWay ? draft.Offer(to.Capability.Open) : null;

@@ -39,6 +39,9 @@ internal sealed class DraftWriter
     /// <inheritdoc cref="DraftCommit.Unanswered"/>
     private Capability? _unanswered;
 
+    /// <inheritdoc cref="DraftCommit.MayBeCutSince"/>
+    private Instant? _mayBeCutSince;
+
     /// <summary>An upper bound on the number of changed blocks, and the last block written.</summary>
     private long _blocks;
     private long _lastBlock;
@@ -50,6 +53,7 @@ internal sealed class DraftWriter
         _gate = gate;
         _draft = draft;
         _onEnded = ended;
+        _mayBeCutSince = draft is { Basis.MayBeCut: true, MinLength: not null } ? draft.Modified : null;
         _capability = SignedCapability.Peek(draft.Capability)!;
         _lane = gate.Meter.Scheduler.For(_capability);
         _reader = new DraftReader(parts, gate, draft, _lane);
@@ -330,7 +334,11 @@ internal sealed class DraftWriter
     private async Task CommitAsync(Instant? goneSince)
     {
         await _reader.DisposeAsync();
-        var commit = new DraftCommit(_dependencies, _draft, _lane, _capability) { Unanswered = _unanswered };
+        var commit = new DraftCommit(_dependencies, _draft, _lane, _capability)
+        {
+            Unanswered = _unanswered,
+            MayBeCutSince = _mayBeCutSince,
+        };
         try
         {
             await commit.RunAsync(goneSince);
@@ -344,6 +352,7 @@ internal sealed class DraftWriter
         {
             _unanswered = commit.Unanswered;
         }
+        _mayBeCutSince = null;
         _hasCommitted = true;
     }
 
