@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Diagnostics;
 using Eos.Fst;
 using Eos.Kernel;
 
@@ -10,6 +11,9 @@ namespace Eos.Transfers;
 /// </summary>
 internal sealed class ReplicaChanges : IFileChanges
 {
+    /// <summary>The lowest rate at which another location is expected to sync the changes.</summary>
+    private const double MinSyncBytesPerSecond = 10 << 20;
+
     private readonly IPeers _peers;
     private readonly TransferSettings _settings;
     private readonly ChainGrant _grant;
@@ -63,10 +67,12 @@ internal sealed class ReplicaChanges : IFileChanges
     public async Task<ReplicaRecord> CompleteAsync(uint appends, CancellationToken cancel)
     {
         var record = _next with { Size = (ulong)_update.Length, Appends = appends };
+        var began = Stopwatch.GetTimestamp();
         await _basis.RunAsync(() => record = record with { Checksum = _update.Sum() }, cancel);
+        var sumTime = Stopwatch.GetElapsedTime(began);
         // The update is read-only from now on, so all senders can read it concurrently.
         var others = _grant.Position == 0 && record.Stripe is null ? _grant.WithAppends(appends).Others.ToArray() : [];
-        var answers = others.Select(other => SendAsync(other, cancel)).ToArray();
+        var answers = others.Select(other => SendAsync(other, sumTime, cancel)).ToArray();
         try
         {
             await _to.Lane.CompleteAsync(_update, record);
@@ -86,16 +92,37 @@ internal sealed class ReplicaChanges : IFileChanges
 
     public ValueTask DisposeAsync() => _to.Lane.CloseAsync(_update);
 
-    /// <summary>Sends the changes to another location.</summary>
-    private async Task<PeerReplica> SendAsync(ChainGrant to, CancellationToken cancel)
+    /// <summary>Sends the changes to another location, and gives up if that makes no progress.</summary>
+    /// <param name="sumTime">How long the checksum took here. The other location computes it too.</param>
+    private async Task<PeerReplica> SendAsync(ChainGrant to, TimeSpan sumTime, CancellationToken cancel)
     {
-        var stored = await _peers.StoreAsync(to, null, SendChangesAsync, _next.Modified, cancel);
-        // The target of a fill can compare checksums only when it has all the data.
-        return to.Place.Fs == to.Capability.Fill?.Target ? stored with { Checksum = null } : stored;
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        limit.CancelAfter(_peers.Patience);
+        try
+        {
+            var stored = await _peers.StoreAsync(to, null, WriteBodyAsync, _next.Modified, limit.Token);
+            // The target of a fill can compare checksums only when it has all the data.
+            return to.Place.Fs == to.Capability.Fill?.Target ? stored with { Checksum = null } : stored;
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            // After ETIMEDOUT, the client would give the filesystem a second chance, and wait as long again.
+            var text = $"filesystem {to.Place.Fs} did not respond for {_peers.Patience.TotalSeconds:0} s";
+            throw new PeerFault(to.Place.Fs, Errno.NoDevice, text);
+        }
+
+        async Task WriteBodyAsync(Stream body, CancellationToken end)
+        {
+            var bytes = await SendChangesAsync(body, limit, end);
+            limit.CancelAfter(_peers.Patience + (2 * sumTime) + TimeSpan.FromSeconds(bytes / MinSyncBytesPerSecond));
+        }
     }
 
-    private async Task SendChangesAsync(Stream to, CancellationToken cancel)
+    /// <param name="limit">Its timeout restarts with each piece, and does not run while the local disk is read.</param>
+    /// <returns>The number of changed bytes.</returns>
+    private async Task<long> SendChangesAsync(Stream to, CancellationTokenSource limit, CancellationToken cancel)
     {
+        var sent = 0L;
         await UpdateFrames.WriteLengthAsync(to, _update.BasisEnd, cancel);
         var buffer = ArrayPool<byte>.Shared.Rent(_settings.BlockSize);
         try
@@ -105,9 +132,12 @@ internal sealed class ReplicaChanges : IFileChanges
                 for (var at = 0; at < length; )
                 {
                     var into = buffer.AsMemory(0, Math.Min(buffer.Length, length - at));
+                    limit.CancelAfter(Timeout.InfiniteTimeSpan);
                     var read = await _to.Lane.RunAsync(() => _update.Read(into.Span, start + at), cancel);
+                    limit.CancelAfter(_peers.Patience);
                     await UpdateFrames.WriteAsync(to, start + at, buffer.AsMemory(0, read), cancel);
                     at += read;
+                    sent += read;
                 }
             }
         }
@@ -121,5 +151,6 @@ internal sealed class ReplicaChanges : IFileChanges
             ArrayPool<byte>.Shared.Return(buffer);
         }
         await UpdateFrames.WriteLengthAsync(to, _update.Length, cancel);
+        return sent;
     }
 }

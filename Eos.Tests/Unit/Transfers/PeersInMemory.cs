@@ -11,14 +11,14 @@ internal sealed class PeersInMemory : IPeers
 {
     private readonly Dictionary<FsId, DataServer> _servers = [];
 
-    public TimeSpan Patience => TimeSpan.FromSeconds(60);
+    public TimeSpan Patience { get; set; } = TimeSpan.FromSeconds(60);
 
     public void Add(FsId fs, DataServer server) => _servers[fs] = server;
 
     /// <summary>The read requests so far. One without a length asks for all remaining data.</summary>
     public ConcurrentQueue<(FsId Fs, long? Length)> Requests { get; } = new();
 
-    /// <summary>The filesystems that accept read requests but never respond.</summary>
+    /// <summary>The filesystems that accept requests but never respond.</summary>
     public HashSet<FsId> Silent { get; } = [];
 
     public async Task<PeerReplica> StoreAsync(
@@ -29,6 +29,11 @@ internal sealed class PeersInMemory : IPeers
         CancellationToken cancel
     )
     {
+        if (Silent.Contains(to.Place.Fs))
+        {
+            await write(Stream.Null, cancel); // A small body fits into the connection's buffers.
+            await new TaskCompletionSource().Task.WaitAsync(cancel);
+        }
         var server = _servers[to.Place.Fs];
         var checks = new UploadChecks(size, []);
         var admission = server.Admit(to.Text, CapabilityOperation.Write, to.Position).Value!;

@@ -56,6 +56,23 @@ public sealed class UpdateFaultsTests
     }
 
     [Fact]
+    public async Task A_frozen_server_fails_the_update_and_is_avoided_at_once()
+    {
+        using var files = new StripedFiles("replica");
+        var file = await files.StoreAsync([1, 2, 3]);
+        file = file with { Places = [file.Places[0], file.Places[1]] };
+        files.Peers.Silent.Add(file.Places[1].Fs);
+        files.Peers.Patience = TimeSpan.FromMilliseconds(50);
+        await using var update = await files.OpenUpdateAsync(file);
+        Assert.Null(await update.WriteAsync(3, new(new byte[1]), default));
+
+        var refusal = (await update.CloseAsync(default)).Refusal!;
+
+        Assert.Equal(file.Places[1].Fs, refusal.Failed);
+        Assert.True(_faults.Add(file.Places[1].Fs, refusal.Why, Start));
+    }
+
+    [Fact]
     public void A_disk_that_none_can_replace_is_tried_again_and_its_next_error_says_so()
     {
         var refusal = new EosException(Errno.TryAgain, $"/f: {OpenUpdate.NoTakeover}");
