@@ -76,9 +76,8 @@ public sealed class EosFileProvider : IFileProvider
 
         /// <summary>Reads the described version, never a later one.</summary>
         public Stream CreateReadStream() =>
-            (
-                opened ?? Blocking.Run(() => OpenedVersion.OpenAsync(client, path, entry, CancellationToken.None))
-            ).CreateStream();
+            opened?.CreateStream()
+            ?? Blocking.Run(() => OpenedVersion.OpenListedAsync(client, path, entry, CancellationToken.None));
     }
 
     /// <summary>A directory listing that is read lazily, one page at a time.</summary>

@@ -9,8 +9,8 @@ namespace Eos.Client;
 /// Readers of archives and documents make small reads and many short seeks. So small reads come from a buffer, a short
 /// forward seek reads on, and another seek requests a bounded range, after which the connection can be reused.
 /// </remarks>
-/// <param name="opened">The response to the open, which identifies the version.</param>
-internal sealed class DownloadStream(EosClient client, string path, Redirect opened) : Stream
+/// <param name="opened">The response to an open of that version, or of one that may have only been appended to.</param>
+internal sealed class DownloadStream(EosClient client, string path, Redirect opened, ReadVersion version) : Stream
 {
     private const int BufferSize = 256 << 10;
 
@@ -29,7 +29,7 @@ internal sealed class DownloadStream(EosClient client, string path, Redirect ope
     /// <summary>The factor by which each further request grows while the reader continues in order.</summary>
     private const int RangeGrowth = 16;
 
-    private readonly ReadVersion _version = ReadVersion.Of(opened);
+    private readonly ReadVersion _version = version;
     private long _position;
     private bool _isDisposed;
 

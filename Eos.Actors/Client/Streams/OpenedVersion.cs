@@ -31,6 +31,25 @@ internal sealed record OpenedVersion(EosClient Client, string Path, Redirect Ope
             : version;
     }
 
+    /// <summary>Returns a stream of the version that an entry describes, even if the file has grown since.</summary>
+    /// <remarks>An entry has no generation, so all updates since the file's upload must then be appends.</remarks>
+    public static async Task<Stream> OpenListedAsync(
+        EosClient client,
+        string path,
+        Entry listed,
+        CancellationToken cancel
+    )
+    {
+        var current = await OpenAsync(client, path, cancel);
+        if (current.Opened.Entry is not { } found || VersionOf(found) == VersionOf(listed))
+            return current.CreateStream();
+        if (found.Id != listed.Id || found.Size <= listed.Size)
+            throw DownloadStream.ChangedError(path);
+
+        var prefix = new ReadVersion(current.Opened.File, default, Generation: 0, listed.Size, listed.Checksum);
+        return new DownloadStream(client, path, current.Opened, prefix);
+    }
+
     /// <summary>Fetches the contents if they are small, so that they outlast a replacement of the file.</summary>
     public async Task<OpenedVersion> WithSmallContentsAsync(CancellationToken cancel)
     {
@@ -46,7 +65,7 @@ internal sealed record OpenedVersion(EosClient Client, string Path, Redirect Ope
     public Stream CreateStream() =>
         HasContents
             ? new MemoryStream(Opened.Bytes.ToArray(), writable: false)
-            : new DownloadStream(Client, Path, Opened);
+            : new DownloadStream(Client, Path, Opened, ReadVersion.Of(Opened));
 
     private static (ulong, ulong, Instant) VersionOf(Entry file) =>
         (file.Id, file.Size, file.Attributes.Times.Modified);

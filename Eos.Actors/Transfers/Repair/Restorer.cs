@@ -234,8 +234,11 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
         {
             try
             {
+                // Readers of earlier versions continue only in a copy that knows how many appends it ends with.
+                var known = source.Capability.Generation > 0 ? await peers.DescribeAsync(source, job.Cancel) : null;
                 using var bytes = await peers.ReadAsync(source, 0, job.Cancel);
-                return await FetchAsync(job, bytes, source.Place.Fs);
+                var appends = known?.Open == source.Capability.Open ? known.Appends : 0;
+                return await FetchAsync(job, bytes, source.Place.Fs, appends);
             }
             catch (PeerFault failure)
             {
@@ -283,7 +286,7 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
         }
     }
 
-    private async Task<ReplicaRecord> FetchAsync(RestoreJob job, IPeerBytes bytes, FsId source)
+    private async Task<ReplicaRecord> FetchAsync(RestoreJob job, IPeerBytes bytes, FsId source, uint appends = 0)
     {
         var c = job.Grant.Capability;
         var content = c.Content;
@@ -317,6 +320,7 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
             {
                 Generation = c.Generation,
                 Lineage = c.Lineage,
+                Appends = appends,
             };
         }
     }

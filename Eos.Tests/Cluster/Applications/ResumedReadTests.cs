@@ -53,6 +53,30 @@ public sealed class ResumedReadTests(SharedInstance instance)
     }
 
     [Fact]
+    public async Task A_provider_reads_what_it_has_listed_after_appends_but_not_after_an_overwrite()
+    {
+        var path = await StoreAsync();
+        await WriteAsync(path, Old.Length);
+        var listed = new Hosting.EosFileProvider(Files, path[..path.LastIndexOf('/')])
+            .GetDirectoryContents("/")
+            .Single();
+        await WriteAsync(path, Old.Length + 100);
+
+        var copy = new MemoryStream();
+        await CopyAsync(copy);
+        Assert.Equal([.. Old, .. Bytes(100, seed: 2)], copy.ToArray());
+
+        await WriteAsync(path, 0);
+        Assert.Equal(Errno.Stale, await ErrnoOfAsync(() => CopyAsync(Stream.Null)));
+
+        async Task CopyAsync(Stream to)
+        {
+            await using var stream = listed.CreateReadStream();
+            await stream.CopyToAsync(to);
+        }
+    }
+
+    [Fact]
     public async Task An_XRootD_client_can_reopen_a_file_after_appends_but_not_after_an_overwrite()
     {
         var path = await StoreAsync();

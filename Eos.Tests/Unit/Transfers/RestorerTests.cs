@@ -48,6 +48,18 @@ public sealed class RestorerTests : IDisposable
     }
 
     [Fact]
+    public async Task A_copy_knows_the_appends_that_its_source_ends_with()
+    {
+        await using var source = await DataPort.StartAsync(_folder.Of("source"));
+        var grown = Update(source.Gate.Disk, await source.StoreAsync(5, Bytes), 2 * Bytes.Length, at: Bytes.Length);
+        var gate = new FakeFilesystemGate(new FolderDisk(_folder.Of("target")), 2);
+
+        await new Restorer(gate, _peers).MakeAsync(JobFor(grown, position: -1), ReplicaFault.Missing);
+
+        Assert.Equal(1u, gate.Disk.FindRecord(grown.File)!.Appends);
+    }
+
+    [Fact]
     public async Task A_copy_needs_free_space_only_for_the_blocks_that_are_stored()
     {
         await using var source = await DataPort.StartAsync(_folder.Of("source"));
@@ -197,7 +209,12 @@ public sealed class RestorerTests : IDisposable
     /// <summary>Extends a replica, writes to it, and returns a read capability for the result.</summary>
     private static Capability Update(IDisk disk, Capability read, long length, long at)
     {
-        var next = disk.FindRecord(read.File)! with { Open = new OpenId(OpSource.Fresh().Next()), Generation = 1 };
+        var next = disk.FindRecord(read.File)! with
+        {
+            Open = new OpenId(OpSource.Fresh().Next()),
+            Generation = 1,
+            Appends = 1,
+        };
         using var update = disk.BeginUpdate(next, read.Open);
         update.SetLength(length);
         update.Write(Bytes, at);
