@@ -88,6 +88,10 @@ public static partial class FstProtocol
         /// <summary>Some of the files whose replicas are damaged and that the filesystem could not repair.</summary>
         [Field(11)]
         internal ImmutableArray<FileId> Broken { get; init; } = [];
+
+        /// <summary>The latest files whose updates the disk has failed, oldest first.</summary>
+        [Field(140)]
+        internal ImmutableArray<FileId> FailedUpdates { get; init; } = [];
     }
 
     /// <summary>Describes the process that serves a filesystem, and its machine.</summary>

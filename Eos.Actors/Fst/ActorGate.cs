@@ -98,6 +98,8 @@ public sealed class ActorGate(
         CancellationToken cancel
     ) => AskAsync(new Repair(new FoundBad(replica, fault) { IsAwaited = true }), timeout, cancel);
 
+    void IFilesystemGate.ReportFailedUpdate(FileId file) => actor.Tell(new UpdateFailed(file));
+
     public void End(TransferId transfer) => actor.Tell(new End(transfer));
 
     /// <summary>Asks the actor; EAGAIN without a response. Only commits and corrections are then in doubt.</summary>

@@ -57,6 +57,9 @@ public interface IFilesystemGate
         return Task.CompletedTask;
     }
 
+    /// <inheritdoc cref="FilesystemProtocol.UpdateFailed"/>
+    internal void ReportFailedUpdate(FileId file) { }
+
     /// <summary>Queries the directory. Returns null if it does not respond.</summary>
     internal Task<FstProtocol.Owned?> AskDirectoryAsync(FstProtocol.WhoOwns question) =>
         Task.FromResult<FstProtocol.Owned?>(null);

@@ -69,6 +69,9 @@ public static partial class FilesystemProtocol
 
     internal sealed record RepairEnded;
 
+    /// <summary>Reports that the disk has failed an update with an I/O error or for lack of space.</summary>
+    internal sealed record UpdateFailed(FileId File);
+
     /// <summary>Asks the directory to adopt the size or checksum that was read from a replica.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Correct(FstProtocol.CorrectFile Correction);

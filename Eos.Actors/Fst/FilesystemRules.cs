@@ -120,6 +120,7 @@ public static class FilesystemRules
             InlineWrite.Written x => InlineReplicaRules.OnWritten(s, x, facts),
             InlineProtocol.SettleReplicas x => InlineReplicaRules.Settle(s, x.Attempts, x.Settlement),
             FoundBad x => DamageRules.OnFoundBad(s, x, facts.Now),
+            UpdateFailed x => FailedUpdateRules.OnFailed(s, x.File, facts.Now),
             MadeGood x => DamageRules.OnRepaired(s, x.File),
             LocalRepairFailed x => DamageRules.OnRepairFailed(s, x, facts.Now),
             Examined x => DamageRules.OnExamined(s, x.File),
@@ -206,6 +207,7 @@ public static class FilesystemRules
             System = s.System,
             Missing = DamageRules.Reported(s, ReplicaFault.Missing),
             Broken = DamageRules.Reported(s, ReplicaFault.Broken),
+            FailedUpdates = FailedUpdateRules.Reported(s, facts.Now),
         };
 
     /// <summary>

@@ -141,6 +141,9 @@ public sealed record FilesystemState(
     internal ImmutableDictionary<FileId, Instant> RepairFailedAt { get; init; } =
         ImmutableDictionary<FileId, Instant>.Empty;
 
+    /// <summary>The latest files whose updates the disk has failed, oldest first.</summary>
+    internal ImmutableList<(FileId File, Instant At)> FailedUpdates { get; init; } = [];
+
     /// <summary>Whether the disk was unmounted or swapped since it was last attached.</summary>
     internal bool WasOffline { get; init; }
 

@@ -58,6 +58,7 @@ internal sealed class LocalDiskTracker(Incarnation node, TimeSpan interval)
             != (now.Identity, now.Status, now.Health, now.Incarnation)
         || !before.Missing.SequenceEqual(now.Missing)
         || !before.Broken.SequenceEqual(now.Broken)
+        || !before.FailedUpdates.SequenceEqual(now.FailedUpdates)
         // A filesystem reports zero replicas until its sweep has counted them.
         || (before.Usage.Replicas == 0 && now.Usage.Replicas > 0);
 }

@@ -17,6 +17,10 @@ internal static class UpdateHealth
         view.Filesystems.GetValueOrDefault(fs) is { Report: var report }
         && (report.Health.Suspicion is not (Suspicion.None or Suspicion.Slow) || IsFull(report.Usage));
 
+    /// <summary>Also checks whether the disk has recently failed an update of this file.</summary>
+    public static bool IsUnfit(ViewState view, FsId fs, FileId file) =>
+        IsUnfit(view, fs) || view.Filesystems.GetValueOrDefault(fs)?.Report.FailedUpdates.Contains(file) == true;
+
     /// <summary>A disk that has not been measured yet reports no capacity, and is not full.</summary>
     private static bool IsFull(FstProtocol.FsUsage usage) =>
         usage.Capacity > 0 && usage.Free <= usage.Headroom + Math.Min(MinFreeBytes, usage.Capacity / 100);

@@ -47,7 +47,7 @@ public sealed class ViewActor : ReceiveActor, IWithTimers
             _servers[report.Identity.Id] = Sender;
             if (known is null)
                 Context.GetLogger().Info("discovered filesystem {0}", report.Identity);
-            if (known is null || known.IsLost != next.Reported[report.Identity.Id].IsLost)
+            if (IsUrgent(known, next.Reported[report.Identity.Id]))
                 PublishNow();
         });
         Receive<ViewProtocol.LinkReported>(reported => HandleLink(reported, clock.Now));
@@ -109,6 +109,12 @@ public sealed class ViewActor : ReceiveActor, IWithTimers
     /// </summary>
     private static bool IsTrustedSender(IActorRef sender) => sender.Path.Elements is ["user", ..];
 
+    /// <summary>Checks for news that a client's immediate retry depends on.</summary>
+    private static bool IsUrgent(ViewState.Heard? before, ViewState.Heard now) =>
+        before is null
+        || before.IsLost != now.IsLost
+        || !before.Report.FailedUpdates.SequenceEqual(now.Report.FailedUpdates);
+
     private void Route(ViewProtocol.Deliver x)
     {
         if (x.Order is InlineProtocol.StoreReplica store)
@@ -159,7 +165,7 @@ public sealed class ViewActor : ReceiveActor, IWithTimers
                 continue;
             _servers[id] = reported.Uplink;
             node.Filesystems.Add(id);
-            isUrgent |= known?.IsLost != heard.IsLost;
+            isUrgent |= IsUrgent(known, heard);
         }
         foreach (var id in reported.Silent)
             _state = _state.WithSilent(id, node.Pulse);

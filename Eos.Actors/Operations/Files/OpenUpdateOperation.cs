@@ -63,7 +63,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         var readOnly = isLook ? [] : MountedReadOnly(file.Content);
         if (!readOnly.IsEmpty && file.Content.Locations.Length - readOnly.Length < file.Content.Layout.Needed)
             return Refuse(Errno.ReadOnly, $"{path}: filesystem {readOnly[0]} is mounted read-only; drain it");
-        var online = (await OrderOnlineAsync(file.Content)).RemoveAll(readOnly.Contains);
+        var online = (await OrderOnlineAsync(file.Id, file.Content)).RemoveAll(readOnly.Contains);
         var planner = new UpdatePlanner(request, entry, online, Lost, Facts);
         var (targets, shortage) = isLook ? planner.PlanRead() : await planner.PlanAsync(real, readOnly, Context);
         if (targets is null)
@@ -249,7 +249,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
 
     /// <summary>Returns what is online of the locations and the fill's target, with the best head first.</summary>
     /// <remarks>All handles of a file get the same head, unless its disk fails.</remarks>
-    private async Task<ImmutableArray<FsId>> OrderOnlineAsync(Content content)
+    private async Task<ImmutableArray<FsId>> OrderOnlineAsync(FileId file, Content content)
     {
         var all = content.ActiveFill is { } fill
             ? content.Locations.Remove(fill.Target).Add(fill.Target)
@@ -261,7 +261,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         return
         [
             .. online.OrderBy(fs =>
-                (request.Avoided.Contains(fs) || UpdateHealth.IsUnfit(Facts.View(), fs), fs != Held?.Head)
+                (request.Avoided.Contains(fs) || UpdateHealth.IsUnfit(Facts.View(), fs, file), fs != Held?.Head)
             ),
         ];
     }

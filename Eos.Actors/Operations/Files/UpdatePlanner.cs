@@ -70,15 +70,15 @@ internal sealed class UpdatePlanner(
 
         var avoided = request.Avoided.ToImmutableHashSet();
         var unwanted = avoided.Union(
-            online.Where(fs => _drained.Contains(fs) || UpdateHealth.IsUnfit(facts.View(), fs))
+            online.Where(fs => _drained.Contains(fs) || UpdateHealth.IsUnfit(facts.View(), fs, entry.File.Id))
         );
-        if ((Choose(unwanted) ?? ChooseInPlace(unwanted)) is { } targets)
+        if ((Choose(unwanted, entry.File.Id) ?? ChooseInPlace(unwanted)) is { } targets)
             return (targets, null);
 
         var copying = HasFills ? null : await OrderCopyAsync(real, unwanted, readOnly, context);
         if (copying is Arranged { Work.IsEmpty: false })
             return AwaitCopy(min);
-        if (Choose(avoided) is { } lastResort)
+        if (Choose(avoided, failed: default) is { } lastResort)
             return (lastResort, null);
         if (_placement.Existing(None) is not null)
             return (
@@ -118,7 +118,8 @@ internal sealed class UpdatePlanner(
     private IEnumerable<FsId> JustLost(TimeSpan within) =>
         lost.Union(ViewRules.JustLost(facts.View(), facts.Now, within));
 
-    private UpdateTargets? Choose(ImmutableHashSet<FsId> excluded)
+    /// <param name="failed">The file whose failed updates rule out the target of a fill, or 0 to ignore them.</param>
+    private UpdateTargets? Choose(ImmutableHashSet<FsId> excluded, FileId failed)
     {
         if (_placement.Existing(excluded) is { } existing)
             return existing;
@@ -126,7 +127,7 @@ internal sealed class UpdatePlanner(
             return null;
 
         var unable = facts.Candidates.Where(one =>
-            _drained.Contains(one.Fs) || UpdateHealth.IsUnfit(facts.View(), one.Fs)
+            _drained.Contains(one.Fs) || UpdateHealth.IsUnfit(facts.View(), one.Fs, failed)
         );
         var notAsTarget = unable.Select(one => one.Fs).Union(lost).ToHashSet();
         var candidates = facts.Candidates.Select(one =>

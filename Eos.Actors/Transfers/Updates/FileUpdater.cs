@@ -80,7 +80,7 @@ public sealed class FileUpdater : IAsyncDisposable
         var updater = new FileUpdater(parts, settings, to, modified, transfer);
         try
         {
-            await updater.BeginAsync(cancel);
+            await updater.ReportFaultsAsync(updater.BeginAsync(cancel));
             return updater;
         }
         catch
@@ -177,7 +177,22 @@ public sealed class FileUpdater : IAsyncDisposable
     /// <summary>
     /// Runs a step. Any failure is final, since the step may leave a partial write or a commit with unknown outcome.
     /// </summary>
-    private async Task<TransferRefusal?> StepAsync(Func<Task> step) => _failure ??= await TransferStep.Run(step());
+    private async Task<TransferRefusal?> StepAsync(Func<Task> step) =>
+        _failure ??= await TransferStep.Run(ReportFaultsAsync(step()));
+
+    /// <summary>Tells the gateways of a failure of the local disk, because a plain HTTP client does not.</summary>
+    private async Task ReportFaultsAsync(Task step)
+    {
+        try
+        {
+            await step;
+        }
+        catch (DiskFault fault) when (fault.Why is Errno.InputOutput or Errno.NoSpace)
+        {
+            _gate.ReportFailedUpdate(Capability.File);
+            throw;
+        }
+    }
 
     private async Task BeginAsync(CancellationToken cancel)
     {
