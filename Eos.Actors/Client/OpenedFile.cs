@@ -16,6 +16,8 @@ namespace Eos.Client;
 public sealed class OpenedFile : IAsyncDisposable
 {
     private const int MaxTries = 8;
+    private const string NoReplay =
+        "; the changes since the last sync are too large to be resent, so open the file and write them again";
     private static readonly TimeSpan FirstRetryDelay = TimeSpan.FromMilliseconds(50);
 
     private readonly EosClient _client;
@@ -164,7 +166,9 @@ public sealed class OpenedFile : IAsyncDisposable
             {
                 var mayMove = _newFileOptions is null && _faults.Add(fault.Fs, fault.Why, SystemClock.Instance.Now);
                 if (!mayTryAgain || !(mayMove || IsTransient(fault.Why)))
-                    throw fault.ToEosException(_faults.Explanation);
+                    throw fault.ToEosException(
+                        _replay is null && (mayMove || IsTransient(fault.Why)) ? NoReplay : _faults.Explanation
+                    );
                 unanswered = fault.MayBeCommitted ? _changes!.Attempt : null;
                 // Only the server knows the id of a new file, so a resend requires that the name has not changed.
                 if (fault.MayBeCommitted && _newFileOptions is { } options && _changes!.Terms is { } terms)

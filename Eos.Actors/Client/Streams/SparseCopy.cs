@@ -1,4 +1,5 @@
 using Eos.Api;
+using Eos.Kernel;
 using Eos.Transfers;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -9,23 +10,51 @@ internal static class SparseCopy
 {
     private const int BufferSize = 1 << 20;
 
+    /// <summary>Starts over without a disk that fails. No other writer may change the file meanwhile.</summary>
+    /// <param name="empty">The file that must be at the path.</param>
     public static async Task RunAsync(
         EosClient client,
         Stream data,
         string holes,
-        Redirect update,
+        (string Path, FileId Id) empty,
         CancellationToken cancel
     )
     {
-        var changes = new ChangeStream(client.DataPorts, update);
+        var faults = new UpdateFaults();
+        while (true)
+        {
+            try
+            {
+                var update = await client.AskAsync<Redirect>(
+                    head => new OpenUpdate(head, empty.Path) { Avoided = faults.Avoided },
+                    cancel
+                );
+                // The open would follow a link that another user has put at the path.
+                if (update.File != empty.Id)
+                    throw new EosException(Errno.Stale, $"{empty.Path}: was replaced");
+
+                await SendAsync(data, new ChangeStream(client.DataPorts, update), holes, cancel);
+                return;
+            }
+            catch (TransferFault fault)
+            {
+                if (!faults.Add(fault.Fs, fault.Why, SystemClock.Instance.Now))
+                    throw fault.ToEosException(faults.Explanation);
+            }
+            catch (EosException refusal) when (faults.StopAvoidingAfter(refusal))
+            {
+                continue;
+            }
+        }
+    }
+
+    private static async Task SendAsync(Stream data, ChangeStream changes, string holes, CancellationToken cancel)
+    {
         try
         {
+            data.Position = 0;
             await WriteRangesAsync(data, changes, holes, cancel);
             await changes.CommitAsync(cancel);
-        }
-        catch (TransferFault fault)
-        {
-            throw fault.ToEosException();
         }
         finally
         {

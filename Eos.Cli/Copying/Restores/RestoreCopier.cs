@@ -32,13 +32,9 @@ internal sealed class RestoreCopier : IRestoreCopier
         if (file.Item.Holes.Length == 0)
             return (await client.PutAsync(path, data, OptionsFor(file, file.Item.Size), cancel: cancel)).File;
 
-        // Only an update can leave holes. Its open would follow a link that another user has put at the path.
+        // Only an update can leave holes.
         var empty = await client.PutAsync(path, Stream.Null, OptionsFor(file, 0), cancel: cancel);
-        var opened = await client.OpenUpdateAsync(path, cancel);
-        if (opened.File != empty.File)
-            throw new EosException(Errno.Stale, $"{path}: was replaced");
-
-        await SparseCopy.RunAsync(client, data, file.Item.Holes, opened, cancel);
+        await SparseCopy.RunAsync(client, data, file.Item.Holes, (path, empty.File), cancel);
         return empty.File;
     }
 }

@@ -1,3 +1,4 @@
+using Eos.Client;
 using Eos.Kernel;
 using Eos.Tests.Support;
 using static Eos.Gateway.GatewayProtocol;
@@ -54,6 +55,68 @@ public sealed class SickDiskUpdateTests(ServiceInstance instance)
         Assert.Equal(why, error.Why);
         Assert.Contains(OpenUpdate.NoTakeover, error.Message);
         await space.VerifyContentsAsync();
+    }
+
+    [Fact]
+    public async Task Changes_that_cannot_be_resent_fail_and_succeed_when_they_are_written_again()
+    {
+        var space = await NewSpaceAsync("replica", 0, 1, 2);
+        var file = await space.PutAsync("f");
+        var volume = Instance.VolumeOf(file.Content.Locations[1]);
+        Inject(volume, "space");
+        try
+        {
+            var error = await Assert.ThrowsAsync<EosException>(AppendAsync);
+            Assert.Contains("write them again", error.Message);
+            await Eventually.Is(
+                () => Instance.Client.FilesystemsAsync(),
+                all => all.Rows.Any(fs => fs.Report.FailedUpdates.Contains(file.Id)),
+                "the disk has reported the failure"
+            );
+
+            await AppendAsync();
+
+            Assert.Equal(file.Content.Size + 3, (await space.RecordAsync("f")).Content.Size);
+        }
+        finally
+        {
+            Inject(volume, "nothing");
+        }
+
+        async Task AppendAsync()
+        {
+            var client = Instance.Client;
+            await using var opened = new OpenedFile(client, client.DataPorts, space.PathOf("f"), maxReplayed: 0);
+            await opened.WriteAsync(new byte[] { 1, 2, 3 }, (long)file.Content.Size);
+        }
+    }
+
+    [Fact]
+    public async Task A_sparse_copy_starts_over_without_a_full_disk()
+    {
+        var space = await NewSpaceAsync("replica", 0, 1, 2);
+        var empty = await space.PutAsync("f", 0);
+        var volume = Instance.VolumeOf(empty.Content.Locations[1]);
+        var bytes = HttpFiles.Bytes(1, 5000);
+        Inject(volume, "space");
+        try
+        {
+            await SparseCopy.RunAsync(
+                Instance.Client,
+                new MemoryStream(bytes),
+                "",
+                (space.PathOf("f"), empty.Id),
+                default
+            );
+        }
+        finally
+        {
+            Inject(volume, "nothing");
+        }
+
+        var stored = new MemoryStream();
+        await Instance.Client.GetAsync(space.PathOf("f"), stored);
+        Assert.Equal(bytes, stored.ToArray());
     }
 
     private static void Inject(SmallVolume volume, string fault)
