@@ -64,6 +64,9 @@ public interface IFilesystemGate
     internal Task<FstProtocol.Owned?> AskDirectoryAsync(FstProtocol.WhoOwns question) =>
         Task.FromResult<FstProtocol.Owned?>(null);
 
+    /// <summary>Pauses a transfer before it tries again.</summary>
+    internal Task DelayAsync(TimeSpan time, CancellationToken cancel) => Task.Delay(time, cancel);
+
     /// <summary>Ends a read, or a write that left no data.</summary>
     void End(TransferId transfer);
 }

@@ -151,7 +151,7 @@ internal sealed class GrowingStripes : IFileBytes
             && records.Count >= version.Layout.Needed
             && records.TrueForAll(record => record.Generation == version.Generation);
         if (isMerging)
-            await Task.Delay(MergePause, cancel);
+            await _current.Gate.DelayAsync(MergePause, cancel);
         return isMerging;
 
         bool Extends(ReplicaRecord record) => record.Stripe is not null && record.Extends(version);

@@ -54,7 +54,7 @@ internal sealed class ChangingReplica(IFilesystemGate gate, Capability capabilit
             catch (DiskFault changed) when (changed.Why == Errno.Stale && tries < MaxTries)
             {
                 if (tries > 1)
-                    await Task.Delay(RetryDelay, cancel);
+                    await gate.DelayAsync(RetryDelay, cancel);
             }
         }
     }

@@ -78,7 +78,7 @@ internal sealed class Filler(IFilesystemGate gate, IPeers peers, RestoreJob job)
                 continue;
             if (await Fills.RunLockedAsync(Key, () => TryFinalizeAsync(copy), job.Cancel))
                 return;
-            await Task.Delay(PollStep * MaxPolls * MaxPolls, job.Cancel);
+            await gate.DelayAsync(PollStep * MaxPolls * MaxPolls, job.Cancel);
         }
     }
 
@@ -140,7 +140,7 @@ internal sealed class Filler(IFilesystemGate gate, IPeers peers, RestoreJob job)
             var state = await ask();
             if (isDone(state) || polls > MaxPolls)
                 return state;
-            await Task.Delay(PollStep * polls, job.Cancel);
+            await gate.DelayAsync(PollStep * polls, job.Cancel);
         }
     }
 
@@ -168,7 +168,7 @@ internal sealed class Filler(IFilesystemGate gate, IPeers peers, RestoreJob job)
                 return state;
             if (tries > MaxPolls)
                 throw new EosException(Errno.TryAgain, "the file's directory does not respond");
-            await Task.Delay(PollStep * tries, job.Cancel);
+            await gate.DelayAsync(PollStep * tries, job.Cancel);
         }
     }
 }
