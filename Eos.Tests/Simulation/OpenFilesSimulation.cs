@@ -9,7 +9,10 @@ public class OpenFilesSimulation
     {
         var commits = 0;
         var services = new HashSet<string>();
-        for (var seed = 3ul; seed <= 32; seed++) // Only the last seed drains a group.
+        string[] others = ["repair", "fsck", "scan", "drain", "groupdrain", "clone", "converter", "lru"];
+        HashSet<string> all = [.. others, "balancer", "groupbalancer", "geobalancer"];
+        // Few seeds drain a group.
+        for (var seed = 3ul; seed <= 32 || (seed <= 300 && !services.IsSupersetOf(all)); seed++)
         {
             var simulation = OpenFilesRun.Execute(seed);
             commits += simulation.Model.Commits;
@@ -17,8 +20,14 @@ public class OpenFilesSimulation
         }
 
         Assert.InRange(commits, 300, int.MaxValue);
-        string[] all = ["repair", "fsck", "scan", "drain", "groupdrain", "clone", "converter", "lru"];
-        Assert.Superset(new HashSet<string>([.. all, "balancer", "groupbalancer", "geobalancer"]), services);
+        Assert.Superset(all, services);
+    }
+
+    [Fact]
+    public void Every_copy_holds_the_acknowledged_data_despite_faults_during_fills()
+    {
+        for (var seed = 1ul; seed <= 16; seed++)
+            OpenFilesRun.Execute(seed, hasFills: true);
     }
 
     [Theory]

@@ -69,6 +69,10 @@ internal sealed class FileModel
         return (found.Content.Layout.IsCoded ? good.Distinct() : good).Count();
     }
 
+    /// <summary>Checks whether a version was committed, and a filesystem has its whole replica or stripe.</summary>
+    public bool HasVersion(FsId fs, FileRecord file, OpenId version) =>
+        _versions.TryGetValue(version, out var bytes) && Compare(_world[fs], file, version, bytes) is not null;
+
     public bool HasSurplus(string name) =>
         Find(name)!.Content is var content && content.Locations.Length > content.Layout.Stripes;
 
@@ -139,7 +143,9 @@ internal sealed class FileModel
         if (copies == places.Length && file.Damaged is { } healed && IsSettled(_world[healed], found))
             file.Damaged = null;
         var stripes = places.Select(fs => $"{fs}:{Inspect(found, file, fs)}");
-        var least = Scheduling.FillPolicy.MinCopies(layout, layout.Stripes) - (file.Damaged is null ? 0 : 1);
+        // The log of a fill stands in for one copy.
+        var excused = (file.Damaged is null ? 0 : 1) + (found.Content.Fills.IsEmpty ? 0 : 1);
+        var least = Scheduling.FillPolicy.MinCopies(layout, layout.Stripes) - excused;
         Assert.True(copies >= least, $"{name} has {copies} good copies: {string.Join(' ', stripes)}");
     }
 
@@ -155,27 +161,28 @@ internal sealed class FileModel
         var node = _world[fs];
         if (_inspected.TryGetValue((found.Open, fs), out var known) && known.Changes == node.Disk.Changes)
             return known.Stripe;
-        var verdict = default(int?);
+        var verdict = Compare(node, found, found.Open, file.Bytes);
+        _inspected[(found.Open, fs)] = (node.Disk.Changes, verdict);
+        return verdict;
+    }
+
+    /// <inheritdoc cref="Inspect"/>
+    private static int? Compare(SimNode node, FileRecord found, OpenId version, byte[] expected)
+    {
         try
         {
-            using var stored = node.Inspector.Open(found.Id, found.Open);
+            using var stored = node.Inspector.Open(found.Id, version);
             var bytes = new byte[stored.Length];
             for (var at = 0; at < bytes.Length; )
                 at += stored.Read(bytes.AsSpan(at), at);
             var index = stored.Record.Stripe?.Index;
-            if (
-                bytes
-                    .AsSpan()
-                    .SequenceEqual(index is { } i ? StripeOf(file.Bytes, found.Content.Layout, i) : file.Bytes)
-            )
-                verdict = index ?? 0;
+            var wanted = index is { } i ? StripeOf(expected, found.Content.Layout, i) : expected;
+            return bytes.AsSpan().SequenceEqual(wanted) ? index ?? 0 : null;
         }
         catch (DiskFault)
         {
-            // An unreadable copy counts as bad.
+            return null;
         }
-        _inspected[(found.Open, fs)] = (node.Disk.Changes, verdict);
-        return verdict;
     }
 
     private static byte[] StripeOf(byte[] file, LayoutId layout, int index)

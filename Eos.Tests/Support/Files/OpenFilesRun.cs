@@ -10,7 +10,7 @@ namespace Eos.Tests.Support.Files;
 /// <summary>
 /// One seeded run in which clients open, write, truncate, read, sync, close, rename, remove and disconnect, partly
 /// concurrently, while disks, links and servers fail. <see cref="FileModel"/> is checked after each step. Even seeds
-/// run all services, and multiples of four use two groups.
+/// and runs with fills have all services, and multiples of four use two groups.
 /// </summary>
 internal sealed class OpenFilesRun
 {
@@ -28,19 +28,21 @@ internal sealed class OpenFilesRun
     private readonly int _blocks;
     private int _step;
 
-    private OpenFilesRun(ulong seed, Func<object, object> tamper)
+    private OpenFilesRun(ulong seed, Func<object, object> tamper, bool hasFills)
     {
         Chances = new SimRandom(seed);
         World = new SimServers(
             Chances,
             SimNode.GroupSize * (seed % 4 == 0 ? 2 : 1),
-            hasServices: seed % 2 == 0,
+            hasServices: seed % 2 == 0 || hasFills,
             itemBytes: seed % 3 == 0 ? 0 : Capability.SmallBytes
         )
         {
             Tamper = tamper,
         };
         Model = new FileModel(World, Folders.ToDictionary(MakeFolder));
+        World.Eos.HasRoster = !hasFills;
+        World.Eos.Format = Levels.LiveFilesFormat - 1;
         _nemesis = new FileNemesis(World, Model);
         _blocks = Chances.Pick([0, 0, 0, 0, 0, 0, 0, 2, 2, 6]);
         World.Loop.DelayProbability = Chances.Pick([World.HasServices ? 0.9 : 0, 0.1, 0.5]);
@@ -62,10 +64,11 @@ internal sealed class OpenFilesRun
     public bool Damages => _nemesis.Damages;
 
     /// <param name="tamper">See <see cref="SimServers.Tamper"/>.</param>
+    /// <param name="hasFills">Whether the instance has the current format instead of format 7.</param>
     /// <exception cref="Violation">A check failed. The message has the seed, the step and the trace.</exception>
-    public static OpenFilesRun Execute(ulong seed, Func<object, object>? tamper = null)
+    public static OpenFilesRun Execute(ulong seed, Func<object, object>? tamper = null, bool hasFills = false)
     {
-        var simulation = new OpenFilesRun(seed, tamper ?? (message => message));
+        var simulation = new OpenFilesRun(seed, tamper ?? (message => message), hasFills);
         try
         {
             simulation.World.Loop.Run(simulation.RunAsync);
@@ -75,7 +78,9 @@ internal sealed class OpenFilesRun
         {
             var story = string.Join('\n', simulation.World.TraceLines);
             var what = fault is Xunit.Sdk.XunitException ? fault.Message : fault.ToString();
-            throw new Violation($"seed {seed}, step {simulation._step}: {what}\n{story}");
+            throw new Violation(
+                $"seed {seed}{(hasFills ? " with fills" : "")}, step {simulation._step}: {what}\n{story}"
+            );
         }
     }
 

@@ -3,7 +3,7 @@ using Eos.Tests.Support.Raft;
 
 namespace Eos.Tests.Support.Files;
 
-/// <summary><c>./eos chaos --sim --files</c>: runs the open files simulation on all processors.</summary>
+/// <summary><c>./eos chaos --sim --files</c>: runs the simulations of open files on all processors.</summary>
 internal static class OpenFilesRuns
 {
     private const int MaxViolations = 20;
@@ -25,7 +25,9 @@ internal static class OpenFilesRuns
             {
                 try
                 {
-                    foreach (var kind in OpenFilesRun.Execute(seed).World.Work)
+                    FillWorld.RunSeed(seed);
+                    var withFills = OpenFilesRun.Execute(seed, hasFills: true).World.Work;
+                    foreach (var kind in OpenFilesRun.Execute(seed).World.Work.Union(withFills))
                         work.AddOrUpdate(kind, 1, (_, count) => count + 1);
                 }
                 catch (Violation violation)

@@ -31,6 +31,7 @@ internal sealed class ServiceAudit
 
     /// <summary>Keyed by value, because these conditions are serialized in capabilities.</summary>
     private readonly Dictionary<(FileId, FsId, PlaceCondition), SimJob> _rebuilds = [];
+    private readonly Dictionary<OpId, SimJob> _fills = [];
     private readonly List<Request> _requests = [];
 
     /// <summary>The layout and locations that each request has produced.</summary>
@@ -42,7 +43,8 @@ internal sealed class ServiceAudit
         _world = world;
         _model = model;
         world.Deciding += message => _before = JobOf(message) is null ? [] : [.. model.Files.Keys.Select(ObserveFile)];
-        world.Decided += message => _before.ForEach(file => CheckChange(JobOf(message)!, file));
+        world.Decided += message =>
+            _before.ForEach(file => CheckChange(JobOf(message)!, file, isFill: message is FstProtocol.WhoOwns));
     }
 
     /// <summary>The time at which a job last changed a file.</summary>
@@ -54,6 +56,8 @@ internal sealed class ServiceAudit
     {
         if (order.Condition is { } condition)
             _copies[condition] = job;
+        if (order.Kind == OrderKind.Fill)
+            _fills[SignedCapability.Peek(order.Capability)!.Fill!.Id] = job;
         foreach (var text in order.Kind == OrderKind.Rebuild ? order.Target.Split('\n') : [])
         {
             var target = SignedCapability.Peek(text)!;
@@ -87,6 +91,7 @@ internal sealed class ServiceAudit
             FstProtocol.AttachReplica { Condition: { } ofOrder } copy => _copies.GetValueOrDefault(ofOrder)
                 ?? _rebuilds[(copy.Replica.File, copy.Fs, ofOrder)],
             FstProtocol.CommitFile commit => _commands.GetValueOrDefault(commit.Open.Op),
+            FstProtocol.WhoOwns { CompletedFill: { } fill } => _fills.GetValueOrDefault(fill),
             DirectoryProtocol.ICommand command => _commands.GetValueOrDefault(command.Call.Op),
             _ => null,
         };
@@ -94,7 +99,7 @@ internal sealed class ServiceAudit
     private FileObservation ObserveFile(string name) =>
         new(name, _model.Find(name)!, _model.CountGoodCopies(name), _model.IsBeingWritten(name));
 
-    private void CheckChange(SimJob job, FileObservation before)
+    private void CheckChange(SimJob job, FileObservation before, bool isFill)
     {
         var now = _model.Find(before.Name);
         if (now?.Open == before.Record.Open && IsSame(now.Content, before.Record.Content))
@@ -111,7 +116,9 @@ internal sealed class ServiceAudit
         var change = ChangeOf(before.Record, now);
         _world.NoteWork($"{job.Service} {change}", $"{before.Name}, on {string.Join(',', now.Content.Locations)}");
         CheckCopies(job, before, now);
-        CheckOnce(job, before, now.Content);
+        // A job also completes the fills that others have started.
+        if (!isFill)
+            CheckOnce(job, before, now.Content);
     }
 
     private static string ChangeOf(FileRecord before, FileRecord now) =>

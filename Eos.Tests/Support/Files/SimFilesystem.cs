@@ -100,8 +100,15 @@ internal sealed class SimFilesystem : IFilesystemGate
     {
         var answer = new TaskCompletionSource<FstProtocol.Owned?>();
         _world.Loop.After(CommitTimeout, () => answer.TrySetResult(null));
-        _world.TellDirectory(question, said => answer.TrySetResult(said as FstProtocol.Owned));
+        if (!IsDead)
+            _world.TellDirectory(question, said => answer.TrySetResult(said as FstProtocol.Owned));
         return answer.Task;
+    }
+
+    async Task IFilesystemGate.DelayAsync(TimeSpan time, CancellationToken cancel)
+    {
+        await _world.Loop.PauseAsync(time);
+        cancel.ThrowIfCancellationRequested();
     }
 
     public void End(TransferId transfer) => Handle(new End(transfer));

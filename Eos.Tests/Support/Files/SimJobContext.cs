@@ -59,6 +59,8 @@ internal sealed class SimJobContext(SimServers world, ServiceAudit audit, SimJob
         int limit
     ) => Task.FromResult(world.Eos.Do(context => context.ReadRowsAsync(index, prefix, after, limit)));
 
+    Task IOperationContext.DelayAsync(TimeSpan time) => world.Loop.PauseAsync(time);
+
     public Task NextAnswerAsync() => world.Loop.PauseAsync(TimeSpan.FromMilliseconds(20));
 
     public Task<MasterProtocol.IReply> AskMasterAsync(MasterProtocol.IRequest request) => throw NotOfJobs();

@@ -129,6 +129,7 @@ internal sealed class SimProcess
         Every(TimeSpan.FromSeconds(1), Gate.ExpireOrders);
         Every(TimeSpan.FromSeconds(1), Configure);
         new SimScanner(_world, Gate).Start();
+        Every(FillSweep.Interval / 15, () => _world.Loop.Start(new FillSweep(Gate).RunAsync));
     }
 
     public void Report() => Gate.Handle(new FilesystemProtocol.ReportTick());

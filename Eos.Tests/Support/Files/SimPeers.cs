@@ -94,7 +94,7 @@ internal sealed class SimPeers(SimServers world, Func<bool> isDead) : IPeers
         var (link, admission) = await ConnectAsync(from, CapabilityOperation.Read);
         var file = link.ValueOf(await link.Process.Server.OpenReadAsync(admission, alone: true, default));
         if (!verifies || (await file.VerifyAsync([], default)).Refusal is not { } refusal)
-            return new Bytes(world.Loop, link, file, offset);
+            return new Bytes(world, link, from.Capability, file, offset);
         await file.DisposeAsync();
         throw link.FaultOf(refusal);
     }
@@ -155,8 +155,12 @@ internal sealed class SimPeers(SimServers world, Func<bool> isDead) : IPeers
                 : new(refusal.Failed ?? process.Gate.Id, refusal.Why, refusal.Text);
     }
 
-    private sealed class Bytes(SimLoop loop, Link link, FileReader file, long at) : IPeerBytes
+    private sealed class Bytes(SimServers world, Link link, Capability capability, FileReader file, long at)
+        : IPeerBytes
     {
+        /// <summary>The max size of a slowed read. It is less than a block, so that updates fall within one.</summary>
+        private const int SlowPieceBytes = 100_000;
+
         private long _at = at;
         private bool _isClosed;
 
@@ -164,20 +168,30 @@ internal sealed class SimPeers(SimServers world, Func<bool> isDead) : IPeers
 
         public int? Stripe => file.Record.Stripe?.Index;
 
+        BlockHoles IPeerBytes.Holes => file.Record.Blocks?.Holes ?? BlockHoles.None;
+
         public async ValueTask<int> ReadAsync(Memory<byte> into, CancellationToken cancel)
         {
+            var isCopy = capability.IoClass != IoClass.Client;
+            var isSlow = isCopy && world.CopyRate > 0;
+            if (isSlow)
+            {
+                into = into[..Math.Min(into.Length, SlowPieceBytes)];
+                await world.Loop.PauseAsync(TimeSpan.FromSeconds(into.Length / world.CopyRate));
+            }
             await link.CrossAsync();
             if (_isClosed)
                 throw link.FaultOf(new TransferRefusal(Errno.Communication, "the connection is closed"));
             var read = link.ValueOf(await file.ReadAsync(into, _at, default));
             _at += read;
+            world.CopiedBytes += isCopy ? read : 0;
             return read;
         }
 
         public void Dispose()
         {
             if (!_isClosed)
-                loop.Start(() => file.DisposeAsync().AsTask());
+                world.Loop.Start(() => file.DisposeAsync().AsTask());
             _isClosed = true;
         }
     }

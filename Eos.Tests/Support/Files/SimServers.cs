@@ -29,6 +29,7 @@ internal sealed class SimServers
         Loop = new SimLoop(Eos, chances);
         Eos.View = global::Eos.Views.ViewState.Empty;
         Eos.Deleting = hasServices ? order => Loop.After(TimeSpan.Zero, () => Order(order)) : Order;
+        Eos.StripeOf = FindStripe;
         Nodes = [.. Enumerable.Range(1, nodes).Select(number => new SimNode(this, (uint)number))];
         foreach (var node in Nodes)
             node.Process.Start();
@@ -84,6 +85,12 @@ internal sealed class SimServers
     /// <summary>The error that a transfer gets when data is lost.</summary>
     public Errno Loss { get; set; } = Errno.Communication;
 
+    /// <summary>The rate of each read for a new copy, in bytes per second, or 0 if it takes no time.</summary>
+    public double CopyRate { get; set; }
+
+    /// <summary>The bytes that servers have read from others for new copies.</summary>
+    public long CopiedBytes { get; set; }
+
     /// <summary>The number of requests that gateways have received.</summary>
     public int Requests { get; set; }
 
@@ -138,6 +145,7 @@ internal sealed class SimServers
             new HandleProtocol.Reopen(h, ask.Capability, ask.File, ask.Modified, ask.NewSize)
             {
                 GoneSince = ask.DisconnectedAt,
+                Avoided = ask.Avoided,
             };
         switch (Ask(Request, holder))
         {
@@ -199,6 +207,20 @@ internal sealed class SimServers
             if (!Loses(answer))
                 Send(() => answered(answer));
         });
+
+    /// <summary>Answers a gateway's look at a copy, which cannot wait for the filesystem's process.</summary>
+    private int? FindStripe(ReplicaOrder look)
+    {
+        try
+        {
+            using var stored = this[look.Fs].Inspector.Open(look.File, SignedCapability.Peek(look.Capability)!.Open);
+            return stored.Head.Stripe?.Index;
+        }
+        catch (DiskFault)
+        {
+            return null;
+        }
+    }
 
     private void TickDirectories()
     {

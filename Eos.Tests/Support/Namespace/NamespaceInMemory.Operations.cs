@@ -227,6 +227,7 @@ public sealed partial class NamespaceInMemory
                 {
                     Replicas = eos.Replicas,
                     HoleBytes = eos.HoleBytes,
+                    Stripe = order.Kind == OrderKind.Look ? eos.StripeOf(order) : null,
                 }
             );
             return Task.FromResult(results.ToImmutableArray());

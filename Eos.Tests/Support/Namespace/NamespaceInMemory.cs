@@ -90,6 +90,9 @@ public sealed partial class NamespaceInMemory : IClock
     /// <summary>The size of the holes that a filesystem reports for any replica, in bytes.</summary>
     public ulong HoleBytes { get; set; }
 
+    /// <summary>Returns the stripe index that a filesystem reports when it is ordered to look at a file.</summary>
+    internal Func<ReplicaOrder, int?> StripeOf { get; set; } = _ => null;
+
     /// <summary>Receives the directories' orders to delete replicas.</summary>
     public Action<FstProtocol.DropReplicas> Deleting { get; set; } = _ => { };
 
