@@ -31,11 +31,11 @@ internal sealed record UpdatePlacement(FileRecord File, ImmutableArray<FsId> Onl
                 ? active
                 : null;
         var locations = Usable(excluded).RemoveAll(fs => fs == fill?.Target);
-        // Only a logged update has shown that no location holds the fill's stripe.
+        // Only a logged update has shown that no location holds the fill's stripe, unless it is the target's own.
         var addsCopy =
             fill is not null
             && FillPolicy.AddsCopy(fill, locations)
-            && (fill.Stripe is null || fill.Basis.Open != File.Open);
+            && (fill.Stripe is null || fill.Basis.Open != File.Open || Content.Locations.Contains(fill.Target));
         return
             locations.Length >= Content.Layout.Needed
             && locations.Length + (addsCopy ? 1 : 0) >= FillPolicy.MinCopies(Content)
