@@ -9,7 +9,7 @@ namespace Eos.Scheduling;
 /// </summary>
 internal static class FillPolicy
 {
-    /// <summary>The max number of fills of a file. Each but the last has lost its target.</summary>
+    /// <summary>The max number of fills of a file. Beyond it, the oldest log is given up.</summary>
     public const int MaxFills = 32;
 
     /// <summary>The max size of a changing file that may be copied in vain, because it takes only a moment.</summary>
@@ -55,7 +55,7 @@ internal static class FillPolicy
             Fills =
                 last.Basis == fill.Basis
                     ? [.. content.Fills[..^1], fill with { Stale = [.. stale.Union(last.Stale)] }]
-                    : [.. content.Fills, fill with { Stale = stale }],
+                    : [.. content.Fills.TakeLast(MaxFills - 1), fill with { Stale = stale }],
         };
     }
 

@@ -32,6 +32,7 @@ public sealed class DiskAccessTests
         "set_Headroom",
         "get_Volume",
         "get_Offers",
+        "get_Fills",
         "PathOf",
         "get_Boot",
         "get_BootId",

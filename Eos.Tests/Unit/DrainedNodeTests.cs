@@ -24,8 +24,21 @@ public sealed class DrainedNodeTests
     }
 
     [Fact]
-    public void An_update_of_a_file_with_two_replicas_waits_for_a_new_replica_on_another_node()
+    public void Another_node_takes_over_the_update_of_a_file_with_two_replicas()
     {
+        Store(replicas: 2);
+        _eos.AddFilesystem(3);
+        Drain();
+
+        Assert.Equal<FsId>([new(2), new(3)], Assert.IsType<Redirect>(Update()).Locations);
+        var fill = Assert.Single(_eos.Ordered.OfType<ReplicaOrder>());
+        Assert.Equal((OrderKind.Fill, new FsId(3)), (fill.Kind, fill.Fs));
+    }
+
+    [Fact]
+    public void In_format_7_an_update_of_a_file_with_two_replicas_waits_for_a_new_replica_on_another_node()
+    {
+        (_eos.HasRoster, _eos.Format) = (true, 7);
         Store(replicas: 2);
         _eos.AddFilesystem(3);
         Drain();

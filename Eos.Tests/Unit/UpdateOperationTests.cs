@@ -202,8 +202,9 @@ public class UpdateOperationTests
     }
 
     [Fact]
-    public void An_update_with_only_one_online_replica_first_orders_another_copy()
+    public void In_format_7_an_update_with_only_one_online_replica_first_orders_another_copy()
     {
+        (_eos.HasRoster, _eos.Format) = (true, 7);
         PutReplicas(2, filesystems: 3, excluded: "1");
         StopThird();
 

@@ -67,12 +67,14 @@ internal sealed class DegradedFileHealth(HealthReport report, Head head, Operati
         };
     }
 
-    /// <summary>Reads the first page of each index of unhealthy files.</summary>
+    /// <summary>Reads the first page of each index of unhealthy files, until it has found enough.</summary>
     private async Task<List<(SourceItem Item, FileHealth Health, string? Failure)>> FindSomeAsync()
     {
         List<(SourceItem, FileHealth, string?)> files = [];
-        foreach (var source in DegradedFiles.Sources(report.Absent.Take(MaxNamed)))
+        foreach (var source in DegradedFiles.Sources(report.Absent))
         {
+            if (files.Count >= MaxNamed)
+                break;
             var page = await new SourceReader(source, [], _head, Facts).RunAsync(Context) as SourcePage;
             foreach (var item in page?.Items ?? [])
             {

@@ -77,6 +77,9 @@ public interface IDisk
     /// <param name="next">The new record, except for its size, checksums and times.</param>
     IUpdate BeginUpdate(ReplicaRecord next, OpenId basis);
 
+    /// <inheritdoc cref="FolderUpdates.IsMerging"/>
+    internal bool IsMerging(FileId file) => false;
+
     /// <summary>Creates a private random-access scratch file that is deleted when disposed.</summary>
     IUpdate BeginScratch(FileId file, OpenId open);
 

@@ -116,6 +116,8 @@ public sealed class FolderDisk : IDisk
 
     (IByteSource Bytes, Instant Written)? IDisk.OpenBare(FileId file) => Guard(() => Reader.OpenBare(file));
 
+    bool IDisk.IsMerging(FileId file) => Updates.IsMerging(file);
+
     ReplicaRecord? IDisk.FindRecord(FileId file) => Reader.FindRecord(file);
 
     IEnumerable<ReplicaRecord> IDisk.ListRecords(FileId after) => Listing.ListRecords(after);

@@ -183,6 +183,8 @@ internal sealed class PackedDisk : IDisk, IDisposable
                 : ((IDisk)_folder).OpenBare(file)
         );
 
+    bool IDisk.IsMerging(FileId file) => _folder.Updates.IsMerging(file);
+
     ReplicaRecord? IDisk.FindRecord(FileId file) =>
         DiskFault.Guard(() => _items.FindRecord(file)) ?? ((IDisk)_folder).FindRecord(file);
 

@@ -161,9 +161,7 @@ internal static class FillRules
     private static Refusal? ValidateStart(DirectoryState s, FileRecord file, Fill fill) =>
         s.UnlinkedOf(file.Id).Contains(fill.Target)
             ? new Refusal(Errno.Busy, $"an earlier replica on filesystem {fill.Target} is not deleted yet")
-        : file.Content.Fills.Length >= FillPolicy.MaxFills
-            ? new Refusal(Errno.TryAgain, $"{FillPolicy.MaxFills} new copies of the file have failed in a row")
-        : null;
+            : null;
 
     private static Decision Change(DirectoryState s, FileEntry entry, Content next, Stamp stamp, object reply) =>
         new(
@@ -206,7 +204,13 @@ internal sealed partial record CopiesChanged(
     [Field(5)] ImmutableArray<Fill> Fills
 ) : IRepeatableEvent
 {
-    DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithCopies(this);
+    DirectoryState IEvent.ApplyTo(DirectoryState directory)
+    {
+        if (directory.FindFile(Name, File) is not { } entry)
+            return directory;
+        var file = entry.File.WithLocations(Locations);
+        return directory.WithHolders(entry, file with { Content = file.Content with { Fills = Fills } });
+    }
 
     Touched IEvent.TouchedIn(DirectoryState before) => Touched.Entries(Name) with { Detached = [File] };
 }

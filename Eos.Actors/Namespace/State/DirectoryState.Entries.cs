@@ -15,15 +15,8 @@ public sealed partial record DirectoryState
         if (!x.Truncated)
             return WithRecord(entry, file);
         var content = file.Content with { Size = 0, Checksum = Checksum.None, Locations = [], Fills = [] };
-        return WithHolders(
-            entry,
-            file with
-            {
-                Content = content,
-                Holes = "",
-                Attributes = ObjectAttributes.AfterUpdate(file.Attributes),
-            }
-        );
+        var attributes = ObjectAttributes.AfterUpdate(file.Attributes);
+        return WithHolders(entry, file with { Content = content, Holes = "", Attributes = attributes });
     }
 
     internal DirectoryState WithAccess(FileAccessed x) =>

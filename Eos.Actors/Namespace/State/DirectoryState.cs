@@ -135,7 +135,7 @@ public sealed partial record DirectoryState
     /// Returns the named file if it still has this id, otherwise null. The file is missing if the journal rejected the
     /// event that created it; later events about it then have no effect.
     /// </summary>
-    private FileEntry? FindFile(string name, FileId id) =>
+    internal FileEntry? FindFile(string name, FileId id) =>
         Entries.Find(name) is FileEntry entry && entry.File.Id == id ? entry : null;
 
     /// <summary>Replaces the record of an existing file.</summary>
@@ -201,18 +201,8 @@ public sealed partial record DirectoryState
         return next.WithUnlinked(file, dropped);
     }
 
-    internal DirectoryState WithCopies(CopiesChanged x)
-    {
-        if (FindFile(x.Name, x.File) is not { } entry)
-            return this;
-        var file = entry.File.WithLocations(x.Locations);
-        return WithHolders(entry, file with { Content = file.Content with { Fills = x.Fills } });
-    }
-
-    /// <summary>
-    /// Replaces a file's record, and queues the data of the filesystems that it has left for deletion.
-    /// </summary>
-    private DirectoryState WithHolders(FileEntry entry, FileRecord file)
+    /// <summary>Replaces a file's record, and queues its data on the filesystems that it left for deletion.</summary>
+    internal DirectoryState WithHolders(FileEntry entry, FileRecord file)
     {
         var left = entry.File.Content.Holders.RemoveRange(file.Content.Holders);
         return WithRecord(entry, file.WithDropsOf(left)).WithUnlinked(file.Id, left);

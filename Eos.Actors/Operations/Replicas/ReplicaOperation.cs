@@ -104,15 +104,12 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
             return (null, queued);
 
         var result = await AwaitOrdersAsync(orders, service, sequel);
-        return
-            result.Failure is not null
-            && await AskAsync(new LookupFiles(found.Parent, Facts.NewOp(), [file.Id]))
-                is FilesFound { Files: [var now] }
-            && now.File.Open != file.Open
-            && NeedsFill(now.File)
-            && await QueueAsync(service, sequel) is { } job
-            ? (null, job)
-            : result;
+        if (result.Failure is null)
+            return result;
+
+        var reply = await AskAsync(new LookupFiles(found.Parent, Facts.NewOp(), [file.Id]));
+        var hasChanged = reply is FilesFound { Files: [{ File: var now }] } && now.Open != file.Open && NeedsFill(now);
+        return hasChanged && await QueueAsync(service, sequel) is { } job ? (null, job) : result;
     }
 
     /// <summary>Sends a command's orders and waits for them.</summary>

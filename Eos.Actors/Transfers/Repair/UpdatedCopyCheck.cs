@@ -14,9 +14,10 @@ internal sealed class UpdatedCopyCheck(IFilesystemGate gate, Capability capabili
     public async Task<CopyCheckResult?> RunAsync(bool whole, Pacer pacer, CancellationToken cancel)
     {
         var lane = gate.Meter.Scheduler.For(capability);
+        if (await lane.RunAsync(FindUpdatedRecord, cancel) is not { } local)
+            return null;
         if (
-            await lane.RunAsync(FindRecord, cancel) is not { } local
-            || await FileQuery.AskAsync(gate, capability) is not { File.Content: var content }
+            await FileQuery.AskAsync(gate, capability) is not { File.Content: var content }
             || content.Generation <= capability.Generation
             || content.Generation < local.Generation
             || content.Layout != capability.Content.Layout
@@ -53,11 +54,14 @@ internal sealed class UpdatedCopyCheck(IFilesystemGate gate, Capability capabili
         }
     }
 
-    private ReplicaRecord? FindRecord()
+    /// <summary>Returns null unless the copy has taken, or is just taking, a later update.</summary>
+    private ReplicaRecord? FindUpdatedRecord()
     {
         try
         {
-            return gate.Disk.FindRecord(capability.File);
+            var isMerging = gate.Disk.IsMerging(capability.File);
+            var record = gate.Disk.FindRecord(capability.File);
+            return isMerging || record?.Generation > capability.Generation ? record : null;
         }
         catch (DiskFault)
         {

@@ -17,8 +17,9 @@ public sealed class ReturningPlaceTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void An_update_uses_a_replica_that_became_available_during_the_open(bool isNew)
+    public void In_format_7_an_update_uses_a_replica_that_became_available_during_the_open(bool isNew)
     {
+        (_eos.HasRoster, _eos.Format) = (true, 7);
         Store("replica", 2);
         _eos.AddFilesystem(3);
         Lose(First, _eos.Settings.LossPatience);
@@ -44,8 +45,9 @@ public sealed class ReturningPlaceTests
     }
 
     [Fact]
-    public void An_update_fails_immediately_if_the_layout_needs_no_further_replica()
+    public void In_format_7_an_update_fails_immediately_if_the_layout_needs_no_further_replica()
     {
+        (_eos.HasRoster, _eos.Format) = (true, 7);
         Store("plain", 1);
         _eos.AddFilesystem(2);
         _eos.AddFilesystem(3);
@@ -98,8 +100,19 @@ public sealed class ReturningPlaceTests
     }
 
     [Fact]
-    public void An_update_waits_for_a_new_replica_to_replace_one_on_a_read_only_disk()
+    public void Another_disk_takes_over_an_update_from_a_read_only_one()
     {
+        Store("replica", 2);
+        _eos.AddFilesystem(3);
+        ReportReadOnly();
+
+        Assert.Equal<FsId>([new(2), new(3)], Assert.IsType<Redirect>(Update()).Locations);
+    }
+
+    [Fact]
+    public void In_format_7_an_update_waits_for_a_new_replica_to_replace_one_on_a_read_only_disk()
+    {
+        (_eos.HasRoster, _eos.Format) = (true, 7);
         Store("replica", 2);
         _eos.AddFilesystem(3);
         ReportReadOnly();
