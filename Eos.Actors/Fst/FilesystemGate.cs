@@ -65,7 +65,7 @@ public interface IFilesystemGate
         Task.FromResult<FstProtocol.Owned?>(null);
 
     /// <summary>Pauses a transfer before it tries again.</summary>
-    internal Task DelayAsync(TimeSpan time, CancellationToken cancel) => Task.Delay(time, cancel);
+    internal Task DelayAsync(TimeSpan time, CancellationToken cancel) => RealTime.DelayAsync(time, cancel);
 
     /// <summary>Ends a read, or a write that left no data.</summary>
     void End(TransferId transfer);

@@ -74,7 +74,8 @@ internal sealed class Filler(IFilesystemGate gate, IPeers peers, RestoreJob job)
         {
             await ListAsync(); // The newest update names the file's directory.
             var committed = RequireFill(await AskAsync([])).Open;
-            if (await copy.ReplayAsync(await ListAsync(), committed) > CaughtUpBytes && round < MaxRounds)
+            var logged = await ListAsync();
+            if (await copy.ReplayAsync(logged, committed) > CaughtUpBytes && round < MaxRounds)
                 continue;
             if (await Fills.RunLockedAsync(Key, () => TryFinalizeAsync(copy), job.Cancel))
                 return;
