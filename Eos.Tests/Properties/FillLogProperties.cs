@@ -38,21 +38,23 @@ public class FillLogProperties
         });
 
     [Fact]
-    public void Any_damaged_byte_of_a_log_fails_its_replay_with_EIO()
-    {
-        var target = new Target(new Random(1));
-        var path = target.PathOf(target.Log([new(3, Noise.AsMemory(0, 20)), new(10, null)]));
-        var log = target.Medium.Names[path]!;
-        using var data = target.Fills.BeginCopy(target.Key, ChecksumType.Adler32);
-
-        for (var at = 0; at < log.Length; at++)
+    public void Any_damaged_byte_of_a_log_fails_its_replay_with_EIO() => Seeds.ForAll(2, random =>
         {
-            log.Flip(at);
-            var fault = Assert.Throws<DiskFault>(() => Run(data.Replay(path, (_, _) => Assert.Fail("it has ended"))));
-            Assert.Equal(Errno.InputOutput, fault.Why);
-            log.Flip(at);
-        }
-    }
+            var target = new Target(random);
+            var path = target.PathOf(target.Log([new(3, Noise.AsMemory(0, 20)), new(10, null)]));
+            var log = target.Medium.Names[path]!;
+            using var data = target.Fills.BeginCopy(target.Key, ChecksumType.Adler32);
+
+            for (var at = 0; at < log.Length; at++)
+            {
+                log.Flip(at);
+                var fault = Assert.Throws<DiskFault>(() =>
+                    Run(data.Replay(path, (_, _) => Assert.Fail("it has ended")))
+                );
+                Assert.Equal(Errno.InputOutput, fault.Why);
+                log.Flip(at);
+            }
+        });
 
     [Fact]
     public void The_history_of_a_version_skips_uncommitted_updates_and_fails_with_EIO_at_a_gap() =>
@@ -72,17 +74,17 @@ public class FillLogProperties
         });
 
     [Fact]
-    public void Only_complete_updates_are_listed_and_none_is_logged_twice()
-    {
-        var target = new Target(new Random(1));
-        var logged = target.Log([]);
-        target.Fills.BeginUpdate(target.Key, logged with { Open = new OpenId(target.Ops.Next()) }).Dispose();
-        using var data = target.Fills.BeginCopy(target.Key, ChecksumType.Adler32);
+    public void Only_complete_updates_are_listed_and_none_is_logged_twice() => Seeds.ForAll(2, random =>
+        {
+            var target = new Target(random);
+            var logged = target.Log([]);
+            target.Fills.BeginUpdate(target.Key, logged with { Open = new OpenId(target.Ops.Next()) }).Dispose();
+            using var data = target.Fills.BeginCopy(target.Key, ChecksumType.Adler32);
 
-        Assert.Equal(Errno.Busy, Assert.Throws<DiskFault>(() => target.Fills.BeginUpdate(target.Key, logged)).Why);
-        Assert.Equal([logged], target.ListUpdates());
-        Assert.Equal([target.Key], target.Fills.List());
-    }
+            Assert.Equal(Errno.Busy, Assert.Throws<DiskFault>(() => target.Fills.BeginUpdate(target.Key, logged)).Why);
+            Assert.Equal([logged], target.ListUpdates());
+            Assert.Equal([target.Key], target.Fills.List());
+        });
 
     private static void Run(IEnumerable<int> steps) => Assert.All(steps, bytes => Assert.True(bytes >= 0));
 

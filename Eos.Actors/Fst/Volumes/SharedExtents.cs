@@ -21,8 +21,8 @@ internal static partial class SharedExtents
     private const int ExtentsPerCall = 32;
 
     /// <summary>The sizes of <c>struct fiemap</c> and <c>struct fiemap_extent</c>, in words of 8 bytes.</summary>
-    private const int HeaderWords = 4,
-        ExtentWords = 7;
+    private const int HeaderLongs = 4,
+        ExtentLongs = 7;
 
     /// <summary>Returns the free bytes that an overwrite of the range takes, not counting holes on XFS.</summary>
     public static long MeasureOverwrite(SafeFileHandle file, long offset, long length) =>
@@ -43,12 +43,12 @@ internal static partial class SharedExtents
 
     private static unsafe long MeasureShared(SafeFileHandle file, long start, long end)
     {
-        var map = stackalloc long[HeaderWords + (ExtentsPerCall * ExtentWords)];
+        var map = stackalloc long[HeaderLongs + (ExtentsPerCall * ExtentLongs)];
         var counts = (uint*)(map + 2); // The flags, the extents found, and the extents wanted.
         var bytes = 0L;
         while (start < end)
         {
-            new Span<long>(map, HeaderWords).Clear();
+            new Span<long>(map, HeaderLongs).Clear();
             map[0] = start;
             map[1] = end - start;
             counts[2] = ExtentsPerCall;
@@ -57,7 +57,7 @@ internal static partial class SharedExtents
 
             for (var index = 0; index < counts[1]; index++)
             {
-                var extent = map + HeaderWords + (index * ExtentWords); // Offset, address, length, and later flags.
+                var extent = map + HeaderLongs + (index * ExtentLongs); // Offset, address, length, and later flags.
                 var extentEnd = Math.Min(end, extent[0] + extent[2]);
                 if ((*(uint*)(extent + 5) & IsShared) != 0)
                     bytes += Align(Math.Max(start, extent[0]), extentEnd, XfsCopySize);

@@ -89,7 +89,9 @@ internal sealed class ChangingReplica(IFilesystemGate gate, Capability capabilit
         catch (DiskFault missing) when (missing.Why == Errno.NoEntry)
         {
             // The next update may have been finalized between the two lookups.
-            current = gate.Disk.OpenNewer(capability.File, capability.Generation) ?? throw missing;
+            if (gate.Disk.OpenNewer(capability.File, capability.Generation) is not { } newer)
+                throw;
+            current = newer;
         }
         _stored?.Dispose();
         return _stored = current;

@@ -25,6 +25,8 @@ internal sealed class UpdateFaults
     /// <summary>Records a failed attempt. Returns true if the next one is likely to get another filesystem.</summary>
     public bool Add(FsId fs, Errno why, Instant now)
     {
+        // An avoided filesystem gets an attempt only if no other can take over.
+        _lacksTakeover |= Avoided.Contains(fs);
         if (Avoided.Contains(fs) || !(IsDiskFault(why) || IsLongOutage(fs, why, now)))
             return false;
 

@@ -163,7 +163,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
         await SetAsync("service config repair grace=", "0", "900");
 
         var path = space.PathOf("f");
-        await SaysAsync($"{path} remains degraded: filesystem {dead} is dead; its last repair failed: .", "health");
+        await SaysAsync($"{path} remains degraded: filesystem {dead} is offline; its last repair failed: .", "health");
         await SaysAsync($"degraded 1/2 {path} .*: its last repair failed: .", "health files");
     }
 
