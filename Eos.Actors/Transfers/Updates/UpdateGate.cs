@@ -26,6 +26,13 @@ internal sealed class UpdateGate(IFilesystemGate gate, DataServerParts dependenc
 
     public void FoundBad(ChainGrant replica, ReplicaFault fault) => gate.FoundBad(replica, fault);
 
+    void IFilesystemGate.ReportFailedUpdate(FileId file) => gate.ReportFailedUpdate(file);
+
+    Task<FstProtocol.Owned?> IFilesystemGate.AskDirectoryAsync(FstProtocol.WhoOwns question) =>
+        gate.AskDirectoryAsync(question);
+
+    Task IFilesystemGate.DelayAsync(TimeSpan time, CancellationToken cancel) => gate.DelayAsync(time, cancel);
+
     public void End(TransferId transfer) => gate.End(transfer);
 
     Task IFilesystemGate.RepairAsync(ChainGrant update, ReplicaFault fault, TimeSpan timeout, CancellationToken cancel)
