@@ -34,7 +34,7 @@ internal sealed class SmallVolume() : ForwardingVolume(LocalVolume.Instance)
     /// <summary>The number of blocked opens.</summary>
     public int Waiting => _waiting;
 
-    /// <summary>Opens for writing block while this event is not set.</summary>
+    /// <summary>Opens for writing block while this event is not set, except those of probes and fill logs.</summary>
     public ManualResetEventSlim Writable { get; } = new(true);
 
     /// <summary>Whether measuring the disk fails, which puts its filesystem in an error state.</summary>
@@ -66,7 +66,9 @@ internal sealed class SmallVolume() : ForwardingVolume(LocalVolume.Instance)
     )
     {
         Responsive.Wait(2 * Eventually.Timeout);
-        if (access != FileAccess.Read && Path.GetFileName(path) != DiskProbe.FileName)
+        var name = Path.GetFileName(path);
+        var isFillLog = path.Contains(".eosfills", StringComparison.Ordinal) && char.IsAsciiDigit(name[0]);
+        if (access != FileAccess.Read && name != DiskProbe.FileName && !isFillLog)
         {
             Interlocked.Increment(ref _waiting);
             Writable.Wait(Eventually.Timeout);
