@@ -66,6 +66,7 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
         {
             var tried = clock.Now;
             var turn = TimeSpan.Zero;
+            var grant = default(ChainGrant);
             try
             {
                 var size = draft.Basis.IsStored ? default(ulong?) : (ulong)draft.Length;
@@ -79,7 +80,7 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
                         draft.Extents is [var first, ..] ? first.Start : long.MaxValue
                     ),
                 };
-                var grant = DraftReopenRequest.GrantOf(await dependencies.Reopen(ask, CancellationToken.None));
+                grant = DraftReopenRequest.GrantOf(await dependencies.Reopen(ask, CancellationToken.None));
                 if (WasCommittedBefore(grant.Capability))
                     await RestartAsync(grant.Capability.File, grant.Capability.Content.Size ?? 0);
                 else
@@ -90,7 +91,7 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
             {
                 throw IsTransient(failure.Why) ? new EosException(Errno.TryAgain, failure.Message) : failure;
             }
-            catch (EosException failure) when (_mayMove || _faults.StopAvoidingAfter(failure))
+            catch (EosException failure) when (_mayMove || (grant is null && _faults.StopAvoidingAfter(failure)))
             {
                 _mayMove = false;
             }
