@@ -111,7 +111,10 @@ internal sealed class SimDisk(SimRandom chances, IClock clock)
     {
         if (_names.GetValueOrDefault(path) is not { Length: > 0 } inode)
             return false;
-        inode.Flip((item?.Offset ?? 0) + chances.Below(item?.Length ?? (int)inode.Length));
+        var at = (item?.Offset ?? 0) + chances.Below(item?.Length ?? (int)inode.Length);
+        if (!inode.HasSector(at))
+            return false;
+        inode.Flip(at);
         Changes++;
         return true;
     }

@@ -149,6 +149,9 @@ internal sealed class SimInode
             _stored[page] = bytes;
     }
 
+    /// <summary>Checks whether an offset was written. A hole cannot be damaged.</summary>
+    public bool HasSector(long at) => _cached.ContainsKey(at / PageSize);
+
     private static IEnumerable<long> PagesOf(long at, long length)
     {
         for (var page = at / PageSize; length > 0 && page * PageSize < at + length; page++)
