@@ -89,7 +89,7 @@ internal sealed class ServiceAudit
         message switch
         {
             FstProtocol.AttachReplica { Condition: { } ofOrder } copy => _copies.GetValueOrDefault(ofOrder)
-                ?? _rebuilds[(copy.Replica.File, copy.Fs, ofOrder)],
+                ?? _rebuilds.GetValueOrDefault((copy.Replica.File, copy.Fs, ofOrder)), // A gateway orders copies too.
             FstProtocol.CommitFile commit => _commands.GetValueOrDefault(commit.Open.Op),
             FstProtocol.WhoOwns { CompletedFill: { } fill } => _fills.GetValueOrDefault(fill),
             DirectoryProtocol.ICommand command => _commands.GetValueOrDefault(command.Call.Op),
