@@ -18,7 +18,7 @@ internal sealed class KeyTarget(KeyUpload key, ImmutableSortedDictionary<string,
     /// <summary>Whether the data is stored under <see cref="HiddenName"/>, and must be published.</summary>
     public bool IsStaged { get; private set; } =
         attributes is null
-        || key is not { Versioning: BucketVersioning.Off, Condition: null, MustStage: false }
+        || key is not { Versioning: BucketVersioning.Off, Condition: null }
         || !ObjectNames.IsPlain(key.Name);
 
     public string HiddenName => field ??= $"{ObjectNames.Unpublished}{Guid.NewGuid():n}";

@@ -26,9 +26,6 @@ internal sealed record KeyUpload(EosClient Client, KeyAddress At, BucketVersioni
     /// <summary>The bucket to verify with the upload, or null if it was just looked up.</summary>
     public CachedBucket? Cached { get; init; }
 
-    /// <summary>Whether to use a hidden name in any case.</summary>
-    public bool MustStage { get; init; }
-
     public string Name => At.Key[(At.Key.LastIndexOf('/') + 1)..];
 
     /// <summary>Stores an object that is in memory, with a single request if possible.</summary>
@@ -47,16 +44,17 @@ internal sealed record KeyUpload(EosClient Client, KeyAddress At, BucketVersioni
     }
 
     /// <inheritdoc cref="PendingObject.JoinAsync"/>
-    public async Task<StoredObject> StoreAsync(
+    public async Task<StoredObject> JoinAsync(
+        List<FileSnapshot> sources,
+        ImmutableSortedDictionary<string, string> attributes,
         PutOptions options,
-        Func<string, PutOptions, Task<StoredObject>> join,
         CancellationToken cancel
     )
     {
         await using var pending = new PendingObject(this);
-        var stored = await pending.JoinAsync(options, join, cancel);
-        await pending.PublishAsync(stored.Attributes, cancel);
-        return stored;
+        var stored = await pending.JoinAsync(sources, options, cancel);
+        await pending.PublishAsync(attributes, cancel);
+        return new(stored, attributes);
     }
 
     /// <summary>Checks the precondition. Returns the version the key must still have, or null for any.</summary>

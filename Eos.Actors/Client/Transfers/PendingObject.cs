@@ -25,21 +25,16 @@ internal sealed class PendingObject(KeyUpload key, ImmutableSortedDictionary<str
     }
 
     /// <summary>Has the data servers copy or join other files, instead of sending data.</summary>
-    /// <param name="join">Stores and commits the file at the given path.</param>
-    public async Task<StoredObject> JoinAsync(
-        PutOptions options,
-        Func<string, PutOptions, Task<StoredObject>> join,
-        CancellationToken cancel
-    )
+    public async Task<Stored> JoinAsync(List<FileSnapshot> sources, PutOptions options, CancellationToken cancel)
     {
         await key.CheckAsync(cancel);
         _needsCleanup = true;
         return await Conflicts.RetryAsync(AttemptAsync, _target.TryRecover);
 
-        async Task<StoredObject> AttemptAsync()
+        async Task<Stored> AttemptAsync()
         {
             var (path, wanted) = await _target.ResolveAsync(options, cancel);
-            return await join(path, wanted with { Publishes = false });
+            return await FileJoin.StoreAsync(key.Client, path, sources, wanted with { Publishes = false }, cancel);
         }
     }
 

@@ -17,7 +17,7 @@ namespace Eos.Host.Http;
 internal static partial class ChunkedUploads
 {
     public const string Header = "OC-Chunked";
-    public const int MaxParts = MultipartUpload.MaxParts;
+    public const int MaxParts = PartsFolder.MaxParts;
 
     /// <summary>Stores one part. <c>query</c> holds the EOS options for the whole file.</summary>
     public static async Task PutAsync(NamespaceCall call, ImmutableSortedDictionary<string, string> query)
@@ -53,7 +53,7 @@ internal static partial class ChunkedUploads
 
     private static async Task JoinAsync(
         NamespaceCall call,
-        MultipartUpload upload,
+        PartsFolder upload,
         List<FileSnapshot> parts,
         ImmutableSortedDictionary<string, string> query,
         List<Checksum> sums
@@ -94,18 +94,14 @@ internal static partial class ChunkedUploads
     }
 
     /// <summary>Creates the directory for the parts, and checks that it does not belong to another user.</summary>
-    private static async Task<(MultipartUpload Upload, uint Owner)> BeginAsync(
-        NamespaceCall call,
-        string path,
-        string id
-    )
+    private static async Task<(PartsFolder Upload, uint Owner)> BeginAsync(NamespaceCall call, string path, string id)
     {
         var (parent, name) = (NamespaceCall.ParentOf(path), path[(path.LastIndexOf('/') + 1)..]);
         var above = await call.Client.StatStoredAsync(parent, call.Cancel);
         var at = new KeyAddress(parent, new DirectoryId(above.Id), name) { Upload = id, UploadOf = name };
         var upload =
             above.Kind == EntryKind.Directory
-                ? await MultipartUpload.BeginAsync(call.Client, at, cached: null, call.Cancel)
+                ? await PartsFolder.BeginAsync(call.Client, at, cached: null, call.Cancel)
                 : throw new EosException(Errno.NotADirectory, $"{parent}: is not a directory");
         var owner = (await call.Client.StatStoredAsync(upload.Folder, call.Cancel)).Attributes.Owner.Uid;
         return owner == above.Attributes.Owner.Uid || owner == await call.UidAsync()

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Eos.Client;
-using Eos.Host.Http;
 using Eos.Tests.Support;
 using static Eos.Gateway.GatewayProtocol;
 

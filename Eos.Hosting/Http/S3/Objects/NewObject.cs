@@ -85,24 +85,15 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
             .SetItems(ObjectAttributes.OfContents(source.File))
             .SetItem(ObjectAttributes.ETag, ObjectHeaders.Tag(source.File));
         var options = new PutOptions { Query = NoOptions.Add(CopyOptions.Source, source.Path) };
-        return StoreAsync(options, async (path, how) =>
-            new(await FileJoin.StoreAsync(Upload.Client, path, [source], how, Call.Cancel), all)
-        );
+        return JoinAsync([source], all, options);
     }
 
     /// <inheritdoc cref="PendingObject.JoinAsync"/>
-    public Task<FileRecord> StoreAsync(PutOptions options, Func<string, PutOptions, Task<StoredObject>> upload) =>
-        RecordOfAsync(
-            Upload.StoreAsync(
-                options,
-                async (path, how) =>
-                {
-                    var stored = await upload(path, how);
-                    return stored with { Attributes = WithVersion(stored.Attributes) };
-                },
-                Call.Cancel
-            )
-        );
+    public Task<FileRecord> JoinAsync(
+        List<FileSnapshot> sources,
+        ImmutableSortedDictionary<string, string> attributes,
+        PutOptions options
+    ) => RecordOfAsync(Upload.JoinAsync(sources, WithVersion(attributes), options, Call.Cancel));
 
     /// <summary>Sets the version and expiration headers of the response to a write.</summary>
     public void SetResponseHeaders(FileRecord file)
@@ -144,19 +135,17 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
         PutOptions options
     )
     {
-        // A gateway of the previous release would make a part a version of its bucket.
-        var key = Upload with { MustStage = Call.Bucket.Versioning != BucketVersioning.Off };
         if (body.Buffered is { } bytes)
         {
             var isFirst = !body.WasSent;
             body.WasSent = true;
-            var whole = await key.StoreAsync(bytes, WithSums(attributes, body), options, Call.Cancel);
+            var whole = await Upload.StoreAsync(bytes, WithSums(attributes, body), options, Call.Cancel);
             if (isFirst && !whole.MayStillReadBytes)
                 ArrayPool<byte>.Shared.Return(bytes.Array!);
             return whole;
         }
 
-        await using var pending = new PendingObject(key);
+        await using var pending = new PendingObject(Upload);
         var stored = await pending.SendAsync(body, options, Call.Cancel);
         await body.FinishAsync(Call.Cancel);
         var all = WithSums(attributes, body);

@@ -92,9 +92,7 @@ internal static class Completion
             target = target.WithVersionId(upload.At.Upload);
             return await S3Xml.KeepAliveAsync(
                 call,
-                target.StoreAsync(new(), async (path, options) =>
-                    new(await upload.JoinAsync(path, parts, options, call.Cancel), attributes)
-                )
+                target.JoinAsync(parts, attributes, new() { Parts = upload.Folder })
             );
         }
         catch (Exception failure)

@@ -101,13 +101,13 @@ internal static class Multipart
     }
 
     /// <summary>Creates an upload's directory, and verifies the bucket with the same request if it is cached.</summary>
-    private static async Task<MultipartUpload> CreateFolderAsync(S3Call call, string id)
+    private static async Task<PartsFolder> CreateFolderAsync(S3Call call, string id)
     {
         var client = call.ClientFor(S3Right.WRITE);
         var at = call.Bucket.At(call.Request.Key) with { Upload = id };
         try
         {
-            return await MultipartUpload.BeginAsync(client, at, call.Bucket.Unverified, call.Cancel);
+            return await PartsFolder.BeginAsync(client, at, call.Bucket.Unverified, call.Cancel);
         }
         catch (EosException refused) when (StaleBucketException.MayExplain(refused, call.Bucket))
         {

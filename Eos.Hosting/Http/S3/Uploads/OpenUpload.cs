@@ -12,7 +12,7 @@ namespace Eos.Host.Http;
 /// </summary>
 /// <param name="Folder">The path of the directory.</param>
 internal sealed record OpenUpload(EosClient Client, KeyAddress At, string Folder, FileRecord Plan)
-    : MultipartUpload(Client, At, Folder)
+    : PartsFolder(Client, At, Folder)
 {
     /// <summary>The plan file's name. It sorts before the part numbers, so the plan is removed first.</summary>
     public const string PlanName = "+plan";
@@ -82,7 +82,7 @@ internal sealed record OpenUpload(EosClient Client, KeyAddress At, string Folder
         return found.File is { } file ? new(Client, found.Path, file) { Opened = found.Opened } : null;
     }
 
-    public static NewObject Part(S3Call call, MultipartUpload upload, string name) =>
+    public static NewObject Part(S3Call call, PartsFolder upload, string name) =>
         new(
             call,
             new KeyUpload(upload.Client, upload.At with { Key = name }, BucketVersioning.Off) { Folder = upload.Folder }

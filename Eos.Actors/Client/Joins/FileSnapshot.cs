@@ -1,10 +1,9 @@
 using System.Collections.Immutable;
 using Eos.Api;
-using Eos.Client;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
-namespace Eos.Host.Http;
+namespace Eos.Client;
 
 /// <summary>A file as it was at one time, and the client with which the caller can read it.</summary>
 internal record FileSnapshot(EosClient Client, string Path, FileRecord File)
@@ -55,46 +54,4 @@ internal record FileSnapshot(EosClient Client, string Path, FileRecord File)
     }
 
     protected bool IsSameVersion(Redirect place) => place.File == File.Id && place.Open == File.Open;
-}
-
-/// <summary>An S3 or ownCloud multipart upload: a hidden directory with a file for each part.</summary>
-/// <param name="Folder">The path of the directory.</param>
-internal record MultipartUpload(EosClient Client, KeyAddress At, string Folder)
-{
-    public const int MaxParts = 10_000;
-
-    /// <summary>Creates the upload's directory, unless an earlier request has created it.</summary>
-    public static async Task<MultipartUpload> BeginAsync(
-        EosClient client,
-        KeyAddress at,
-        CachedBucket? cached,
-        CancellationToken cancel
-    ) => new(client, at with { Key = "" }, await client.PrepareKeyAsync(at, cached, cancel));
-
-    /// <summary>Lists the parts and their numbers in name order, starting at the name <c>first</c>.</summary>
-    public async Task<List<(int Number, FileSnapshot Part)>> ListPartsAsync(
-        string first,
-        int max,
-        CancellationToken cancel
-    ) =>
-        [
-            .. from row in await Client.ListKeysAsync(At, "", new KeyRange(first, "", max, false), cancel)
-            where row is { File: not null, Key.Length: > 0 and <= 5 } && row.Key.All(char.IsAsciiDigit)
-            select (
-                int.Parse(row.Key, System.Globalization.CultureInfo.InvariantCulture),
-                new FileSnapshot(Client, $"{Folder}/{row.Key}", row.File!)
-            ),
-        ];
-
-    /// <summary>Stores the parts as one file, which takes over their quota.</summary>
-    public Task<Stored> JoinAsync(
-        string path,
-        List<FileSnapshot> parts,
-        PutOptions options,
-        CancellationToken cancel
-    ) => FileJoin.StoreAsync(Client, path, parts, options with { Parts = Folder }, cancel);
-
-    /// <summary>Removes the upload. Errors are ignored, because any leftovers expire.</summary>
-    public async Task DropAsync() =>
-        await Client.DropUploadAsync(At, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 }

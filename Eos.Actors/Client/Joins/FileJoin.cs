@@ -1,10 +1,9 @@
 using System.Text;
 using Eos.Api;
-using Eos.Client;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
-namespace Eos.Host.Http;
+namespace Eos.Client;
 
 /// <summary>Creates a file from stored files: the parts of a multipart upload, or the source of a copy.</summary>
 internal static class FileJoin

@@ -1,8 +1,6 @@
 using System.IO.Pipelines;
-using Eos.Client;
-using Eos.Kernel;
 
-namespace Eos.Host.Http;
+namespace Eos.Client;
 
 /// <summary>Streams bytes from a producer to a consumer through a small buffer.</summary>
 internal static class BytePipe
@@ -41,7 +39,7 @@ internal static class BytePipe
         {
             return await take(pipe.Reader);
         }
-        catch (Exception) when (ofGiver is EosException or HttpStatusException)
+        catch (Exception) when (ofGiver is not (null or OperationCanceledException))
         {
             throw ofGiver;
         }
