@@ -194,6 +194,10 @@ public static partial class GatewayProtocol
         [Field(5)]
         internal bool TakesBytes { get; init; }
 
+        /// <summary>Whether a node reads the data for its client, and so can try the next location itself.</summary>
+        [Field(6)]
+        internal bool IsRelayed { get; init; }
+
         string IRequest.Command => "OpenRead";
     }
 

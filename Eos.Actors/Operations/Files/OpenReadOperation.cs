@@ -89,7 +89,8 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
 
         var holders = AvailableLocations(file.File, options);
         var source = FindInlineSource(file.File, holders);
-        while (source is null && !holders.IsEmpty && await HasLostAsync([holders[0]]))
+        var canFailOver = request.IsRelayed && holders.Length > file.File.Content.Layout.Needed;
+        while (source is null && !canFailOver && !holders.IsEmpty && await HasLostAsync([holders[0]]))
             holders = AvailableLocations(file.File, options);
         var client = await ClientOfAsync(Who, options, real, found.Self, writes: false);
         if (PolicyConversions.Find(Facts, ConversionPolicy.Access, file.File.Content) is not null)

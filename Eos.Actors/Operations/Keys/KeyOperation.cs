@@ -173,13 +173,17 @@ internal sealed class FindKeyOperation(FindKey request, VirtualIdentity who, Ope
 
     protected override async Task<IFinal> RunInBucketAsync()
     {
+        var isInFolder = Folder.Names.Length > Bucket.Names.Length;
+        var bucketLookup =
+            request.WantsBucket && isInFolder ? Context.AskDirectoryAsync(Lookup(request.At.BucketId, "")) : null;
         var (found, end) = await LookUpAsync(request.Version);
+        var top = bucketLookup is null ? found : await bucketLookup as DirectoryProtocol.Found;
         if (end is not null)
             return end;
         if (found is not null && await CheckReadAsync(EntryAction.Inspect, Folder.Child(Name), found) is { } denied)
             return Refuse(denied, Folder.Child(Name));
 
-        var bucket = request.WantsBucket ? await ReadBucketAsync(found?.Self) : null;
+        var bucket = request.WantsBucket ? await ReadBucketAsync(top?.Self) : null;
         if (found?.Entry is not FileEntry entry)
             return new KeyFound(Op, "", null) { Bucket = bucket };
 
@@ -203,7 +207,7 @@ internal sealed class FindKeyOperation(FindKey request, VirtualIdentity who, Ope
         )
             return recalled;
 
-        var open = new OpenRead(request.Head, path) { TakesBytes = request.TakesBytes };
+        var open = new OpenRead(request.Head, path) { TakesBytes = request.TakesBytes, IsRelayed = true };
         var opened =
             request.Opens && entry.File.Content.Size > 0
                 ? await new OpenReadOperation(open, Who, Facts)

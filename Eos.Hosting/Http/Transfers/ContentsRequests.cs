@@ -26,7 +26,16 @@ internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls, TimeS
             throw new EosException(bad.Why, bad.Text);
         return TransferAsync(
             call,
-            excluded => call.Client.OpenReadAsync(call.Path, excluded, query, call.Cancel),
+            excluded =>
+                call.Client.AskAsync<GatewayProtocol.Redirect>(
+                    head => new GatewayProtocol.OpenRead(head, call.Path)
+                    {
+                        Excluded = excluded,
+                        Options = query,
+                        IsRelayed = call.IsRelayed,
+                    },
+                    call.Cancel
+                ),
             sendsType
         );
     }

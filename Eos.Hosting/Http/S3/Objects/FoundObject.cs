@@ -51,7 +51,8 @@ internal sealed record FoundObject(EosClient Client, string Path, FileRecord Fil
         var known = Opened;
         if (known is { Bytes.IsEmpty: false })
         {
-            await call.Response.Body.WriteAsync(known.Bytes, call.Cancel);
+            var (first, length) = part ?? new(0, known.Bytes.Length);
+            await call.Response.Body.WriteAsync(known.Bytes.Slice((int)first, (int)length), call.Cancel);
             return;
         }
 
@@ -79,12 +80,7 @@ internal sealed record FoundObject(EosClient Client, string Path, FileRecord Fil
         BucketCache.FindKeyAsync(
             call.ClientFor(bucket, grant),
             bucket,
-            head =>
-                new(head, grant.At, grant.Version!)
-                {
-                    Opens = opens,
-                    TakesBytes = opens && call.Request.Header("range") is null && !call.Request.Has("partNumber"),
-                },
+            head => new(head, grant.At, grant.Version!) { Opens = opens, TakesBytes = opens },
             call.Cancel
         );
 }
