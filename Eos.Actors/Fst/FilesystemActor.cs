@@ -23,7 +23,6 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
     private readonly FilesystemSettings _settings;
 
     private static readonly TimeSpan LeavePollInterval = TimeSpan.FromMilliseconds(100);
-
     private static readonly TimeSpan MaintenanceInterval = TimeSpan.FromSeconds(1);
 
     private readonly DeletionGate _deletionGate = DeletionGate.Of(Context.System);
@@ -244,6 +243,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
                 _dependencies.Meter.Scheduler.For(IoClass.Background),
                 () =>
                 {
+                    disk.Idle?.Expire(); // Also on a failed disk, which open files would keep mounted.
                     if (isBooted)
                         disk.RunMaintenance();
                     return new MaintenanceDone(null);

@@ -33,6 +33,7 @@ public sealed class DiskAccessTests
         "get_Volume",
         "get_Offers",
         "get_Fills",
+        "get_Idle",
         "PathOf",
         "get_Boot",
         "get_BootId",

@@ -21,6 +21,9 @@ public interface IDisk
     /// <summary>Null if replicas cannot take over the data of drafts.</summary>
     internal DraftOffers? Offers => null;
 
+    /// <summary>Null if replicas are not kept open between reads.</summary>
+    internal IdleReplicas? Idle => null;
+
     internal FolderFills Fills => throw new DiskFault(Errno.NotSupported, $"{Root} cannot copy a file that changes");
 
     /// <summary>Verifies that the mount holds the expected filesystem, or labels an empty mount.</summary>

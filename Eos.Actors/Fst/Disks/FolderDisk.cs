@@ -42,6 +42,8 @@ public sealed class FolderDisk : IDisk
 
     FolderFills IDisk.Fills => Fills;
 
+    IdleReplicas IDisk.Idle => Idle;
+
     internal IVolume Volume
     {
         get => Segments;
@@ -52,6 +54,8 @@ public sealed class FolderDisk : IDisk
     internal DraftOffers Offers { get; }
     internal FolderPaths Paths { get; }
     internal FolderReader Reader { get; }
+    internal IdleReplicas Idle { get; } = new();
+
     internal FolderWriter Writer { get; }
     internal FolderUpdates Updates { get; }
     internal FolderJournals Journals { get; }
@@ -70,7 +74,11 @@ public sealed class FolderDisk : IDisk
     /// <summary>Returns the id and UUID from the mount's label, or nulls for missing values.</summary>
     public (FsId? Id, string? Uuid) ReadLabel() => Guard(_label.Read);
 
-    public void Attach(FsId id, string uuid, bool labelled) => Guard(() => _label.Attach(id, uuid, labelled));
+    public void Attach(FsId id, string uuid, bool labelled)
+    {
+        Idle.Clear();
+        Guard(() => _label.Attach(id, uuid, labelled));
+    }
 
     public DiskSpace Space() => Guard(() => Volume.Measure(Root));
 

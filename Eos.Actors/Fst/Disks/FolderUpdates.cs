@@ -84,6 +84,7 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
         }
         finally
         {
+            disk.Idle.Invalidate(file);
             _merging.TryRemove(file, out _);
         }
     }

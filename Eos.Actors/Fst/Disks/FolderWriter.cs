@@ -70,6 +70,10 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
             _failedRenames[(file, open)] = true;
             throw;
         }
+        finally
+        {
+            disk.Idle.Invalidate(file);
+        }
 
         _failedRenames.TryRemove((file, open), out _);
         disk.CleanStop.NoteSettled(file, open);
@@ -123,6 +127,7 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
         Array.ForEach(paths.FilesOf(file, open), disk.Volume.Remove);
         disk.Journals.Discard(file, open);
         disk.Updates.Forget(file, open);
+        disk.Idle.Invalidate(file);
         _failedRenames.TryRemove((file, open), out _);
         disk.CleanStop.NoteSettled(file, open);
     }
@@ -178,6 +183,7 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
                     disk.Census.Change(file, disk.Volume.Remove);
                     disk.Volume.Remove(paths.RecordPath(file) + FolderPaths.NewSuffix);
                     disk.Volume.Remove(paths.RecordPath(file));
+                    disk.Idle.Invalidate(file);
                 }
             }
 
@@ -203,6 +209,7 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
                 );
             disk.Journals.PrepareRewrite(record.File);
             disk.Volume.WriteFile(paths.RecordPath(record.File), ReplicaRecordWire.Write(record));
+            disk.Idle.Invalidate(record.File);
         }
     }
 
@@ -212,6 +219,7 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
         if (disk.Volume.Exists(path))
             disk.Volume.Move(path, Path.Combine(paths.OrphansFolder, Path.GetFileName(path)));
         disk.Census.Invalidate();
+        disk.Idle.Clear();
     }
 
     /// <summary>Checks whether the folder has any data, record or update of the file or the given open.</summary>

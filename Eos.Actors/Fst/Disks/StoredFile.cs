@@ -91,9 +91,16 @@ internal sealed class StoredFile(
         basis?.Dispose();
         pages.Dispose();
         record.Dispose();
+        ReleaseBuffer();
+    }
+
+    /// <summary>Frees the cached block, so that the next read comes from the disk.</summary>
+    public void ReleaseBuffer()
+    {
         if (_block is not null)
             ArrayPool<byte>.Shared.Return(_block);
         _block = null;
+        _blockStart = -1;
     }
 
     /// <summary>Hides what an update has appended. Without a journal, any other length is damage.</summary>

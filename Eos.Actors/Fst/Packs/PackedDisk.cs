@@ -51,6 +51,8 @@ internal sealed class PackedDisk : IDisk, IDisposable
 
     FolderFills IDisk.Fills => _folder.Fills;
 
+    IdleReplicas IDisk.Idle => _folder.Idle;
+
     private bool HasUnsettledItems => _log.Use(index => index.HasUnsettled);
 
     /// <summary>Called with the record of each item that is deleted.</summary>
@@ -228,6 +230,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
         using var alone = _stopping.EnterScope();
         var replicas = _replicasAtStop;
         _replicasAtStop = null;
+        _folder.Idle.Clear();
         try
         {
             var isSettled = replicas is not null && !HasUnsettledItems;

@@ -23,33 +23,18 @@ internal sealed class LocalReplica(IStoredBytes stored, DiskLane lane) : IDispos
     public ReplicaRecord Head => stored.Head;
 
     /// <summary>Opens the grant's version, also after appends, or else a newer one. This is a disk call.</summary>
-    public static IStoredBytes OpenVersion(IFilesystemGate gate, ChainGrant grant)
-    {
-        var stored = Open(gate, grant);
-        var capability = grant.Capability;
-        if (stored.Head.Generation <= capability.Generation || capability.Content.Size is null)
-            return stored;
+    public static IStoredBytes OpenVersion(IFilesystemGate gate, ChainGrant grant) =>
+        SelectVersion(Open(gate, grant), grant.Capability);
 
-        var version = StoredBytesRules.RecordOf(capability, capability.Modified ?? stored.Head.Modified);
-        return OlderVersion.Select(stored, version);
-    }
+    /// <summary>Like <see cref="OpenVersion"/>, but returns null instead of making a disk call.</summary>
+    public static IStoredBytes? TakeIdleVersion(IFilesystemGate gate, ChainGrant grant) =>
+        IdleFor(gate, grant)?.Take(grant.Capability) is { } idle ? SelectVersion(idle, grant.Capability) : null;
 
     /// <summary>Opens the grant's version, or a newer one. This is a disk call.</summary>
-    public static IStoredBytes Open(IFilesystemGate gate, ChainGrant grant)
-    {
-        var capability = grant.Capability;
-        try
-        {
-            return gate.Meter.Pins.Open(grant)
-                ?? gate.Disk.OpenCurrent(capability.File, capability.Open, capability.Generation);
-        }
-        catch (DiskFault missing) when (missing.Why == Errno.NoEntry)
-        {
-            if (gate.Disk.OpenNewer(capability.File, capability.Generation) is { } justUpdated)
-                return justUpdated;
-            throw;
-        }
-    }
+    public static IStoredBytes Open(IFilesystemGate gate, ChainGrant grant) =>
+        IdleFor(gate, grant) is { } idle
+            ? idle.Take(grant.Capability) ?? idle.Open(grant.Capability, () => OpenStored(gate, grant))
+            : OpenStored(gate, grant);
 
     /// <summary>Reads at the offset, and returns 0 at the end. Throws <see cref="DiskFault"/>.</summary>
     /// <param name="end">The offset up to which the caller expects to read on.</param>
@@ -80,6 +65,34 @@ internal sealed class LocalReplica(IStoredBytes stored, DiskLane lane) : IDispos
     }
 
     public void Dispose() => _ = CloseAsync();
+
+    /// <summary>Returns null for a pinned read, and for repairs, which must see what is on the disk.</summary>
+    private static IdleReplicas? IdleFor(IFilesystemGate gate, ChainGrant grant) =>
+        grant is { Pin: null, Capability.IoClass: IoClass.Client } ? gate.Disk.Idle : null;
+
+    private static IStoredBytes SelectVersion(IStoredBytes stored, Capability capability)
+    {
+        if (stored.Head.Generation <= capability.Generation || capability.Content.Size is null)
+            return stored;
+        var version = StoredBytesRules.RecordOf(capability, capability.Modified ?? stored.Head.Modified);
+        return OlderVersion.Select(stored, version);
+    }
+
+    private static IStoredBytes OpenStored(IFilesystemGate gate, ChainGrant grant)
+    {
+        var capability = grant.Capability;
+        try
+        {
+            return gate.Meter.Pins.Open(grant)
+                ?? gate.Disk.OpenCurrent(capability.File, capability.Open, capability.Generation);
+        }
+        catch (DiskFault missing) when (missing.Why == Errno.NoEntry)
+        {
+            if (gate.Disk.OpenNewer(capability.File, capability.Generation) is { } justUpdated)
+                return justUpdated;
+            throw;
+        }
+    }
 
     private async Task CloseAsync()
     {

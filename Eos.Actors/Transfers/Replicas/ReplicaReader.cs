@@ -73,7 +73,9 @@ internal sealed class ReplicaReader : IFileBytes
 
         try
         {
-            if (!reader.MayHedge)
+            if (LocalReplica.TakeIdleVersion(gate, here) is { } idle)
+                reader.UseLocal(idle, alone);
+            else if (!reader.MayHedge)
                 await OpenHereAsync(cancel);
             else if (
                 await Hedge.RunAsync(OpenHereAsync, gate.Meter.Scheduler.HedgeDelay, reader.FindRemoteAsync, cancel) is
@@ -92,11 +94,17 @@ internal sealed class ReplicaReader : IFileBytes
         Task OpenHereAsync(CancellationToken abort) => reader.OpenLocalAsync(alone, abort);
     }
 
-    /// <summary>Opens the generation in the capability, or a newer one if the file was overwritten since.</summary>
     private async Task OpenLocalAsync(bool alone, CancellationToken cancel)
     {
+        UseLocal(MayHedge ? await _lane.OpenAsync(Open, cancel) : await _lane.RunAsync(Open, cancel), alone);
+
+        IStoredBytes Open() => LocalReplica.OpenVersion(_gate, _grant);
+    }
+
+    /// <summary>Accepts the generation in the capability, or a newer one if the file was overwritten since.</summary>
+    private void UseLocal(IStoredBytes stored, bool alone)
+    {
         var capability = _grant.Capability;
-        var stored = MayHedge ? await _lane.OpenAsync(Open, cancel) : await _lane.RunAsync(Open, cancel);
         _local = new LocalReplica(stored, _lane);
         if (stored.Head.Generation > capability.Generation)
         {
@@ -115,8 +123,6 @@ internal sealed class ReplicaReader : IFileBytes
             throw Broken(why);
         }
         Record = stored.Head;
-
-        IStoredBytes Open() => LocalReplica.OpenVersion(_gate, _grant);
     }
 
     /// <summary>

@@ -145,6 +145,7 @@ internal sealed class SimFilesystem : IFilesystemGate
     {
         try
         {
+            Disk.Idle!.Expire();
             if (_state.Booted)
                 Disk.RunMaintenance();
         }

@@ -15,6 +15,9 @@ internal sealed class SimVolume(SimDisk own, Action? dies) : IVolume
     /// <summary>Called before each call.</summary>
     public Action? Calling { get; set; }
 
+    /// <summary>The number of files that have been opened, and of those that are still open.</summary>
+    public (int Total, int Current) Opens { get; private set; }
+
     public Guid Boot => own.Boot;
 
     private SimDisk Disk => dies is not null && own.IsUnmounted ? own.MountPoint : own;
@@ -34,6 +37,7 @@ internal sealed class SimVolume(SimDisk own, Action? dies) : IVolume
         if (mode == FileMode.Create)
             inode.SetLength(0);
         inode.LockedBy = isExclusive ? this : null;
+        Opens = (Opens.Total + 1, Opens.Current + 1);
         return new OpenFile(this, Disk, inode, path);
     }
 
@@ -282,6 +286,8 @@ internal sealed class SimVolume(SimDisk own, Action? dies) : IVolume
         {
             if (!_isClosed && inode.LockedBy == volume)
                 inode.LockedBy = null;
+            if (!_isClosed)
+                volume.Opens = (volume.Opens.Total, volume.Opens.Current - 1);
             _isClosed = true;
         }
 
