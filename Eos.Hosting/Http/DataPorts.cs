@@ -111,7 +111,7 @@ internal sealed class DataPorts(
             root,
             isManager: false,
             settings.ClientTimeout,
-            certificate is null ? null : () => certificate.Options,
+            certificate is null ? null : certificate.OptionsFor,
             session => Serve(session, firstHandle: 0, root.MaxFiles),
             PortServers.RootLogOf(server)
         )

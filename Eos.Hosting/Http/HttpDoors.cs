@@ -254,7 +254,7 @@ public sealed class HttpDoors : IAsyncDisposable
             root,
             isManager: true,
             settings.ClientTimeout,
-            Certificate is null ? null : () => Certificate.Options,
+            Certificate is null ? null : Certificate.OptionsFor,
             session => new NameRequests(
                 session,
                 client,

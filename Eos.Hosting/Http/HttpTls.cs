@@ -51,13 +51,21 @@ internal static class HttpTls
         {
             ServerCertificate = certificate.Context.TargetCertificate,
             ServerCertificateChain = [.. certificate.Context.IntermediateCertificates],
-            SslProtocols = certificate.Options.EnabledSslProtocols,
+            SslProtocols = ServerCertificate.Protocols,
+            TlsClientHelloBytesCallback = (connection, record) => connection.Features.Set(ClientHello.Parse(record)),
             // Unlike a handshake callback, this runs in the handshake's async flow, which ProxyHandshake needs.
             OnAuthenticate = (connection, tls) =>
             {
-                certificate.ApplyTo(tls);
-                if (users is not null)
-                    RequestClientCertificate(connection, tls, users);
+                var hello = connection.Features.Get<ClientHello>() ?? ClientHello.Unreadable;
+                tls.ServerCertificate = null;
+                tls.ServerCertificateContext = certificate.ContextFor(hello.ServerName);
+                if (users is null)
+                    return;
+
+                // A resumed session has the proxy certificate but not its issuer. Forbidding resumption makes .NET
+                // create a new TLS context, so it is forbidden only to the clients that ask for it.
+                tls.AllowTlsResume = !hello.MayResume;
+                RequestClientCertificate(connection, tls, users);
             },
         };
 
@@ -84,7 +92,6 @@ internal static class HttpTls
     {
         var handshake = ProxyHandshake.Begin();
         tls.ClientCertificateRequired = true;
-        tls.AllowTlsResume = false; // A resumed session has the proxy certificate but not its issuer.
         tls.CertificateChainPolicy = new X509ChainPolicy
         {
             RevocationMode = X509RevocationMode.NoCheck,

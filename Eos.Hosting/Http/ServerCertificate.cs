@@ -17,6 +17,8 @@ namespace Eos.Host.Http;
 /// </summary>
 internal sealed class ServerCertificate
 {
+    public const SslProtocols Protocols = SslProtocols.Tls12 | SslProtocols.Tls13;
+
     private const string EncryptedKey = "ENCRYPTED PRIVATE KEY";
 
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(2);
@@ -26,7 +28,7 @@ internal sealed class ServerCertificate
     private readonly HttpTlsSettings _settings;
     private readonly IClock _clock;
     private readonly ILogger _log;
-    private readonly ConcurrentDictionary<string, X509Certificate2> _byName = new();
+    private readonly ConcurrentDictionary<string, SslStreamCertificateContext> _byName = new();
     private SslStreamCertificateContext _context;
     private Instant _checked;
     private string _stamp;
@@ -64,27 +66,21 @@ internal sealed class ServerCertificate
     /// <summary>The names of the node that clients would reject the certificate for.</summary>
     public IEnumerable<string> UncoveredNames => _settings.Names.Distinct().Where(name => !Covers(name));
 
-    /// <summary>The options for protocols that start TLS themselves. No client certificate is requested.</summary>
-    public SslServerAuthenticationOptions Options =>
-        ApplyTo(new() { EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13 });
+    /// <summary>Returns the options for protocols that start TLS themselves, without client certificates.</summary>
+    public SslServerAuthenticationOptions OptionsFor(string serverName) =>
+        new() { EnabledSslProtocols = Protocols, ServerCertificateContext = ContextFor(serverName) };
 
     /// <summary>
-    /// Sets the certificate of a handshake. If the authority was widened, each name gets its own, because a client with
-    /// the earlier authority rejects a certificate that has any of the added names.
+    /// Returns the certificate of a handshake. If the authority was widened, each name gets its own, because a client
+    /// with the earlier authority rejects a certificate that has any of the added names.
     /// </summary>
-    public SslServerAuthenticationOptions ApplyTo(SslServerAuthenticationOptions options)
+    /// <param name="wanted">The host name, or empty if the client has connected by address.</param>
+    public SslStreamCertificateContext ContextFor(string wanted)
     {
-        var context = Context;
-        var isByName = Authority is not null && _settings.PermittedNames.Any();
-        options.ServerCertificate = null;
-        options.ServerCertificateContext = isByName ? null : context;
-        options.ServerCertificateSelectionCallback = isByName ? (_, name) => Choose(name ?? "") : null;
-        return options;
-    }
+        var shared = Context;
+        if (Authority is null || _settings.PermittedNames.Count == 0)
+            return shared;
 
-    /// <summary>Returns the certificate for a host name. A client that sends none has connected by address.</summary>
-    private X509Certificate2 Choose(string wanted)
-    {
         var wildcard = $"*{wanted[Math.Max(0, wanted.IndexOf('.'))..]}";
         var name = _settings.Names.FirstOrDefault(one =>
             one.Equals(wanted, StringComparison.OrdinalIgnoreCase)
@@ -93,7 +89,13 @@ internal sealed class ServerCertificate
         string[] names = name is not null
             ? [name]
             : [.. _settings.Names.Where((one, i) => i == 0 || IPAddress.TryParse(one, out _))];
-        return _byName.GetOrAdd(name ?? "", _ => Authority!.Issue(names, _clock.Now.ToDateTimeOffset()));
+        return _byName.GetOrAdd(name ?? "", _ =>
+            SslStreamCertificateContext.Create(
+                Authority.Issue(names, _clock.Now.ToDateTimeOffset()),
+                null,
+                offline: true
+            )
+        );
     }
 
     /// <summary>Forces all certificates in the process to reload, even if their files seem unchanged.</summary>

@@ -200,7 +200,11 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
         _secure = new SslStream(_plain);
         reader.SwitchToTls(_secure);
         writer.SwitchStream(_secure);
-        await _secure.AuthenticateAsServerAsync(tls, timeout.Token);
+        await _secure.AuthenticateAsServerAsync(
+            (_, hello, _, _) => new(tls(hello.ServerName ?? "")),
+            null,
+            timeout.Token
+        );
     }
 
     private async Task RespondAndReleaseAsync(Request request, ResponseWriter writer, Func<Task<Reply?>> work)

@@ -11,13 +11,13 @@ namespace Eos.Host.XRootD;
 /// <summary>Holds the sessions and shared settings of a <c>root://</c> port.</summary>
 /// <param name="isManager">True for the namespace port, false for the data port.</param>
 /// <param name="timeout">How long a partly received request may stall.</param>
-/// <param name="tls">Provides the TLS options for <c>roots://</c> clients; null if TLS is disabled.</param>
+/// <param name="tls">Provides the <c>roots://</c> options for a host name; null if TLS is disabled.</param>
 /// <param name="serve">Creates the request handler for a session.</param>
 internal sealed class RootPort(
     RootSettings settings,
     bool isManager,
     TimeSpan timeout,
-    Func<SslServerAuthenticationOptions>? tls,
+    Func<string, SslServerAuthenticationOptions>? tls,
     Func<RootSession, IRootRequests> serve,
     ILogger log
 )
@@ -48,7 +48,7 @@ internal sealed class RootPort(
 
     public TimeSpan Timeout => timeout;
 
-    public SslServerAuthenticationOptions? Tls => tls?.Invoke();
+    public Func<string, SslServerAuthenticationOptions>? Tls => tls;
 
     public ILogger Log => log;
 

@@ -58,7 +58,7 @@ internal static class PinnedTls
         var options = new SslClientAuthenticationOptions
         {
             TargetHost = keys.WithHint(ServerName),
-            AllowTlsResume = false,
+            AllowTlsResume = true, // Else .NET creates a TLS context each time. It validates resumed sessions too.
             RemoteCertificateValidationCallback = (_, shown, _, _) => keys.Accepts(shown),
         };
         try

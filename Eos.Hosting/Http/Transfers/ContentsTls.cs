@@ -1,5 +1,4 @@
 using System.Net.Security;
-using System.Security.Authentication;
 using Akka.Configuration;
 using Eos.Kernel;
 using Eos.Remoting;
@@ -68,10 +67,10 @@ internal sealed class ContentsTls
     {
         var (hint, name) = KeyPins.SplitHint(wanted);
         if (name != PinnedTls.ServerName && _certificate is not null)
-            return _certificate.Options;
+            return _certificate.OptionsFor(wanted);
         return new SslServerAuthenticationOptions
         {
-            EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
+            EnabledSslProtocols = ServerCertificate.Protocols,
             ServerCertificateContext = _ring.Keys.Choose(hint).Certificate,
         };
     }

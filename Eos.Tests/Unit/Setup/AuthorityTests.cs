@@ -118,7 +118,11 @@ public sealed class AuthorityTests : IDisposable
                 RevocationMode = X509RevocationMode.NoCheck,
             };
             policy.CustomTrustStore.ImportFromPem(trusted.Pem);
-            _ = server.AuthenticateAsServerAsync(certificate.Options);
+            _ = server.AuthenticateAsServerAsync(
+                (_, hello, _, _) => new(certificate.OptionsFor(hello.ServerName)),
+                null,
+                default
+            );
             await client.AuthenticateAsClientAsync(
                 new SslClientAuthenticationOptions { TargetHost = name, CertificateChainPolicy = policy }
             );
