@@ -5,8 +5,6 @@ namespace Eos.Benchmarks;
 /// <summary>Measures HTTP requests for 4 KiB objects on new servers in each of five rounds.</summary>
 public sealed class FreshBench : IBenchmark
 {
-    private const string Profiling = "DOTNET_TieredPGO";
-
     private static readonly int[] Clients = [1, 16, 64];
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(10);
 
@@ -18,8 +16,6 @@ public sealed class FreshBench : IBenchmark
     public async Task Run(string[] args)
     {
         var time = TimeSpan.FromSeconds(args is [var arg, ..] ? double.Parse(arg, CultureInfo.InvariantCulture) : 2);
-        if (Environment.GetEnvironmentVariable(Profiling) is null)
-            Environment.SetEnvironmentVariable(Profiling, "0"); // Matches `eos up`.
         var rates = new List<(string Line, string System, double Rate)>();
         for (var round = 0; round < Report.Rounds; round++)
         {

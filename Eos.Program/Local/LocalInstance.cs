@@ -197,9 +197,6 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
             "/bin/sh",
             ["-c", DetachScript, "sh", node.Log, .. server, .. OptionsOf(node)]
         );
-
-        // Profiling compiles each hot method twice, which pays off only in a long-running node.
-        start.Environment.TryAdd("DOTNET_TieredPGO", "0");
         using var process = Process.Start(start)!;
         await File.WriteAllTextAsync(node.PathOf(FolderFiles.ProcessFile), $"{process.Id}\n");
         while (node.Pid is null && !process.HasExited)

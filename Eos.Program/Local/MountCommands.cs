@@ -187,18 +187,12 @@ internal static class MountCommands
             messages.Detach();
         }
 
-        ProcessStartInfo DescribeWorker(nint socket)
-        {
-            var start = new ProcessStartInfo(program[0], [.. program.Skip(1), "mount", .. args])
+        ProcessStartInfo DescribeWorker(nint socket) =>
+            new(program[0], [.. program.Skip(1), "mount", .. args])
             {
                 WorkingDirectory = Directory.Exists(began) ? began : "/",
                 Environment = { [WorkerVariable] = $"{socket}:{folder}" },
             };
-
-            // Profiling compiles each hot method twice, and takes that CPU time from the programs on the mount.
-            start.Environment.TryAdd("DOTNET_TieredPGO", "0");
-            return start;
-        }
     }
 
     private static async Task<int> RunWorkerAsync(
