@@ -204,13 +204,13 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     internal async Task<Redirect> OpenWriteAsync(Func<Head, OpenWrite> request, CancellationToken cancel) =>
         (Redirect)await OpenOrStoreAsync(request, cancel);
 
-    /// <summary>Returns a redirect, unless the gateway has stored <see cref="OpenWrite.Bytes"/>.</summary>
+    /// <summary>Returns a redirect, unless the gateway has stored <see cref="UploadSource.Bytes"/>.</summary>
     internal async Task<IFinal> OpenOrStoreAsync(Func<Head, OpenWrite> request, CancellationToken cancel)
     {
         // The gateway cannot retry placement itself: a directory returns the same locations for the same operation.
         var response = await AskAsync<IFinal>(request, cancel);
         for (var opens = 1; response is Redirect { IsOutdated: true } old && opens < MaxOpens; opens++)
-            response = await AskAsync<IFinal>(head => request(head) with { Abandons = old.Capability }, cancel);
+            response = await AskAsync<IFinal>(head => request(head).Abandoning(old.Capability), cancel);
         return response;
     }
 

@@ -17,19 +17,19 @@ public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, Check
 
     internal Opening Opening { get; init; }
 
-    /// <inheritdoc cref="OpenWrite.Beside"/>
+    /// <inheritdoc cref="UploadSource.Beside"/>
     internal ImmutableArray<FsId> Beside { get; init; } = [];
 
-    /// <inheritdoc cref="OpenWrite.Supersedes"/>
+    /// <inheritdoc cref="Publication.Supersedes"/>
     internal string Supersedes { get; init; } = "";
 
-    /// <inheritdoc cref="OpenWrite.Parts"/>
+    /// <inheritdoc cref="Publication.Parts"/>
     internal string Parts { get; init; } = "";
 
     /// <summary>The max number of bytes to buffer for a retry, or null for the configured value.</summary>
     internal long? Replay { get; init; }
 
-    /// <inheritdoc cref="OpenWrite.OfNewKey"/>
+    /// <inheritdoc cref="Publication.OfNewKey"/>
     internal ImmutableSortedDictionary<string, string> OfNewKey { get; init; } = NoOptions;
 
     /// <inheritdoc cref="Api.FileImport"/>
@@ -69,7 +69,7 @@ public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, Check
         ToRequest(head, path) with
         {
             Excluded = excluded,
-            IsConcurrent = true,
+            Earlier = new() { IsConcurrent = true },
         };
 
     internal OpenWrite ToRequest(Head head, string path) =>
@@ -79,14 +79,20 @@ public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, Check
             Replaces = Replaces,
             Mode = Mode,
             Opening = Opening,
-            Beside = Beside,
-            OfNewKey = OfNewKey,
             Import = Import,
             Continues = Continues,
-            Supersedes = Supersedes,
-            Parts = Parts,
-            Bytes = Bytes,
-            Bucket = Bucket,
-            Sender = Sender,
+            Source = new()
+            {
+                Bytes = Bytes,
+                Sender = Sender,
+                Beside = Beside,
+            },
+            Publication = new()
+            {
+                OfNewKey = OfNewKey,
+                Supersedes = Supersedes,
+                Parts = Parts,
+                Bucket = Bucket,
+            },
         };
 }

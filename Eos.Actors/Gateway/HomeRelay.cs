@@ -31,8 +31,11 @@ internal sealed class HomeRelay : ReceiveActor, IWithTimers
                 || (_running.Count >= maxRunning && !_running.ContainsKey(op))
             )
                 return;
-            if (request is OpenWrite upload && UploadPlan.IsBulk(upload.Bytes))
-                request = upload with { Bytes = default }; // A relayed upload is redirected in any case.
+            if (request is OpenWrite { Source: var source } upload && UploadPlan.IsBulk(source.Bytes))
+            {
+                source = source with { Bytes = default }; // A relayed upload is redirected in any case.
+                request = upload with { Source = source };
+            }
             _running[op] = (Sender, GatewayAt(place), parts.SteadyClock.Now);
             _running[op].Gateway.Tell(request, Self);
         });

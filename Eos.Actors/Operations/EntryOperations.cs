@@ -59,16 +59,16 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
         var (path, refused) = await ParseFileAsync(request.Path);
         if (refused is not null)
             return refused;
-        return await TouchAsync(path, new FileId(await Context.NextNumberAsync(IdProtocol.Counter.File)));
+        var file = new FileId(await Context.NextNumberAsync(IdProtocol.Counter.File));
+        return await ChangeThroughLinksAsync(path, at => TouchAsync(at, file));
     }
 
-    /// <param name="links">The number of links already followed.</param>
-    /// <param name="mustExist">Whether the last link followed was a hard link.</param>
-    private async Task<IFinal> TouchAsync(EosPath path, FileId file, int links = 0, bool mustExist = false)
+    private async Task<Result<FoundLink>> TouchAsync(ChangeTarget at, FileId file)
     {
+        var (path, links, _) = at;
         var (directory, missing) = await GetCachedDirectoryAsync(path.Parent, links);
         if (missing is not null)
-            return missing;
+            return new(missing);
         if (ReservedNames.CheckWrite(directory.Path.Child(path.Name)) is { } reserved)
             return Refuse(reserved);
         var (choice, bad) = LayoutPolicy.FindSpace(
@@ -92,21 +92,19 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
                 SetIds = request.SetIds,
                 Delegates = IsHeld && request.Opens.HasFlag(MountProtocol.Rights.Write),
                 Bucket = BucketRulesOf(directory),
-                MustExist = mustExist || ReservedNames.MustExist(path),
+                MustExist = at.MustExist,
             },
             links
         );
         if (end is not null)
-            return end;
+            return new(end);
         if (reply is DirectoryProtocol.Done { Created: { } created, Self: { } self } && request.WantsStatus)
-            return await HoldAsync(self, place.Path.Child(path.Name), created);
+            return new(await HoldAsync(self, place.Path.Child(path.Name), created));
         if (reply is DirectoryProtocol.Done && request.WantsStatus)
-            return await DescribeAsync(place.Directory, place.Path.Child(path.Name));
+            return new(await DescribeAsync(place.Directory, place.Path.Child(path.Name)));
         return reply is DirectoryProtocol.LinkMet met
-            ? await ContinueAtLinkTargetAsync(place, path, met, (at, followed, isHard) =>
-                TouchAsync(at, file, followed, isHard)
-            )
-            : OutcomeOf(reply, path);
+            ? new FoundLink(place, met)
+            : new Result<FoundLink>(OutcomeOf(reply, path));
     }
 
     /// <summary>Describes the file only if this request created it, as the caller opens it unchecked.</summary>

@@ -190,23 +190,32 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
         await ChangeWithOwnIdAsync(call => new KeyCommands.AlterKey(directory, call, key, change, marker));
     }
 
-    /// <summary>Follows a link that a change has encountered, and repeats the change at the link's target.</summary>
-    /// <param name="change">Takes the path, the number of links followed, and whether the file must exist.</param>
-    private protected async Task<IFinal> ContinueAtLinkTargetAsync(
-        Place place,
+    /// <summary>Applies a change to a path or, if the change finds a link there, to the link's target.</summary>
+    /// <param name="change">Returns the link that it has found, or the response.</param>
+    private protected async Task<IFinal> ChangeThroughLinksAsync(
         EosPath path,
-        DirectoryProtocol.LinkMet met,
-        Func<EosPath, int, bool, Task<IFinal>> change
+        Func<ChangeTarget, Task<Result<FoundLink>>> change
     )
     {
-        var (target, end) = await FollowAsync(place, path.Name, met.Target, met.IsHard);
-        if (end is not null)
-            return end;
-        if (target.IsRoot)
-            return Refuse(Errno.IsADirectory, $"{path}: is a directory");
-        var answer = await change(target, place.Links + 1, met.IsHard);
-        var hasMoved = met.IsHard && answer is Refused { Why: Errno.NoEntry or Errno.NotADirectory };
-        return hasMoved ? await change(path, place.Links + 1, false) : answer;
+        var at = new ChangeTarget(path, Links: 0, HardLink: null);
+        while (true) // FollowAsync limits the number of links.
+        {
+            var ((place, link), end) = await change(at);
+            if (at.HardLink is { } name && end is Refused { Why: Errno.NoEntry or Errno.NotADirectory })
+            {
+                at = new(name, at.Links, HardLink: null); // The link's target has just moved.
+                continue;
+            }
+            if (end is not null)
+                return end;
+
+            (var target, end) = await FollowAsync(place, at.Path.Name, link.Target, link.IsHard);
+            if (end is not null)
+                return end;
+            if (target.IsRoot)
+                return Refuse(Errno.IsADirectory, $"{at.Path}: is a directory");
+            at = new(target, place.Links + 1, link.IsHard ? at.Path : null);
+        }
     }
 
     /// <summary>

@@ -107,7 +107,7 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
         changes.Overlay(0, bytes);
         _isSendingInline = true;
         var answer = await _client.AskAsync<IFinal>(
-            head => CreateUploadRequest(at, head, OptionsFor(bytes.Length)) with { Bytes = bytes },
+            head => CreateUploadRequest(at, head, OptionsFor(bytes.Length) with { Bytes = bytes }),
             default
         );
         _isSendingInline = false;

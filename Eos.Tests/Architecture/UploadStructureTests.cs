@@ -11,9 +11,9 @@ public sealed class UploadStructureTests
     [InlineData(typeof(UploadPlan), ".ctor", "UploadPlan.For")]
     [InlineData(typeof(UploadPlan), "For", "OpenWriteOperation.ChooseWayAsync")]
     [InlineData(typeof(InlineUpload), ".ctor", "OpenWriteOperation.SendReplicasAsync")]
-    [InlineData(typeof(UploadRedirect), "set_Way", "OpenWriteOperation.RedirectAsync")]
+    [InlineData(typeof(PreparedUpload), ".ctor", "OpenWriteOperation.PrepareAsync")]
     [InlineData(typeof(Fst.Capability), "set_IsHeld", "UploadRedirect.Create")]
-    [InlineData(typeof(Namespace.DirectoryProtocol.OpenFile), "set_IsSmall", "OpenWriteOperation.OpenAsync")]
+    [InlineData(typeof(Namespace.DirectoryProtocol.OpenFile), "set_IsSmall", "OpenWriteOperation.AskToOpenAsync")]
     public void Only_the_plan_chooses_the_way(Type type, string method, string caller) =>
         Assert.Equal([caller], CallersOf(type, method).Where(name => name != $"{type.Name}.ReadFields"));
 

@@ -139,7 +139,7 @@ public sealed class WholeNodeTests : IAsyncLifetime
         GatewayProtocol.IRequest Upload(GatewayProtocol.Head head) =>
             new GatewayProtocol.OpenWrite(new(op, 1, head.Claim), "/eos/dev/x", (ulong)bytes.Length, true, null)
             {
-                Bytes = bytes,
+                Source = new() { Bytes = bytes },
             };
 
         Task<GatewayProtocol.Redirect> DownloadAsync() =>

@@ -51,7 +51,12 @@ public class CachedBucketTests
                     return TimeSpan.FromMilliseconds(1);
                 };
                 Assert.IsType<Status>(
-                    await world.Gateway.RunAsync(world.Put(key, "x", FirstDay.User) with { Bucket = bucket })
+                    await world.Gateway.RunAsync(
+                        world.Put(key, "x", FirstDay.User) with
+                        {
+                            Publication = new() { Bucket = bucket },
+                        }
+                    )
                 );
                 return waited;
             }
@@ -81,7 +86,12 @@ public class CachedBucketTests
 
             async Task PutAsync(string name) =>
                 Assert.IsType<Status>(
-                    await world.Gateway.RunAsync(world.Put(prefix + name, "x", FirstDay.User) with { Bucket = bucket })
+                    await world.Gateway.RunAsync(
+                        world.Put(prefix + name, "x", FirstDay.User) with
+                        {
+                            Publication = new() { Bucket = bucket },
+                        }
+                    )
                 );
         });
 

@@ -142,7 +142,9 @@ public class InlineUploadSimulation
 
             var first = Assert.IsType<Status>(await world.Gateway.RunAsync(request));
             var again = Assert.IsType<Status>(await new SimGateway(world.Servers).RunAsync(request));
-            var general = Assert.IsType<Status>(world.Eos.Do(request with { Bytes = default }));
+            var general = Assert.IsType<Status>(
+                world.Eos.Do(request with { Source = new() { Sender = request.Source.Sender } })
+            );
             await world.PauseAsync(Second);
 
             Assert.Equal([first.Entry.Id, first.Entry.Id], [again.Entry.Id, general.Entry.Id]);
@@ -211,7 +213,7 @@ public class InlineUploadSimulation
             world.CheckDisks();
 
             Task<IFinal?> PutAsync(string name) =>
-                world.Gateway.RunAsync(world.Put(prefix + name, "x") with { Bucket = bucket });
+                world.Gateway.RunAsync(world.Put(prefix + name, "x") with { Publication = new() { Bucket = bucket } });
         });
 
     [Fact]

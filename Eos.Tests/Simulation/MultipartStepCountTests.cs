@@ -80,8 +80,12 @@ public class MultipartStepCountTests
                     await world.Gateway.RunAsync(
                         world.Put(name, contents, FirstDay.User) with
                         {
-                            OfNewKey = NoOptions.Add(ObjectAttributes.ETag, "00"),
-                            Sender = UploadSender.Publisher,
+                            Publication = new() { OfNewKey = NoOptions.Add(ObjectAttributes.ETag, "00") },
+                            Source = new()
+                            {
+                                Bytes = System.Text.Encoding.ASCII.GetBytes(contents),
+                                Sender = UploadSender.Publisher,
+                            },
                         }
                     )
                 );

@@ -33,8 +33,11 @@ public class StepCountTests
             var bucket = world.Home();
             var put = world.Put("new", "x", FirstDay.User) with
             {
-                OfNewKey = NoOptions.Add(ObjectAttributes.ETag, "00"),
-                Bucket = new(InlineWorld.Folder, bucket.Id, CachedBucket.DigestOf(bucket)),
+                Publication = new()
+                {
+                    OfNewKey = NoOptions.Add(ObjectAttributes.ETag, "00"),
+                    Bucket = new(InlineWorld.Folder, bucket.Id, CachedBucket.DigestOf(bucket)),
+                },
             };
             return RunAsync(world, put);
         });

@@ -52,7 +52,7 @@ public class TinyMultipartSimulation
         );
         await SendAsync<Status>(() => Put(world, $"{at.PartsName}/+plan", ""), "old");
         await SendAsync<Status>(() => Put(world, $"{at.PartsName}/{Part}", "new"), "old");
-        await SendAsync<Status>(() => Put(world, "f", "new") with { Parts = parts }, "old", "new");
+        await SendAsync<Status>(() => Put(world, "f", "new", parts), "old", "new");
         await gateway.RunAsync(Drop());
         await RecoverAsync("new");
 
@@ -74,10 +74,10 @@ public class TinyMultipartSimulation
                 Assert.Equal("new", world.Read($"{at.PartsName}/{Part}"));
             var again = request();
             if (answer is Redirect unused)
-                again = (OpenWrite)again with { Abandons = unused.Capability };
+                again = ((OpenWrite)again).Abandoning(unused.Capability);
             answer = await gateway.RunAsync(again);
             if (answer is Redirect redirect)
-                await FollowAsync(world, redirect, ((OpenWrite)again).Bytes);
+                await FollowAsync(world, redirect, ((OpenWrite)again).Source.Bytes);
             else
                 Assert.IsType<TSuccess>(answer);
         }
@@ -94,11 +94,15 @@ public class TinyMultipartSimulation
         }
     }
 
-    private static OpenWrite Put(InlineWorld world, string name, string text) =>
+    private static OpenWrite Put(InlineWorld world, string name, string text, string parts = "") =>
         world.Put(name, text, FirstDay.User) with
         {
-            OfNewKey = NoOptions.Add(ObjectAttributes.ETag, text.Length > 0 ? text : "00"),
-            Sender = UploadSender.Publisher,
+            Publication = new()
+            {
+                OfNewKey = NoOptions.Add(ObjectAttributes.ETag, text.Length > 0 ? text : "00"),
+                Parts = parts,
+            },
+            Source = new() { Bytes = System.Text.Encoding.ASCII.GetBytes(text), Sender = UploadSender.Publisher },
         };
 
     private static async Task FollowAsync(InlineWorld world, Redirect to, ReadOnlyMemory<byte> bytes)

@@ -46,70 +46,88 @@ public static partial class GatewayProtocol
         [Field(20, After = 21)]
         internal bool IsTrial { get; init; }
 
-        /// <summary>
-        /// Whether earlier uploads of the name may still commit until this one does. Otherwise the open ends them,
-        /// which is how mounts and data servers settle an attempt whose outcome they do not know.
-        /// </summary>
-        [Field(35)]
-        internal bool IsConcurrent { get; init; }
-
-        /// <summary>The capability of an unfinished upload to end first, also in a trial; empty if none.</summary>
-        [Field(36)]
-        internal string Abandons { get; init; } = "";
-
-        /// <summary>
-        /// The file of an earlier attempt whose outcome is unknown, or 0. The open fails with
-        /// <see cref="ResentError"/> if the directory knows that it was stored, whatever has become of it since.
-        /// </summary>
-        [Field(140)]
-        internal FileId Resends { get; init; }
-
-        internal static Refusal ResentError { get; } = new(Errno.Exists, "an earlier attempt has stored the file");
-
-        internal static bool IsResentError(string text) => text.EndsWith(ResentError.Text, StringComparison.Ordinal);
-
-        /// <summary>The name of the file that a staged upload will replace and whose quota it may use.</summary>
-        [Field(32)]
-        internal string Supersedes { get; init; } = "";
-
-        /// <summary>The directory with the file's parts, whose quota the upload may use; empty if none.</summary>
-        [Field(33)]
-        internal string Parts { get; init; } = "";
-
-        /// <summary>The preferred filesystems. A join fails with EXDEV if it would need any others.</summary>
-        [Field(21)]
-        internal ImmutableArray<FsId> Beside { get; init; } = [];
-
         /// <summary>Whether the new file keeps the owner, mode, attributes and inode of the replaced one.</summary>
-        [Field(30)]
+        [Field(30, After = 20)]
         internal bool Continues { get; init; }
-
-        /// <summary>
-        /// The attributes of an S3 object that is published at commit, or empty for a plain file. After EEXIST,
-        /// ESTALE or ENOTSUP at open or at commit, the object must be published in a separate step.
-        /// </summary>
-        [Field(22, After = 30)]
-        internal ImmutableSortedDictionary<string, string> OfNewKey { get; init; } = NoOptions;
 
         /// <inheritdoc cref="FileImport"/>
         [Field(34, After = 22)]
         internal FileImport? Import { get; init; }
 
+        [Field(31, 80, 21)]
+        internal UploadSource Source { get; init; } = new();
+
+        [Field(35, 36, 140)]
+        internal EarlierUploads Earlier { get; init; } = new();
+
+        [Field(22, 32, 33, 37)]
+        internal Publication Publication { get; init; } = new();
+
+        internal static Refusal ResentError { get; } = new(Errno.Exists, "an earlier attempt has stored the file");
+
+        string IRequest.Command => "OpenWrite";
+
+        internal static bool IsResentError(string text) => text.EndsWith(ResentError.Text, StringComparison.Ordinal);
+
+        /// <summary>Returns a request that first ends the unfinished upload with the given capability.</summary>
+        internal OpenWrite Abandoning(string capability)
+        {
+            var earlier = Earlier with { Abandons = capability };
+            return this with { Earlier = earlier };
+        }
+    }
+
+    /// <summary>Says where the data of an upload is.</summary>
+    internal sealed record UploadSource
+    {
         /// <summary>
         /// The inline contents of a small file, or empty. If the gateway stores them, the response is
         /// <see cref="Status"/>, or <see cref="Done"/> if the file was replaced since.
         /// </summary>
-        [Field(31)]
-        internal ReadOnlyMemory<byte> Bytes { get; init; }
+        public ReadOnlyMemory<byte> Bytes { get; init; }
+
+        public UploadSender Sender { get; init; }
+
+        /// <summary>The filesystems that have the data already, and are preferred.</summary>
+        public ImmutableArray<FsId> Beside { get; init; } = [];
+    }
+
+    /// <summary>Says what an open does about the earlier uploads of its name.</summary>
+    internal sealed record EarlierUploads
+    {
+        /// <summary>
+        /// Whether earlier uploads of the name may still commit until this one does. Otherwise the open ends them,
+        /// which is how mounts and data servers settle an attempt whose outcome they do not know.
+        /// </summary>
+        public bool IsConcurrent { get; init; }
+
+        /// <summary>The capability of an unfinished upload to end first, also in a trial; empty if none.</summary>
+        public string Abandons { get; init; } = "";
+
+        /// <summary>
+        /// The file of an earlier attempt whose outcome is unknown, or 0. The open fails with
+        /// <see cref="OpenWrite.ResentError"/> if the directory knows that it was stored, whatever has become of it.
+        /// </summary>
+        public FileId Resends { get; init; }
+    }
+
+    /// <summary>Says how an upload becomes an S3 object, or takes the place of other files after its commit.</summary>
+    internal sealed record Publication
+    {
+        /// <summary>
+        /// The attributes of an S3 object that is published at commit, or empty for a plain file. After EEXIST,
+        /// ESTALE or ENOTSUP at open or at commit, the object must be published in a separate step.
+        /// </summary>
+        public ImmutableSortedDictionary<string, string> OfNewKey { get; init; } = NoOptions;
+
+        /// <summary>The name of the file that a staged upload will replace and whose quota it may use.</summary>
+        public string Supersedes { get; init; } = "";
+
+        /// <summary>The directory with the file's parts, whose quota the upload may use; empty if none.</summary>
+        public string Parts { get; init; } = "";
 
         /// <inheritdoc cref="CachedBucket"/>
-        [Field(37)]
-        internal CachedBucket? Bucket { get; init; }
-
-        [Field(80)]
-        internal UploadSender Sender { get; init; }
-
-        string IRequest.Command => "OpenWrite";
+        public CachedBucket? Bucket { get; init; }
     }
 
     /// <summary>The kind of process that has the data of an upload. New values may only be appended.</summary>

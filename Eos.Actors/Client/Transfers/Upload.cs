@@ -89,7 +89,8 @@ internal sealed class Upload(
         try
         {
             answer = await _open.OpenAsync(
-                head => wanted.ToConcurrentRequest(head, _path, avoided) with { Resends = _tried.LastOrDefault() },
+                head => wanted.ToRequest(head, _path) with { Excluded = avoided },
+                _tried.LastOrDefault(),
                 cancel
             );
         }
@@ -181,7 +182,8 @@ internal sealed class Upload(
         if (hasStalled && (_retriesLeft == 0 || !source.CanRewind))
             throw new EosException(
                 Errno.TimedOut,
-                $"{_path}: the upload timed out because its source provided no data for {source.LongestWait.TotalSeconds:0} s"
+                $"{_path}: the upload timed out because its source provided no data "
+                    + $"for {source.LongestWait.TotalSeconds:0} s"
             );
         if (!fault.IsServerFault || _retriesLeft == 0)
             throw fault.ToEosException();

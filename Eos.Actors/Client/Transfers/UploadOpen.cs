@@ -1,3 +1,4 @@
+using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
@@ -13,17 +14,21 @@ internal sealed class UploadOpen(EosClient client)
 
     /// <summary>Opens an attempt, and ends the previous one. Returns a redirect unless the file was stored.</summary>
     /// <remarks>Awaits the response even after a cancellation, because only the response can end the open.</remarks>
-    public async Task<IFinal> OpenAsync(Func<Head, OpenWrite> request, CancellationToken cancel)
+    /// <param name="resends">See <see cref="EarlierUploads.Resends"/>.</param>
+    public async Task<IFinal> OpenAsync(Func<Head, OpenWrite> request, FileId resends, CancellationToken cancel)
     {
+        var earlier = new EarlierUploads
+        {
+            IsConcurrent = true,
+            Abandons = _capability,
+            Resends = resends,
+        };
         cancel.ThrowIfCancellationRequested();
         using var limit = new CancellationTokenSource();
         using var delay = cancel.Register(() => limit.CancelAfter(client.CleanupTimeout));
         try
         {
-            var response = await client.AskAsync<IFinal>(
-                head => request(head) with { Abandons = _capability },
-                limit.Token
-            );
+            var response = await client.AskAsync<IFinal>(head => request(head) with { Earlier = earlier }, limit.Token);
             if (response is Redirect redirect)
                 _capability = redirect.Capability;
             return response;
@@ -43,7 +48,7 @@ internal sealed class UploadOpen(EosClient client)
         // A trial changes nothing else, and its lookup makes it wait for the directory.
         using var limit = new CancellationTokenSource(client.CleanupTimeout);
         Task trial = client.AskAsync<Done>(
-            head => new OpenWrite(head, path, null, Overwrite: true, null) { IsTrial = true, Abandons = _capability },
+            head => new OpenWrite(head, path, null, Overwrite: true, null) { IsTrial = true }.Abandoning(_capability),
             limit.Token
         );
         await trial.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

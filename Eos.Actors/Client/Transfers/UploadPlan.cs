@@ -11,17 +11,11 @@ internal enum UploadWay
     /// <summary>The gateway sends the request's data to all replicas, and then opens and commits at once.</summary>
     Inline,
 
-    /// <summary>The receiving node streams to all replicas, and then commits and publishes at once.</summary>
+    /// <summary>After an open, the node that receives the data sends it to all locations, and then commits.</summary>
     Direct,
-
-    /// <summary>The head passes a small file to the other locations in a batch, and commits.</summary>
-    Batch,
-
-    /// <summary>The head streams to the other locations, and commits.</summary>
-    Chain,
 }
 
-/// <summary>The reason why an upload takes no cheaper way.</summary>
+/// <summary>The reason why an upload is not inline, or why its endpoint leaves the commit to a head.</summary>
 internal enum UploadReason
 {
     None,
@@ -66,28 +60,36 @@ internal sealed record UploadContext(OpenWrite Request, RequestOptions Options, 
 }
 
 /// <summary>Chooses how an upload is stored. Nothing else does, and this has no side effects.</summary>
-/// <param name="HasReceipt">Whether the directory stores the open only together with its commit.</param>
-internal readonly record struct UploadPlan(UploadWay Way, UploadReason Reason, bool HasReceipt)
+internal readonly record struct UploadPlan(UploadReason Reason)
 {
     /// <summary>The max size of a file that an endpoint hands to the gateway in its own process.</summary>
     public const int MaxInlineBytes = 1 << 20;
+
+    public UploadWay Way => Reason == UploadReason.None ? UploadWay.Inline : UploadWay.Direct;
+
+    /// <inheritdoc cref="Fst.Capability.IsSmall"/>
+    public bool IsSmall { get; private init; }
+
+    /// <inheritdoc cref="Fst.Capability.IsHeld"/>
+    public bool IsHeld { get; private init; }
+
+    /// <summary>Whether the directory stores the open only together with its commit.</summary>
+    public bool HasReceipt { get; private init; }
 
     public static UploadPlan For(UploadContext upload)
     {
         var request = upload.Request;
         var reason = FindInlineObstacle(upload);
         if (reason == UploadReason.None)
-            return new(UploadWay.Inline, reason, HasReceipt: false);
+            return new(reason);
 
-        var fitsReceipt = UnstoredOpens.FitsReceipt(request.OfNewKey);
-        if (IsSmall(request, upload.Options, upload.IsDraft))
-            return new(UploadWay.Batch, reason, fitsReceipt);
-        if (request is not { Sender: UploadSender.Publisher, Opening: Opening.Transfer })
-            return new(UploadWay.Chain, reason, fitsReceipt && HasData(request) && request.Import is null);
+        var fitsReceipt = UnstoredOpens.FitsReceipt(request.Publication.OfNewKey);
+        if (IsSmallFile(request, upload.Options, upload.IsDraft))
+            return new(reason) { IsSmall = true, HasReceipt = fitsReceipt };
+        if (request is not { Source.Sender: UploadSender.Publisher, Opening: Opening.Transfer })
+            return new(reason) { HasReceipt = fitsReceipt && HasData(request) && request.Import is null };
 
-        return FindReasonForHead(upload) is { } needsHead
-            ? new(UploadWay.Chain, needsHead, HasReceipt: false)
-            : new(UploadWay.Direct, reason, HasReceipt: false);
+        return FindReasonForHead(upload) is { } needsHead ? new(needsHead) : new(reason) { IsHeld = true };
     }
 
     /// <summary>Checks whether a sender should put the data of a file into its request.</summary>
@@ -98,15 +100,15 @@ internal readonly record struct UploadPlan(UploadWay Way, UploadReason Reason, b
     public static bool IsBulk(ReadOnlyMemory<byte> bytes) => bytes.Length > SmallBytes;
 
     /// <summary>Checks whether the client announced a small file whose data goes directly to its filesystems.</summary>
-    public static bool IsSmall(OpenWrite request, RequestOptions options, bool isDraft) =>
+    public static bool IsSmallFile(OpenWrite request, RequestOptions options, bool isDraft) =>
         (request.Size ?? options.TargetSize ?? options.Booking) <= SmallBytes
         && (request.Opening == Opening.Transfer || isDraft)
         && UnstoredOpens.FitsReceipt(request.Import?.Attributes ?? NoOptions);
 
     private static bool HasData(OpenWrite request) =>
         request.Opening == Opening.Transfer
-        && (ulong)request.Bytes.Length == request.Size
-        && WantsData(request.Bytes.Length, request.Sender);
+        && (ulong)request.Source.Bytes.Length == request.Size
+        && WantsData(request.Source.Bytes.Length, request.Source.Sender);
 
     private static UploadReason FindInlineObstacle(UploadContext upload)
     {

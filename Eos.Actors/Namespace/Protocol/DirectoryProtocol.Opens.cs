@@ -27,7 +27,7 @@ public static partial class DirectoryProtocol
         [Field(7)]
         internal bool MustExist { get; init; }
 
-        /// <inheritdoc cref="Gateway.GatewayProtocol.OpenWrite.IsConcurrent"/>
+        /// <inheritdoc cref="Gateway.GatewayProtocol.EarlierUploads.IsConcurrent"/>
         [Field(8)]
         internal bool IsConcurrent { get; init; }
 
@@ -35,7 +35,7 @@ public static partial class DirectoryProtocol
         [Field(9)]
         internal InlineCommit? Inline { get; init; }
 
-        /// <inheritdoc cref="Gateway.GatewayProtocol.OpenWrite.Resends"/>
+        /// <inheritdoc cref="Gateway.GatewayProtocol.EarlierUploads.Resends"/>
         [Field(140)]
         internal FileId Resends { get; init; }
 
@@ -115,7 +115,7 @@ public static partial class DirectoryProtocol
         [Field(49, After = 45)]
         internal string Unwritten { get; init; } = "";
 
-        /// <summary>See <see cref="Gateway.GatewayProtocol.OpenWrite.OfNewKey"/>. Null for a plain file.</summary>
+        /// <summary>See <see cref="Gateway.GatewayProtocol.Publication.OfNewKey"/>. Null for a plain file.</summary>
         [Field(21, After = 48)]
         internal ImmutableSortedDictionary<string, string>? OfNewKey { get; init; }
 

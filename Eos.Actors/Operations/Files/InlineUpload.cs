@@ -57,6 +57,8 @@ internal sealed class InlineUpload : IDisposable
 
     public ReplicaRecord Record { get; }
 
+    public bool IsCommitted => !_committed.IsEmpty;
+
     /// <summary>Waits for the filesystems. Returns true if all replicas are on stable storage.</summary>
     public async Task<bool> AreReplicasStoredAsync() => (await _stored).Count == _locations.Length;
 

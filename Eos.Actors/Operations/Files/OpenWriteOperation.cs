@@ -34,7 +34,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
 
     protected override async Task<IFinal> RunAsync()
     {
-        AbandonUpload(request.Abandons);
+        AbandonUpload(request.Earlier.Abandons);
         var (path, refused) = await ParseAsync(request.Path);
         if (refused is not null)
             return refused;
@@ -46,112 +46,153 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         var (options, badOption) = RequestOptions.Parse(request.Options);
         if ((badOption ?? options.ValidateSize(request.Size)) is { } contradiction)
             return Refuse(contradiction, path);
-        if (!request.OfNewKey.IsEmpty && Who.IsByGrant)
+        if (!request.Publication.OfNewKey.IsEmpty && Who.IsByGrant)
             return Refuse(Errno.NotSupported, $"{path}: this object must be stored first and published separately");
         if (request.IsTrial)
             return await new TrialWriteOperation(path, request, Who, Facts).RunAsync(Context);
         if (options.IsInjection)
             return await new InjectOperation(request.Head, request, Who, Facts).RunAsync(Context);
-        return await OpenAsync(path, options);
+        return await ChangeThroughLinksAsync(path, at => UploadAsync(at, options));
     }
 
-    private bool Overwrites => request.Overwrite || !request.OfNewKey.IsEmpty;
+    private bool Overwrites => request.Overwrite || !request.Publication.OfNewKey.IsEmpty;
 
-    /// <summary>Opens the path, following symbolic links and creating a missing target.</summary>
-    /// <param name="links">The number of links already followed.</param>
-    /// <param name="mustExist">Whether the last link followed was a hard link.</param>
-    private async Task<IFinal> OpenAsync(EosPath path, RequestOptions options, int links = 0, bool mustExist = false)
+    private async Task<Result<FoundLink>> UploadAsync(ChangeTarget at, RequestOptions options)
     {
-        var (directory, missing) = await GetEffectiveDirectoryAsync(path.Parent, links);
+        var (upload, end) = await PrepareAsync(at, options);
+        if (end is null && upload.Plan.Way == UploadWay.Inline)
+        {
+            if (await TryInlineAsync(upload) is { } outcome)
+                return outcome;
+            (upload, end) = await PrepareAsync(at, options);
+        }
+        return end is null ? await OpenDirectAsync(upload) : new(end);
+    }
+
+    /// <summary>Finds the directory, and chooses the layout, the filesystems and the way.</summary>
+    private async Task<Result<PreparedUpload>> PrepareAsync(ChangeTarget at, RequestOptions options)
+    {
+        var path = at.Path;
+        var (directory, missing) = await GetEffectiveDirectoryAsync(path.Parent, at.Links);
         if (missing is not null)
-            return missing;
+            return new(missing);
         if (ReservedNames.CheckWrite(directory.Path.Child(path.Name)) is { } reserved)
             return Refuse(reserved);
         if (Encryption.ValidateDirectory(directory.Record.Attributes) is { } unsupported)
             return Refuse(unsupported, path);
-        var (choice, chosen, refusal) = Choose(directory.Record, options);
-        var upload = refusal is null ? await ChooseWayAsync(directory, path, choice, chosen, options) : default;
-        using var inline =
-            refusal is null && upload.Way == UploadWay.Inline
-                ? await SendReplicasAsync(directory, choice, chosen, options)
-                : null;
-        while (inline is null && refusal is null && await HasLostAsync(chosen))
-            (choice, chosen, refusal) = Choose(directory.Record, options);
-        if (refusal is not null)
-            return MayBePlacedSoon(refusal, choice)
-                ? new Unknown(Op, $"{path}: cannot be placed yet: {refusal.Text}")
-                : Refuse(refusal, path);
 
-        (var plan, refusal) = await PlanAsync(directory, path.Name, choice, chosen, options, inline);
-        // Wait even after an error, or the order to drop a bulk replica would overtake it.
-        var hasFailed = inline is not null && !await inline.AreReplicasStoredAsync();
-        if (refusal is not null)
-            return Refuse(refusal, path);
-        if (hasFailed)
-            return await OpenAsync(path, options, links, mustExist);
-
-        var commit = inline?.BeginCommit(request.Bucket?.Id == directory.Directory ? request.Bucket.Digest : null);
-        var ((place, reply), end) = await AskAtAsync(
-            path.Parent,
-            parent => new DirectoryProtocol.OpenFile(parent, Call, path.Name, Overwrites, plan!)
-            {
-                IsSmall = upload.HasReceipt && plan!.Restored is null,
-                IsConcurrent = request.IsConcurrent,
-                MustExist = mustExist || ReservedNames.MustExist(path),
-                Inline = commit,
-                Resends = request.Resends,
-            },
-            links
-        );
-        inline?.EndCommit(reply);
-        if (end is not null)
-            return end;
-
-        var real = place.Path.Child(path.Name);
-        if (reply is DirectoryProtocol.FileOpened)
-            UploadMeter.Count(upload);
-        switch (reply)
+        var locations = new UploadLocations(request, Who, Facts, options)
         {
-            case DirectoryProtocol.FileOpened { Open.Plan.IsInline: true } stored:
-                if (stored.Open.File == inline?.Record.File)
-                    inline.CountTraffic(new(Who.Name, Who.Host, Who.Protocol, Who.App), Who.Gid, path.ToShortString());
-                return await DescribeAsync(stored, real);
-            case DirectoryProtocol.FileOpened opened:
-                return await RedirectAsync(path, real, directory.Record, opened, choice, options, upload.Way);
-            case DirectoryProtocol.OpenNeeded:
-                Facts.Cache.Forget(place.Directory);
-                return await OpenAsync(path, options, links, mustExist);
-            case DirectoryProtocol.LinkMet met:
-                return await ContinueAtLinkTargetAsync(place, path, met, (at, followed, isHard) =>
-                    OpenAsync(at, options, followed, isHard)
-                );
-            default:
-                return Refuse(reply, path);
-        }
+            InPlace = InPlace,
+            IsSmall = IsSmall(options),
+            Geotag = Geotag,
+        };
+        var (choice, refusal) = locations.ChooseLayout(directory.Record);
+        ImmutableArray<FsId> chosen = [];
+        refusal ??= ValidateChecksumType(options, choice);
+        if (refusal is null)
+            (chosen, refusal) = locations.Choose(choice, Lost);
+        var plan = refusal is null ? await ChooseWayAsync(directory, path, choice, chosen, options) : default;
+        while (refusal is null && plan.Way == UploadWay.Direct && await HasLostAsync(chosen))
+            (chosen, refusal) = locations.Choose(choice, Lost);
+        if (refusal is null)
+            return new PreparedUpload(at, options, directory, choice, chosen, plan);
+        return MayBePlacedSoon(refusal, choice)
+            ? new Result<PreparedUpload>(new Unknown(Op, $"{path}: cannot be placed yet: {refusal.Text}"))
+            : Refuse(refusal, path);
     }
 
-    private async Task<IFinal> RedirectAsync(
-        EosPath path,
-        EosPath real,
-        DirectoryRecord directory,
-        DirectoryProtocol.FileOpened opened,
-        LayoutChoice choice,
-        RequestOptions options,
-        UploadWay way
+    /// <returns>Null if a filesystem has failed or the directory needs an open.</returns>
+    private async Task<Result<FoundLink>?> TryInlineAsync(PreparedUpload upload)
+    {
+        var path = upload.At.Path;
+        using var inline = await SendReplicasAsync(upload);
+        var (plan, refusal) = await PlanAsync(upload, inline);
+        // Wait even after an error, or the order to drop a bulk replica would overtake it.
+        var areStored = await inline.AreReplicasStoredAsync();
+        if (refusal is not null)
+            return Refuse(refusal, path);
+        if (!areStored)
+            return null;
+
+        var bucket = request.Publication.Bucket;
+        var commit = inline.BeginCommit(bucket?.Id == upload.Directory.Directory ? bucket.Digest : null);
+        var ((place, reply), end) = await AskToOpenAsync(upload, plan!, commit);
+        inline.EndCommit(reply);
+        if (end is not null)
+            return new Result<FoundLink>(end);
+        if (reply is DirectoryProtocol.OpenNeeded)
+        {
+            Facts.Cache.Forget(place.Directory);
+            return null;
+        }
+
+        if (inline.IsCommitted)
+            inline.CountTraffic(new(Who.Name, Who.Host, Who.Protocol, Who.App), Who.Gid, path.ToShortString());
+        return await RespondAsync(upload, place, reply);
+    }
+
+    private async Task<Result<FoundLink>> OpenDirectAsync(PreparedUpload upload)
+    {
+        var (plan, refusal) = await PlanAsync(upload, inline: null);
+        if (refusal is not null)
+            return Refuse(refusal, upload.At.Path);
+        var ((place, reply), end) = await AskToOpenAsync(upload, plan!, commit: null);
+        return end is null ? await RespondAsync(upload, place, reply) : new(end);
+    }
+
+    private Task<Result<(Place Place, DirectoryProtocol.IReply? Reply)>> AskToOpenAsync(
+        PreparedUpload upload,
+        DirectoryProtocol.OpenPlan plan,
+        DirectoryProtocol.InlineCommit? commit
+    ) =>
+        AskAtAsync(
+            upload.At.Path.Parent,
+            parent => new DirectoryProtocol.OpenFile(parent, Call, upload.At.Path.Name, Overwrites, plan)
+            {
+                IsSmall = upload.Plan.HasReceipt && plan.Restored is null,
+                IsConcurrent = request.Earlier.IsConcurrent,
+                MustExist = upload.At.MustExist,
+                Inline = commit,
+                Resends = request.Earlier.Resends,
+            },
+            upload.At.Links
+        );
+
+    /// <remarks>A repeated request gets the directory's first reply, which may be that of the other way.</remarks>
+    private async Task<Result<FoundLink>> RespondAsync(
+        PreparedUpload upload,
+        Place place,
+        DirectoryProtocol.IReply? reply
     )
     {
+        if (reply is DirectoryProtocol.LinkMet met)
+            return new FoundLink(place, met);
+        if (reply is not DirectoryProtocol.FileOpened opened)
+            return Refuse(reply, upload.At.Path);
+
+        UploadMeter.Count(upload.Plan);
+        var real = place.Path.Child(upload.At.Path.Name);
+        return new(
+            await (opened.Open.Plan.IsInline ? DescribeAsync(opened, real) : RedirectAsync(upload, opened, real))
+        );
+    }
+
+    private async Task<IFinal> RedirectAsync(PreparedUpload upload, DirectoryProtocol.FileOpened opened, EosPath real)
+    {
+        var ((path, _, _), options, place, choice, _, _) = upload;
+        var directory = place.Record;
         var isOfClient = Modified is null;
         if (isOfClient && await FireCreateEventAsync(real, directory, opened, options) is { } failure)
             return failure;
         return new UploadRedirect(request, Who, Facts)
         {
             Client = isOfClient ? await ClientOfAsync(Who, options, real, directory, writes: true) : null,
-            Handle = isOfClient ? await CreateHandleOptionsAsync(path, options) : null,
+            Replaced = isOfClient ? await FindReplacedAsync(path) : null,
             Pace = Pace(choice.Space, directory.Attributes, options, writes: true),
             Modified = options.Modified ?? Modified,
             ReservesSpace = InPlace.IsEmpty,
-            Way = way,
-        }.Create(path, directory, opened, choice, options);
+        }.Create(upload, opened);
     }
 
     private async Task<UploadPlan> ChooseWayAsync(
@@ -184,25 +225,21 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         return UploadPlan.For(context);
     }
 
-    private async Task<InlineUpload> SendReplicasAsync(
-        KnownPlace directory,
-        LayoutChoice choice,
-        ImmutableArray<FsId> chosen,
-        RequestOptions options
-    )
+    private async Task<InlineUpload> SendReplicasAsync(PreparedUpload upload)
     {
+        var (_, options, directory, choice, chosen, _) = upload;
         var replica = new ReplicaRecord(
             await AllocateIdAsync(directory, options),
             directory.Directory,
             new OpenId(Op),
-            (ulong)request.Bytes.Length,
-            ChecksumStream.Compute(choice.Layout.Checksum, request.Bytes.Span),
+            (ulong)request.Source.Bytes.Length,
+            ChecksumStream.Compute(choice.Layout.Checksum, request.Source.Bytes.Span),
             choice.Layout,
             options.Modified ?? Facts.Now,
             Who.Uid
         );
         _hasSentReplicas = true;
-        return new InlineUpload(Context, Facts, replica, request.Bytes, chosen);
+        return new InlineUpload(Context, Facts, replica, request.Source.Bytes, chosen);
     }
 
     /// <summary>Returns the response for a stored file. After a retry, the file must be looked up.</summary>
@@ -222,16 +259,14 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
 
     /// <summary>Checks the bucket and the quota, and builds the plan. Inline replicas are stored meanwhile.</summary>
     private async Task<(DirectoryProtocol.OpenPlan? Plan, Refusal? Refusal)> PlanAsync(
-        KnownPlace directory,
-        string name,
-        LayoutChoice choice,
-        ImmutableArray<FsId> chosen,
-        RequestOptions options,
+        PreparedUpload upload,
         InlineUpload? inline
     )
     {
+        var (at, options, directory, choice, chosen, _) = upload;
+        var name = at.Path.Name;
         if (
-            request.Bucket is { } cached
+            request.Publication.Bucket is { } cached
             && !await new CachedBucketCheck(request.Head, Facts, Context).IsCurrentAsync(
                 cached,
                 directory,
@@ -244,8 +279,10 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         var maxVersions = Authorization.IsRecipient(Caller, directory.Record) ? null : options.Versions;
         var fate = PlanRemoval(new Removal.ByUpload(directory.Record, maxVersions));
         var keepsVersion = fate is EntryFate.Version;
-        var isStaged = request.Supersedes.Length > 0 && directory.Path.Child(name).Role == EntryRole.StagedUpload;
-        var bucket = directory.Record.HoldsParts() && !request.OfNewKey.IsEmpty ? null : BucketRulesOf(directory);
+        var isStaged =
+            request.Publication.Supersedes.Length > 0 && directory.Path.Child(name).Role == EntryRole.StagedUpload;
+        var bucket =
+            directory.Record.HoldsParts() && !request.Publication.OfNewKey.IsEmpty ? null : BucketRulesOf(directory);
         var isGranted = inline is not null && Held is { Content.Size: 0 } && request.Size <= Granted;
         var (exceeded, left) = isGranted
             ? default((Refusal?, ulong?))
@@ -253,7 +290,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
                 directory,
                 choice.Space,
                 choice.Layout.PhysicalOf(booking),
-                isStaged ? request.Supersedes : name,
+                isStaged ? request.Publication.Supersedes : name,
                 replaces: Overwrites && !keepsVersion && bucket is not { IsEnabled: true },
                 await MeasurePartsAsync(directory, choice.Layout)
             );
@@ -296,9 +333,9 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
     /// <summary>Returns the usage of the caller's upload parts, which are removed when the file is stored.</summary>
     private async Task<Usage> MeasurePartsAsync(KnownPlace directory, LayoutId layout)
     {
-        if (request.Parts.Length == 0)
+        if (request.Publication.Parts.Length == 0)
             return default;
-        var path = EosPath.ParseUnchecked(request.Parts);
+        var path = EosPath.ParseUnchecked(request.Publication.Parts);
         if (await StatEntryAsync(path) is not (FoundDirectory { Record: var parts, Counts: var counts }, null))
             return default;
         if (!parts.HoldsParts() || parts.Owner != OwnershipRules.OwnerOfNew(Caller, directory.Record))
@@ -310,30 +347,15 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             : default;
     }
 
-    private bool IsSmall(RequestOptions options) => UploadPlan.IsSmall(request, options, isDraft: Modified is not null);
+    private bool IsSmall(RequestOptions options) =>
+        UploadPlan.IsSmallFile(request, options, isDraft: Modified is not null);
 
-    /// <summary>Returns the handle options. An announced size or checksum makes the upload all-or-nothing.</summary>
-    private async Task<HandleTerms> CreateHandleOptionsAsync(EosPath path, RequestOptions options)
-    {
-        if (request.Opening is Opening.Transfer or Opening.Join)
-            return HandleHolder.Direct(Who);
-        var replaced =
-            request.Overwrite && await LookUpInParentAsync(path) is ({ Found.Entry: FileEntry there }, null)
-                ? there.File.Id
-                : default(FileId?);
-        var holder = new HandleHolder(Who)
-        {
-            Replaces = replaced,
-            Overwrites = request.Overwrite,
-            Mode = request.Mode,
-            Options = request.Options,
-        };
-        var isAllOrNothing =
-            request.Opening == Opening.HandleAllOrNothing
-            || options.TargetSize is not null
-            || options.Checksum.Length > 0;
-        return new HandleTerms(holder.Write(), isAllOrNothing, IsNew: replaced is null) { Replaces = replaced };
-    }
+    /// <summary>Returns the file that the upload of a file handle will replace, or null if there is none.</summary>
+    private async Task<FileId?> FindReplacedAsync(EosPath path) =>
+        request is { Overwrite: true, Opening: not (Opening.Transfer or Opening.Join) }
+        && await LookUpInParentAsync(path) is ({ Found.Entry: FileEntry there }, null)
+            ? there.File.Id
+            : null;
 
     /// <summary>Creates the plan from the request, allocating an id for the file's version directory.</summary>
     private async Task<DirectoryProtocol.OpenPlan> CreatePlanAsync(
@@ -353,7 +375,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             Import = Held is null ? request.Import : null,
             Unwritten = Holes.Accept(Held is null ? null : request.Head.Open),
             Settings = Held is null || Facts.IsAudited ? null : request.Head.Open?.Settings,
-            OfNewKey = request.OfNewKey.IsEmpty ? null : request.OfNewKey,
+            OfNewKey = request.Publication.OfNewKey.IsEmpty ? null : request.Publication.OfNewKey,
             Headers = ObjectAttributes.SharedHeadersIn(request.Options),
         };
 
@@ -368,29 +390,5 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             ? await Quota.AskVolumeLeftAsync(directory, space, file.Owner)
                 + (keepsOld ? 0 : Usage.Measure(file).Physical)
             : null;
-    }
-
-    /// <summary>Chooses the layout, from client, space and directory settings, and the filesystems.</summary>
-    private (LayoutChoice Choice, ImmutableArray<FsId> Chosen, Refusal? Refusal) Choose(
-        DirectoryRecord directory,
-        RequestOptions options
-    )
-    {
-        if (request.Checksum is { } type)
-            options = options with { Layout = options.Layout.SetItem("checksum", type.Name()) };
-        var (choice, bad) = LayoutPolicy.FindSpace(
-            Facts.QuestionOf(directory.Attributes) with
-            {
-                Asked = options,
-                MayPass = Who.IsSudoer,
-            }
-        );
-        if ((bad ?? ValidateChecksumType(options, choice)) is { } refusal)
-            return (choice, [], refusal);
-        if (!InPlace.IsEmpty)
-            return (choice, InPlace, InPlace.Any(Lost.Contains) ? new(Errno.NoSpace, "no space for the file") : null);
-        var locations = new UploadLocations(request, Who, Facts, Lost);
-        var (chosen, full) = locations.Choose(choice, options, IsSmall(options), Geotag);
-        return (choice, chosen, full);
     }
 }

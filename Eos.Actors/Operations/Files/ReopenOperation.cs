@@ -59,8 +59,8 @@ internal sealed class ReopenOperation(HandleProtocol.Reopen request, VirtualIden
             Options = holder.Options,
             Mode = holder.Mode,
             Replaces = replaces,
-            Beside = mayTakeDraft ? Opened.Locations : [],
-            Resends = request.File == Opened.File ? default : request.File,
+            Source = new() { Beside = mayTakeDraft ? Opened.Locations : [] },
+            Earlier = new() { Resends = request.File == Opened.File ? default : request.File },
         };
         var operation = new OpenWriteOperation(upload, who, Facts)
         {

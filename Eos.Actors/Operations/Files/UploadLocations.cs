@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Scheduling;
@@ -7,24 +8,47 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>Chooses the filesystems of an upload, nearest to the client first.</summary>
-/// <param name="lost">The filesystems that have refused connections during the request.</param>
+/// <summary>Chooses the layout of an upload and its filesystems, nearest to the client first.</summary>
 internal sealed class UploadLocations(
     OpenWrite request,
     VirtualIdentity who,
     OperationFacts facts,
-    ImmutableHashSet<FsId> lost
+    RequestOptions options
 )
 {
-    public (ImmutableArray<FsId> Chosen, Refusal? Refusal) Choose(
-        LayoutChoice choice,
-        RequestOptions options,
-        bool isSmall,
-        string geotag
-    )
+    /// <inheritdoc cref="OpenWriteOperation.InPlace"/>
+    public required ImmutableArray<FsId> InPlace { get; init; }
+
+    public required bool IsSmall { get; init; }
+
+    public required string Geotag { get; init; }
+
+    /// <summary>Chooses the layout from the settings of the client, the space and the directory.</summary>
+    public (LayoutChoice Choice, Refusal? Refusal) ChooseLayout(DirectoryRecord directory)
     {
+        var asked = request.Checksum is { } type
+            ? options with
+            {
+                Layout = options.Layout.SetItem("checksum", type.Name()),
+            }
+            : options;
+        return LayoutPolicy.FindSpace(
+            facts.QuestionOf(directory.Attributes) with
+            {
+                Asked = asked,
+                MayPass = who.IsSudoer,
+            }
+        );
+    }
+
+    /// <param name="lost">The filesystems that have refused connections during the request.</param>
+    public (ImmutableArray<FsId> Chosen, Refusal? Refusal) Choose(LayoutChoice choice, ImmutableHashSet<FsId> lost)
+    {
+        if (!InPlace.IsEmpty)
+            return (InPlace, InPlace.Any(lost.Contains) ? new(Errno.NoSpace, "no space for the file") : null);
+
         var size = Math.Max(request.Size ?? 0, choice.Booking);
-        var turn = isSmall ? facts.SmallTurns.Take(facts.Turn, facts.Now) : facts.Turn;
+        var turn = IsSmall ? facts.SmallTurns.Take(facts.Turn, facts.Now) : facts.Turn;
         var wanted = PlacementRequest.For(choice.Space, choice.Layout, size, turn) with
         {
             Excluded = [.. options.Excluded],
@@ -32,19 +56,20 @@ internal sealed class UploadLocations(
             Policy = choice.Placement,
             ClientGeotag = who.Geotag,
         };
-        if (ChooseBeside(choice, wanted) is { IsEmpty: false } near)
+        if (ChooseBeside(choice, wanted, lost) is { IsEmpty: false } near)
             return (near, null);
         var (chosen, full) = facts.PlaceUpload(wanted, [.. request.Excluded, .. lost]);
-        var bytesAreHere = isSmall || request.Supersedes.Length > 0 || request.Sender != UploadSender.Client;
-        return (ViewRules.WithNearestFirst(facts.View(), chosen, geotag, prefersOwn: bytesAreHere), full);
+        var bytesAreHere =
+            IsSmall || request.Publication.Supersedes.Length > 0 || request.Source.Sender != UploadSender.Client;
+        return (ViewRules.WithNearestFirst(facts.View(), chosen, Geotag, prefersOwn: bytesAreHere), full);
     }
 
     /// <summary>Places all replicas on filesystems that the client named, or returns none if that fails.</summary>
-    private ImmutableArray<FsId> ChooseBeside(LayoutChoice choice, PlacementRequest wanted)
+    private ImmutableArray<FsId> ChooseBeside(LayoutChoice choice, PlacementRequest wanted, ImmutableHashSet<FsId> lost)
     {
-        if (request.Beside.IsEmpty || choice.Layout.IsCoded)
+        if (request.Source.Beside.IsEmpty || choice.Layout.IsCoded)
             return [];
-        var usable = facts.CandidatesAmong(request.Beside.Except(request.Excluded).Except(lost));
+        var usable = facts.CandidatesAmong(request.Source.Beside.Except(request.Excluded).Except(lost));
         var (near, refusal) = UploadPlacement.Choose(wanted, [.. usable.Where(c => !c.IsSuspect)], []);
         return refusal is null && near.Length == choice.Stripes ? near : [];
     }

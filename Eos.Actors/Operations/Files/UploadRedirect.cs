@@ -1,5 +1,4 @@
 using Eos.Api;
-using Eos.Client;
 using Eos.Fst;
 using Eos.Identity;
 using Eos.Kernel;
@@ -17,8 +16,8 @@ internal sealed class UploadRedirect(OpenWrite request, VirtualIdentity who, Ope
     /// <inheritdoc cref="Capability.Client"/>
     public required TransferClient? Client { get; init; }
 
-    /// <inheritdoc cref="Capability.Handle"/>
-    public required HandleTerms? Handle { get; init; }
+    /// <inheritdoc cref="HandleTerms.Replaces"/>
+    public required FileId? Replaced { get; init; }
 
     public required CapabilityPace Pace { get; init; }
 
@@ -28,16 +27,10 @@ internal sealed class UploadRedirect(OpenWrite request, VirtualIdentity who, Ope
     /// <summary>False if the filesystems have the data already, as a draft.</summary>
     public required bool ReservesSpace { get; init; }
 
-    public required UploadWay Way { get; init; }
-
-    public IFinal Create(
-        EosPath path,
-        DirectoryRecord directory,
-        DirectoryProtocol.FileOpened opened,
-        LayoutChoice choice,
-        RequestOptions options
-    )
+    public IFinal Create(PreparedUpload upload, DirectoryProtocol.FileOpened opened)
     {
+        var ((path, _, _), options, place, choice, _, way) = upload;
+        var directory = place.Record;
         var plan = opened.Open.Plan;
         var places = ViewRules.Places(facts.View(), plan.Locations);
         if (places.Length < plan.Locations.Length)
@@ -46,8 +39,9 @@ internal sealed class UploadRedirect(OpenWrite request, VirtualIdentity who, Ope
                 Errno.NetworkUnreachable,
                 $"{path}: a chosen filesystem is no longer known"
             );
-        var hasDraft = Handle is { IsDirect: false };
-        var isBeside = !plan.Layout.IsCoded && plan.Locations.All(fs => request.Beside.Contains(fs));
+        var handle = Client is null ? null : CreateHandleOptions(options);
+        var hasDraft = handle is { IsDirect: false };
+        var isBeside = !plan.Layout.IsCoded && plan.Locations.All(fs => request.Source.Beside.Contains(fs));
         var capability = new Capability(
             CapabilityOperation.Write,
             opened.Open.Id,
@@ -68,15 +62,15 @@ internal sealed class UploadRedirect(OpenWrite request, VirtualIdentity who, Ope
         {
             Pace = Pace,
             Modified = Modified,
-            Handle = Handle,
+            Handle = handle,
             Client = Client,
             Allowed = hasDraft ? plan.Limit : null,
             IsJoin = request.Opening == Opening.Join && isBeside,
-            LinksParts = request.Parts.Length > 0,
+            LinksParts = request.Publication.Parts.Length > 0,
             IsPull = request.Opening == Opening.Join && !isBeside,
             Receipt = opened.Receipt,
-            IsSmall = Way == UploadWay.Batch,
-            IsHeld = Way == UploadWay.Direct,
+            IsSmall = way.IsSmall,
+            IsHeld = way.IsHeld,
         };
         return new Redirect(
             request.Head.Op,
@@ -99,5 +93,24 @@ internal sealed class UploadRedirect(OpenWrite request, VirtualIdentity who, Ope
                     facts.CandidatesAmong(plan.Locations)
                 ),
         };
+    }
+
+    /// <summary>Returns the handle options. An announced size or checksum makes the upload all-or-nothing.</summary>
+    private HandleTerms CreateHandleOptions(RequestOptions options)
+    {
+        if (request.Opening is Opening.Transfer or Opening.Join)
+            return HandleHolder.Direct(who);
+        var holder = new HandleHolder(who)
+        {
+            Replaces = Replaced,
+            Overwrites = request.Overwrite,
+            Mode = request.Mode,
+            Options = request.Options,
+        };
+        var isAllOrNothing =
+            request.Opening == Opening.HandleAllOrNothing
+            || options.TargetSize is not null
+            || options.Checksum.Length > 0;
+        return new HandleTerms(holder.Write(), isAllOrNothing, IsNew: Replaced is null) { Replaces = Replaced };
     }
 }

@@ -41,7 +41,10 @@ public sealed class CarriedUploadTests(ServiceInstance instance) : ServiceTest(i
 
         Task<IFinal> CarryAsync() =>
             Instance.Client.AskAsync<IFinal>(
-                head => new OpenWrite(head, space.PathOf("f"), (ulong)bytes.Length, true, null) { Bytes = bytes },
+                head => new OpenWrite(head, space.PathOf("f"), (ulong)bytes.Length, true, null)
+                {
+                    Source = new() { Bytes = bytes },
+                },
                 default
             );
     }

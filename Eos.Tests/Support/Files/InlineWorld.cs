@@ -53,9 +53,8 @@ internal sealed class InlineWorld
     public OpenWrite Put(string name, string text, uint uid = 0) =>
         new(Eos.Head(uid), $"{Folder}/{name}", (ulong)text.Length, Overwrite: true, null)
         {
-            Bytes = System.Text.Encoding.ASCII.GetBytes(text),
-            IsConcurrent = true,
-            Sender = UploadSender.Server,
+            Source = new() { Bytes = System.Text.Encoding.ASCII.GetBytes(text), Sender = UploadSender.Server },
+            Earlier = new() { IsConcurrent = true },
         };
 
     /// <summary>Creates an empty file as a mount does, and returns the upload of its first data.</summary>
@@ -74,7 +73,7 @@ internal sealed class InlineWorld
             Head = put.Head with { Open = new OpenHandle(held.Ticket, file) { IsFirstUpload = true } },
             Replaces = file,
             Continues = true,
-            IsConcurrent = false,
+            Earlier = new(),
         };
     }
 

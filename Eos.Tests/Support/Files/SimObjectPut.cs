@@ -25,7 +25,7 @@ internal sealed class SimObjectPut(InlineWorld world, string key, string text)
         await world.Gateway.RunAsync(
             world.Put(key, text, FirstDay.User) with
             {
-                OfNewKey = NoOptions.Add(ObjectAttributes.ETag, ETag),
+                Publication = new() { OfNewKey = NoOptions.Add(ObjectAttributes.ETag, ETag) },
             }
         ) is Status;
 
@@ -51,9 +51,8 @@ internal sealed class SimObjectPut(InlineWorld world, string key, string text)
             await world.Gateway.RunAsync(
                 put with
                 {
-                    Bytes = default,
-                    Supersedes = key,
-                    Sender = UploadSender.Publisher,
+                    Source = new() { Sender = UploadSender.Publisher },
+                    Publication = new() { Supersedes = key },
                 }
             ) as Redirect;
         if (Opened is null)

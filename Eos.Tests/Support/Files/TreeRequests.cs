@@ -28,7 +28,10 @@ internal sealed class TreeRequests(InlineWorld world)
     public async Task<bool> PutKeyAsync(string key)
     {
         var folder = await world.Gateway.RunAsync(new KeyProtocol.PrepareKey(Head, new(InlineWorld.Folder, Home, key)));
-        var put = world.Put(key, key, FirstDay.User) with { OfNewKey = NoOptions.Add(ObjectAttributes.ETag, "00") };
+        var put = world.Put(key, key, FirstDay.User) with
+        {
+            Publication = new() { OfNewKey = NoOptions.Add(ObjectAttributes.ETag, "00") },
+        };
         return folder is KeyProtocol.KeyFound && await world.Gateway.RunAsync(put) is Status;
     }
 

@@ -39,8 +39,8 @@ internal sealed class WriteOnceClient(InlineWorld world)
             h => new OpenWrite(h, path, (ulong)size, true, null)
             {
                 Opening = Opening.Join,
-                Beside = beside,
-                Parts = Parts,
+                Source = new() { Beside = beside },
+                Publication = new() { Parts = Parts },
             },
             Encoding.ASCII.GetBytes(string.Join('\n', parts))
         );

@@ -123,7 +123,7 @@ public sealed class DataPorts : IGatewayLink
         {
             case OpenWrite { IsTrial: true }:
                 return new Done(op);
-            case OpenWrite w when _ports.Any(p => p.Gate.Committed.Any(stored => stored.File == w.Resends)):
+            case OpenWrite w when _ports.Any(p => p.Gate.Committed.Any(stored => stored.File == w.Earlier.Resends)):
                 return Refused.For(op, OpenWrite.ResentError);
             case OpenWrite w:
                 var places = _ports.Where(p => !w.Excluded.Contains(p.Gate.Id)).Take(2).ToArray();

@@ -70,8 +70,11 @@ public sealed class ResentUploadTests
     private IFinal Resend(Redirect first) =>
         _eos.Do(h => new OpenWrite(h, F, null, true, null)
         {
-            IsConcurrent = true,
-            Abandons = first.Capability,
-            Resends = first.File,
+            Earlier = new()
+            {
+                IsConcurrent = true,
+                Abandons = first.Capability,
+                Resends = first.File,
+            },
         });
 }
