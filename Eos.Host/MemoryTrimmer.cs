@@ -11,6 +11,9 @@ internal sealed class MemoryTrimmer(TimeSpan interval)
     /// <summary>The allocation rate below which a node is idle. It equals a few dozen requests per second.</summary>
     private const long IdleBytesPerSecond = 1 << 20;
 
+    /// <summary>The bytes that an idle node allocates between two collections, each of which takes CPU time.</summary>
+    private const long MinGarbage = 8 << 20;
+
     /// <summary>The max heap size to compact, in bytes. A larger heap would pause the node for too long.</summary>
     private const long MaxCompactedHeapSize = 64 << 20;
 
@@ -24,6 +27,7 @@ internal sealed class MemoryTrimmer(TimeSpan interval)
         : null;
 
     private long _allocated;
+    private long _allocatedAtCollection;
     private bool _isCompacted;
 
     private delegate int MallocTrim(nuint spareBytes);
@@ -51,9 +55,12 @@ internal sealed class MemoryTrimmer(TimeSpan interval)
         var wasCompacted = _isCompacted;
         _allocated = allocated;
         _isCompacted = isIdle && heap <= MaxCompactedHeapSize;
-        if (!isIdle)
+        var compacts = _isCompacted && !wasCompacted;
+        if (!compacts && (!isIdle || allocated - _allocatedAtCollection < MinGarbage))
             return Collection.None;
-        return _isCompacted && !wasCompacted ? Collection.Whole : Collection.Young;
+
+        _allocatedAtCollection = allocated;
+        return compacts ? Collection.Whole : Collection.Young;
     }
 
     private void Trim()

@@ -46,6 +46,7 @@ internal sealed class RaftDowning : ReceiveActor, IWithTimers
     {
         _cluster = Cluster.Get(Context.System);
         _group = KvGroup.Get(Context.System);
+        Context.ActorOf(GossipBooster.Props(Context.ActorSelection(GossipBooster.DaemonPath)), "gossip");
         _cluster.Subscribe(
             Self,
             ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents,

@@ -17,23 +17,23 @@ public static class ProcessGauge
     /// <summary>Returns the current resource usage. Reads files in <c>/proc</c>.</summary>
     public static FstProtocol.FsSystem Measure(string version, string engine)
     {
-        using var self = Process.GetCurrentProcess();
+        var status = ReadStatus();
         return new FstProtocol.FsSystem(
-            (ulong)self.VirtualMemorySize64,
-            (ulong)self.WorkingSet64,
-            (uint)self.Threads.Count,
+            NumberOf(status, "VmSize:") * 1024,
+            NumberOf(status, "VmRSS:") * 1024,
+            (uint)NumberOf(status, "Threads:"),
             Sockets(),
             version,
             engine,
             Environment.OSVersion.Version.ToString(),
-            Instant.From(self.StartTime.ToUniversalTime()),
+            StartTime(),
             Uptime()
         );
     }
 
     /// <summary>
     /// Returns a measurement that is at most a second old. All disks of a node share it, because measuring takes system
-    /// calls for each descriptor and thread.
+    /// calls for each descriptor.
     /// </summary>
     internal static FstProtocol.FsSystem Recent()
     {
@@ -43,6 +43,31 @@ public static class ProcessGauge
                 _last = (Stopwatch.GetTimestamp(), Measure(NodeVersion.Server, NodeVersion.Engine));
             return _last.Value.Usage;
         }
+    }
+
+    /// <remarks><see cref="Process"/> would read a file for each thread, to count them.</remarks>
+    private static string[] ReadStatus()
+    {
+        try
+        {
+            return File.ReadAllLines("/proc/self/status");
+        }
+        catch (Exception none) when (none is IOException or UnauthorizedAccessException)
+        {
+            return [];
+        }
+    }
+
+    private static ulong NumberOf(string[] status, string key) =>
+        Array.Find(status, line => line.StartsWith(key, StringComparison.Ordinal)) is { } found
+        && ulong.TryParse(found[key.Length..].Replace("kB", ""), CultureInfo.InvariantCulture, out var number)
+            ? number
+            : 0;
+
+    private static Instant StartTime()
+    {
+        using var self = Process.GetCurrentProcess();
+        return Instant.From(self.StartTime.ToUniversalTime());
     }
 
     private static uint Sockets() =>
