@@ -100,6 +100,24 @@ internal sealed class MountedFolder(string name, string folder) : IAsyncDisposab
             );
     }
 
+    /// <summary>Mounts GlusterFS, with two data bricks and an arbiter in a private network. Needs root.</summary>
+    public async Task MountGlusterAsync()
+    {
+        const string address = "192.0.2.1";
+        var script = Path.Combine(AppContext.BaseDirectory, "FirstDay", "gluster.sh");
+        string[] isolation = ["--net", "--mount", "--pid", "--mount-proc", "--kill-child"];
+        var servers = ServerProcess.Start("unshare", Data, "server.log", [.. isolation, "sh", script, address]);
+        _processes.Push(servers);
+        await ServerProcess.UntilAsync(() => Task.FromResult(File.Exists(Path.Combine(Data, "ready"))), name);
+
+        string[] client = ["--no-daemon", "--log-file=-", $"--volfile-server={address}", "--volfile-id=bench"];
+        await MountAsync(
+            MountPoint,
+            "nsenter",
+            [$"--net=/proc/{servers.Id}/ns/net", "glusterfs", .. client, MountPoint]
+        );
+    }
+
     /// <summary>Runs a bash command in the mount point, with <c>$L</c> set to the benchmark's local folder.</summary>
     /// <returns>The elapsed time in seconds.</returns>
     public async Task<double> RunAsync(string line, bool isFar = false)

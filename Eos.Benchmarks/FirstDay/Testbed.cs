@@ -14,6 +14,7 @@ internal sealed class Testbed : IAsyncDisposable
     private (MountedFolder, MountedFolder)? _mounts;
     private MountedFolder? _home;
     private MountedFolder? _releasedHome;
+    private MountedFolder? _gluster;
 
     public string Folder { get; } = Directory.CreateTempSubdirectory("eos-bench-").FullName;
 
@@ -51,6 +52,20 @@ internal sealed class Testbed : IAsyncDisposable
         var nodes = Own(new FirstDayNodes(Path.Combine(Folder, "old-nodes")) { Program = Path.GetFullPath(program) });
         await nodes.StartAsync();
         return _releasedHome = await MountHomeAsync("release", nodes);
+    }
+
+    public async Task<MountedFolder> GetGlusterAsync()
+    {
+        if (_gluster is not null)
+            return _gluster;
+
+        if (!Environment.IsPrivilegedProcess)
+            throw new EosException(Errno.NotPermitted, "GlusterFS needs root");
+        ExternalCommand.Require("glusterd", "Debian package glusterfs-server");
+        ExternalCommand.Require("ip", "Debian package iproute2");
+        _gluster = Own(new MountedFolder("glusterfs", Folder));
+        await _gluster.MountGlusterAsync();
+        return _gluster;
     }
 
     /// <summary>Starts an XRootD server, and returns the URL of its folder.</summary>

@@ -17,6 +17,7 @@ internal sealed class WorkloadsBench : IBenchmark
     private static readonly Access SlowMount = new("slow-mount", "Mount at 50 ms", "SeaweedFS", testbed =>
         GetMountsAsync(testbed, mount => mount.SlowMountPoint)
     );
+    private static readonly Access SyncedMount = new("mount", "Mount", "GlusterFS", GetSyncedMountsAsync);
     private static readonly Access XRootD = new("xrootd", "root://", "XRootD", GetRootServersAsync);
     private static readonly Access Release = new("release", "Mount", "Last release", GetReleasesAsync);
 
@@ -39,9 +40,9 @@ internal sealed class WorkloadsBench : IBenchmark
         new("zarr-write", "zarr write", S3),
         new("zarr-delete", "zarr delete", S3),
         new("job-output", "Job output", XRootD),
-        new("append", "Synced appends", Mount),
-        new("synced", "Synced 4 KiB writes", Mount),
-        new("pgbench", "pgbench", Mount),
+        new("append", "Synced appends", SyncedMount),
+        new("synced", "Synced 4 KiB writes", SyncedMount),
+        new("pgbench", "pgbench", SyncedMount),
         new("cp", "`cp -r`", Release),
         new("rm", "`rm -rf`", Release),
     ];
@@ -165,6 +166,14 @@ internal sealed class WorkloadsBench : IBenchmark
         var released = await testbed.GetReleasedHomeAsync();
         var current = await testbed.GetHomeAsync();
         return [new(current.MountPoint, []), new(released.MountPoint, [])];
+    }
+
+    /// <remarks>SeaweedFS is no rival here, because its mount never syncs.</remarks>
+    private static async Task<Target[]> GetSyncedMountsAsync(Testbed testbed)
+    {
+        var gluster = await testbed.GetGlusterAsync();
+        var eos = await testbed.GetHomeAsync();
+        return [new(eos.MountPoint, []), new(gluster.MountPoint, [])];
     }
 
     private static async Task<Target[]> GetMountsAsync(Testbed testbed, Func<MountedFolder, string> mountPointOf)
