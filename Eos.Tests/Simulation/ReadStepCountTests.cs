@@ -61,6 +61,23 @@ public class ReadStepCountTests
         });
 
     [Fact]
+    public void A_node_that_sends_the_replicas_itself_probes_only_when_it_retries() =>
+        FirstDay.Run(async world =>
+        {
+            var first = Assert.IsType<Redirect>(await world.Gateway.RunAsync(Put("")));
+            world.Eos.Refusing.UnionWith(world.Servers.Nodes.Select(node => node.Id));
+            Assert.IsType<Redirect>(await world.Gateway.RunAsync(Put("")));
+            Assert.IsType<Unknown>(await world.Gateway.RunAsync(Put(first.Capability)));
+
+            OpenWrite Put(string abandons) =>
+                new(world.Eos.Head(FirstDay.User), $"{InlineWorld.Folder}/f", (ulong)Large.Length, true, null)
+                {
+                    Source = new() { Sender = UploadSender.Publisher },
+                    Earlier = new() { IsConcurrent = true, Abandons = abandons },
+                };
+        });
+
+    [Fact]
     public void Random_reads_open_no_file_after_the_first() =>
         FirstDay.Run(async world =>
         {

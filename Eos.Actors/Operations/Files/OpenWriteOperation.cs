@@ -93,7 +93,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         if (refusal is null)
             (chosen, refusal) = locations.Choose(choice, Lost);
         var plan = refusal is null ? await ChooseWayAsync(directory, path, choice, chosen, options) : default;
-        while (refusal is null && plan.Way == UploadWay.Direct && await HasLostAsync(chosen))
+        while (refusal is null && NeedsProbe(plan, choice) && await HasLostAsync(chosen))
             (chosen, refusal) = locations.Choose(choice, Lost);
         if (refusal is null)
             return new PreparedUpload(at, options, directory, choice, chosen, plan);
@@ -101,6 +101,10 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             ? new Result<PreparedUpload>(new Unknown(Op, $"{path}: cannot be placed yet: {refusal.Text}"))
             : Refuse(refusal, path);
     }
+
+    /// <remarks>A node that sends all replicas itself connects before it reads any data, and so can retry.</remarks>
+    private bool NeedsProbe(UploadPlan plan, LayoutChoice choice) =>
+        plan.Way == UploadWay.Direct && (!plan.IsHeld || choice.Layout.IsCoded || request.Earlier.Abandons.Length > 0);
 
     /// <returns>Null if a filesystem has failed or the directory needs an open.</returns>
     private async Task<Result<FoundLink>?> TryInlineAsync(PreparedUpload upload)
