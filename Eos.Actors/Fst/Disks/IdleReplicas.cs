@@ -38,7 +38,7 @@ internal sealed class IdleReplicas
                 return null;
             var stored = _idle[index].Stored;
             _idle.RemoveAt(index);
-            return new Lease(this, stored, version, ChangesOf(version.File));
+            return new Lease(this, stored, version, ChangesOf(version.File)) { WasIdle = true };
         }
     }
 
@@ -124,6 +124,8 @@ internal sealed class IdleReplicas
 
         public long Changes => changes;
 
+        public bool WasIdle { get; init; }
+
         public long IdleSince { get; set; }
 
         public ReplicaRecord Record => stored.Record;
@@ -153,7 +155,7 @@ internal sealed class IdleReplicas
         {
             if (Interlocked.Exchange(ref _isDisposed, true))
                 return;
-            if (_bytesRead > 0 && _bytesRead < Length && !_hasFailed)
+            if ((WasIdle || _bytesRead > 0) && _bytesRead < Length && !_hasFailed)
                 owner.Return(this);
             else
                 stored.Dispose();
