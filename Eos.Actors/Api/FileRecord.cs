@@ -75,6 +75,10 @@ public sealed partial record Content(
     [Field(90)]
     internal ImmutableArray<Fill> Fills { get; init; } = [];
 
+    /// <summary>The lowest epoch of a snapshot that can show the file's data, or 0 if any can.</summary>
+    [Field(120)]
+    internal ulong FirstEpoch { get; init; }
+
     internal Fill? ActiveFill => Fills.LastOrDefault();
 
     internal IEnumerable<StaleCopy> StaleCopies => Fills.SelectMany(fill => fill.Stale);

@@ -42,6 +42,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format in which a file records its fills and its recent updates.</summary>
     public const int LiveFilesFormat = 8;
 
+    /// <summary>The first format in which a file records its first epoch, and S3 keys are removed together.</summary>
+    public const int RemovalsFormat = 8;
+
     /// <summary>
     /// Each range runs from the highest level of the previous release to this build's own. An instance with an older
     /// format is converted to the lowest one before it serves.

@@ -28,7 +28,7 @@ internal static class DirectoryTurn
         decision = TotalsRules.WithDueMark(before, decision, facts.Now);
         var stored = new List<object>(decision.Events.Length);
         var after = ApplyNewEvents(before, decision, stored, context);
-        decision = PreservationRules.Add(before, decision, after);
+        decision = PreservationRules.Add(before, decision, after, context.View);
         after = ApplyNewEvents(after, decision, stored, context);
         decision = OpenStateRules.SpareOpenFiles(decision, after, facts.Now);
 

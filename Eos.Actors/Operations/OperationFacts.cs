@@ -56,6 +56,10 @@ public sealed record OperationFacts(
 
     internal TreeSnapshotTable Snapshots => TreeSnapshotTable.Of(Instance());
 
+    /// <summary>Returns <see cref="Content.FirstEpoch"/> for a file that is stored in a directory from now on.</summary>
+    internal ulong FirstEpochIn(DirectoryRecord directory) =>
+        Format >= Levels.RemovalsFormat && Snapshots[directory.Snapshots] is { } tree ? tree.LastEpoch + 1 : 0;
+
     internal FileCensus Census { get; init; } = new();
 
     internal ShareLocations ShareLocations { get; init; } = new();

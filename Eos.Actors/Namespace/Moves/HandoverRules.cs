@@ -295,7 +295,7 @@ public static class HandoverRules
         return new Effect.SendCommand(CreateAdopt(s, handover));
     }
 
-    private static Adopt CreateAdopt(DirectoryState s, Handover handover) =>
+    internal static Adopt CreateAdopt(DirectoryState s, Handover handover) =>
         new(handover.To, CallOf(s, handover, ofBegin: false), handover.Name, handover.File, handover.Keep)
         {
             Versions = handover.Versions,
@@ -304,20 +304,20 @@ public static class HandoverRules
 
     /// <summary>Repeats the handovers that their targets may have deferred, which makes those store them.</summary>
     internal static Decision Store(DirectoryState s) =>
-        new([], null, [.. RequestedHandovers(s).Select(handover => Order(s, handover))]);
+        new([], null, [.. FileHandovers(s).Select(handover => Order(s, handover))]);
 
     /// <summary>Delays a reply about a file in the outbox until the target has stored it with its index rows.</summary>
     internal static Decision AwaitStored(DirectoryState s, FileId file, Decision answer) =>
-        RequestedHandovers(s).FirstOrDefault(handover => handover.File.Id == file) is { } leaving
+        FileHandovers(s).FirstOrDefault(handover => handover.Op != default && handover.File.Id == file) is { } leaving
             ? answer.And(Order(s, leaving)) with
             {
                 Until = leaving.Number,
             }
             : answer;
 
-    /// <summary>Returns the outbox without its notices and the files that are preserved for snapshots.</summary>
-    private static IEnumerable<Handover> RequestedHandovers(DirectoryState s) =>
-        s.Outbox.Values.Where(one => one.Op != default && !one.File.IsHardLink && !TapeNotices.IsNotice(one));
+    /// <summary>Returns the outbox without its notices.</summary>
+    private static IEnumerable<Handover> FileHandovers(DirectoryState s) =>
+        s.Outbox.Values.Where(one => !one.File.IsHardLink && !TapeNotices.IsNotice(one));
 
     public static Decision Repeat(DirectoryState s) =>
         new([], null, [.. s.Outbox.Values.Select(handover => Order(s, handover)), .. MoveRules.Repeat(s)]);

@@ -171,6 +171,14 @@ public static partial class DirectoryProtocol
         [Field(91)]
         internal bool StartsFill { get; init; }
 
+        /// <inheritdoc cref="Content.FirstEpoch"/>
+        [Field(120)]
+        internal ulong FirstEpoch { get; init; }
+
+        /// <summary>Returns the content of the new file that this plan stores.</summary>
+        internal Content ContentOf(FileCommitted commit) =>
+            new(commit.Size, commit.Checksum, Layout, commit.Locations) { Lineage = Lineage, FirstEpoch = FirstEpoch };
+
         /// <summary>Returns the locations of an erasure-coded file that did not store their stripes.</summary>
         public ImmutableArray<FsId> WithoutStripes(ImmutableArray<FsId> stored) =>
             Layout.IsCoded ? LeftBehind(stored) : [];

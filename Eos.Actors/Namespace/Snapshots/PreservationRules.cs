@@ -1,12 +1,14 @@
 using Eos.Api;
 using Eos.Kernel;
+using Eos.Kv;
+using Eos.Views;
 using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
 /// <summary>
-/// Keeps the data that snapshots may show. A directory does not know what they show, so it hands over every file that
-/// it would delete, and the tree's worker deletes those that no snapshot needs.
+/// Keeps the data that snapshots may show. A directory deletes only files that are newer than the latest snapshot. It
+/// hands over the others, and the tree's worker deletes those that no snapshot needs.
 /// </summary>
 internal static class PreservationRules
 {
@@ -43,26 +45,17 @@ internal static class PreservationRules
             )
             : null;
 
-    /// <summary>Appends the events that turn a decision's deletions of marked files into handovers.</summary>
+    /// <summary>Appends the events that turn deletions of files that a snapshot may show into handovers.</summary>
     /// <param name="after">The state after the decision's events.</param>
-    public static Decision Add(DirectoryState before, Decision decision, DirectoryState after)
+    public static Decision Add(DirectoryState before, Decision decision, DirectoryState after, Func<ViewState> view)
     {
-        if (ReferenceEquals(before.Detached, after.Detached))
-            return decision;
-
-        var names = decision.Events.SelectMany(e => e.TouchedIn(before).Names).Distinct().ToList();
-        var stamp = decision.Events[0].Stamp;
-        foreach (var file in FilesIn(before, names).Concat(FilesInTransit(before, decision)).DistinctBy(one => one.Id))
+        var shown = MarkedDeletions(before, decision, after).FindAll(one => MayBeShown(one.File, one.Mark, view()));
+        var named = shown.Count == 0 ? [] : FilesIn(after, NamesOf(before, decision)).ToList();
+        foreach (var (file, mark) in shown)
         {
-            if (
-                file.Content is not { Size: > 0, Locations.IsEmpty: false }
-                || MarkOf(before.Self!, file) is not { Value: > 0 } mark
-                || after.DetachedOf(file.Id) is not { } removed
-            )
-                continue;
-
+            var removed = after.DetachedOf(file.Id)!;
             var name = PreservedName.Of(file);
-            var keepsInode = FilesIn(after, names).All(other => other.Inode != file.Inode);
+            var keepsInode = named.TrueForAll(other => other.Inode != file.Inode);
             var record = removed.File with
             {
                 Content = file.Content,
@@ -83,15 +76,59 @@ internal static class PreservationRules
                 Unlinked = removed.Unlinked.RemoveRange(file.Content.Holders),
             };
             after = after.WithOutboxEntry(leaves);
+
+            // The store can share its commits only if it receives several files for each of its directories.
+            var mayDefer = shown.Count > TreeSnapshotIds.StoreDirectories;
             decision = WithoutDeletions(decision, file.Id)
-                .And(new TreeSnapshotProtocol.FilePreserved(stamp, leaves))
-                .And(HandoverRules.Order(after, leaves));
+                .And(new TreeSnapshotProtocol.FilePreserved(decision.Events[0].Stamp, leaves))
+                .And(new Effect.SendCommand(HandoverRules.CreateAdopt(after, leaves) with { MayDefer = mayDefer }));
         }
 
         return decision;
     }
 
-    private static IEnumerable<FileRecord> FilesIn(DirectoryState s, List<string> names) =>
+    /// <summary>
+    /// Returns the rows that make the store reject the remaining deletions if the node's view lacks a new snapshot.
+    /// </summary>
+    public static IEnumerable<SystemProtocol.IndexOp> ConditionsFor(
+        DirectoryState before,
+        Decision decision,
+        DirectoryState after
+    ) =>
+        MarkedDeletions(before, decision, after)
+            .GroupBy(one => one.Mark, one => one.File.Content.FirstEpoch)
+            .Select(tree => UndoRows.RequireEpoch(tree.Key, tree.Min() - 1));
+
+    private static bool MayBeShown(FileRecord file, DirectoryId mark, ViewState view) =>
+        PreservedName.Of(file).File != file.Id
+        || view.Configuration.Snapshots[mark] is not { } tree
+        || tree.LatestEpoch >= file.Content.FirstEpoch;
+
+    /// <summary>Returns the files whose data a decision deletes in a tree with snapshots.</summary>
+    private static List<(FileRecord File, DirectoryId Mark)> MarkedDeletions(
+        DirectoryState before,
+        Decision decision,
+        DirectoryState after
+    )
+    {
+        if (ReferenceEquals(before.Detached, after.Detached))
+            return [];
+
+        var files = FilesIn(before, NamesOf(before, decision)).Concat(FilesInTransit(before, decision));
+        return
+        [
+            .. from file in files.DistinctBy(one => one.Id)
+            let mark = MarkOf(before.Self!, file)
+            where mark != default && file.Content is { Size: > 0, Locations.IsEmpty: false }
+            where after.DetachedOf(file.Id) is not null
+            select (file, mark),
+        ];
+    }
+
+    private static IEnumerable<string> NamesOf(DirectoryState before, Decision decision) =>
+        decision.Events.SelectMany(e => e.TouchedIn(before).Names);
+
+    private static IEnumerable<FileRecord> FilesIn(DirectoryState s, IEnumerable<string> names) =>
         names.Select(name => s.Entries.Find(name)).OfType<FileEntry>().Select(entry => entry.File);
 
     /// <summary>Returns the files that may be deleted without having had a name in the directory.</summary>

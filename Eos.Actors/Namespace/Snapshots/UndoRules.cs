@@ -33,6 +33,7 @@ internal static class UndoRules
         List<IndexOp> rows = TreeSnapshotGuard.FindUnpreservedUpdate(before, message) is var (tree, epoch)
             ? [UndoRows.RequireEpoch(tree, epoch)]
             : [];
+        rows.AddRange(PreservationRules.ConditionsFor(before, decision, after));
         if (before.Self is not { Snapshots: { Value: > 0 } mark } self || TreeSnapshotIds.IsStore(mark, self.Id))
             return rows;
 

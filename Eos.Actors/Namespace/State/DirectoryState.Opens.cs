@@ -97,7 +97,7 @@ public sealed partial record DirectoryState
             open.Owner,
             open.Mode,
             new Times(Changed: x.Stamp.At, x.Modified, Born: old?.Times.Born ?? x.Stamp.At),
-            new Content(x.Size, x.Checksum, open.Plan.Layout, x.Locations) { Lineage = open.Plan.Lineage },
+            open.Plan.ContentOf(x),
             old is null ? ImmutableSortedDictionary<string, string>.Empty : AttributeRules.InheritedFrom(old)
         );
         if (open.Plan.OfNewKey is { } ofObject)

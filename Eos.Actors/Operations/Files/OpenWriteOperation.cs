@@ -311,6 +311,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         var plan = await CreatePlanAsync(file, choice, chosen, options, fate) with
         {
             Booking = booking,
+            FirstEpoch = Facts.FirstEpochIn(directory.Record),
             Bucket = bucket,
             IsInline = inline is not null,
             Limit =
