@@ -30,6 +30,40 @@ internal static class KeyRequests
         CancellationToken cancel
     ) => (await client.AskAsync<KeyFound>(head => new ChangeKey(head, at, change), cancel)).File;
 
+    /// <summary>Removes the keys of an unversioned bucket that need only an unlink, and returns them.</summary>
+    public static async Task<HashSet<string>> RemoveKeysAsync(
+        this EosClient client,
+        KeyAddress bucket,
+        IEnumerable<string> keys,
+        CancellationToken cancel
+    )
+    {
+        if ((await client.VersionAsync(cancel)).Format < Levels.RemovalsFormat)
+            return [];
+
+        var responses = await Task.WhenAll(
+            Batch(keys)
+                .Select(some => client.AskAsync<KeysRemoved>(head => new RemoveKeys(head, bucket, [.. some]), cancel))
+        );
+        return [.. responses.SelectMany(response => response.Keys)];
+    }
+
+    /// <summary>Divides keys among requests, so that a folder is in as few of them as possible.</summary>
+    public static List<List<string>> Batch(IEnumerable<string> keys)
+    {
+        var batches = new List<List<string>>();
+        var folders = keys.Distinct().Order(StringComparer.Ordinal).GroupBy(key => key[..(key.LastIndexOf('/') + 1)]);
+        foreach (var some in folders.SelectMany(folder => folder.Chunk(RemoveKeys.MaxKeys)))
+        {
+            if (batches is [.., var last] && last.Count + some.Length <= RemoveKeys.MaxKeys)
+                last.AddRange(some);
+            else
+                batches.Add([.. some]);
+        }
+
+        return batches;
+    }
+
     public static Task DropUploadAsync(this EosClient client, KeyAddress at, CancellationToken cancel) =>
         client.AskAsync<Done>(head => new DropUpload(head, at), cancel);
 

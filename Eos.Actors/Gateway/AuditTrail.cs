@@ -61,6 +61,15 @@ internal sealed class AuditTrail(IActorRef? log)
             return;
 
         var (record, operation) = ended;
+        if (operation is GrantOperation grant)
+            operation = grant.Inner;
+        if (operation is RemoveKeysOperation removal)
+        {
+            foreach (var key in removal.Removed)
+                log!.Tell(record with { Path = record.Path + key });
+            return;
+        }
+
         record = record with
         {
             Path = operation?.RealNameOf(record.Path) ?? record.Path,
@@ -101,7 +110,7 @@ internal sealed class AuditTrail(IActorRef? log)
             KeyProtocol.IKeyRequest { At.Upload.Length: > 0 } => null,
             MakeDirectory => Of("MKDIR"),
             RemoveDirectory or RemoveTree => Of("RMDIR"),
-            RemoveFile => Of("DELETE"),
+            RemoveFile or KeyProtocol.RemoveKeys => Of("DELETE"),
             Rename rename => Of("RENAME") with { Path = rename.From, Target = rename.To },
             RenameWithLink rename => Of("RENAME") with { Path = rename.Path, Target = rename.Target },
             MakeLink link => Of("SYMLINK") with { Path = link.Path, Target = link.Target },

@@ -17,7 +17,8 @@ public sealed partial class DirectoryActor
     private void StartTimers()
     {
         StartReportTimer();
-        var hasOrders = !_state.Opens.IsEmpty || !_state.Unlinked.IsEmpty || !_state.Prepared.IsEmpty;
+        var hasOrders =
+            !_state.Opens.IsEmpty || !_state.Unlinked.IsEmpty || !_state.Prepared.IsEmpty || _state.Life == Life.Sealed;
         var facts = Facts;
         if (
             !Timers.IsTimerActive("tick") && (hasOrders || !_state.Locked.IsEmpty || OpenRules.HasBookingsBelow(_state))

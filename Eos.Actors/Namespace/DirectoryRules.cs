@@ -80,14 +80,19 @@ public static class DirectoryRules
         return new Decision(
             expired.IsEmpty ? [.. swept] : [new OpensEnded(stamp, expired), .. swept],
             null,
-            [.. deletions, .. MoveRules.Overdue(s, facts), .. OpenRules.ActivateChildrenWithBookings(s, op)]
+            [
+                .. deletions,
+                .. MoveRules.Overdue(s, facts),
+                .. RemovalRules.QueryIfOverdue(s, op, facts),
+                .. OpenRules.ActivateChildrenWithBookings(s, op),
+            ]
         );
     }
 
     private static Decision DecideCommand(DirectoryState s, ICommand c, Facts facts)
     {
         // The reply depends only on the outcome of the removal or rename, in every lifecycle phase.
-        if (c is AskRemoved or IMove)
+        if (c is AskRemoved or ResolveSeal or IMove)
             return c.Decide(s, facts);
         // A removed directory still serves requests for the files that were removed from it.
         if (c is IDetachedCommand)
@@ -120,6 +125,8 @@ public static class DirectoryRules
         // ChildIs reuses the id of the operation that changed the child, which may have completed.
         if (c is ChildIs)
             return null;
+        if (c is KeyCommands.RemoveEntries removal && KeyRemovalRules.ReplyToRetry(s, removal) is { } repeated)
+            return repeated;
         var op = c.Call.Op;
         if (s.Seen.AnswerTo(op) is { } earlier)
             return Decision.Answer(earlier) with { Until = HandoverRules.AwaitedBy(s, op) };

@@ -56,7 +56,7 @@ public sealed record OperationFacts(
 
     internal TreeSnapshotTable Snapshots => TreeSnapshotTable.Of(Instance());
 
-    /// <summary>Returns <see cref="Content.FirstEpoch"/> for a file that is stored in a directory from now on.</summary>
+    /// <summary>Returns <see cref="Content.FirstEpoch"/> for a new file in a directory.</summary>
     internal ulong FirstEpochIn(DirectoryRecord directory) =>
         Format >= Levels.RemovalsFormat && Snapshots[directory.Snapshots] is { } tree ? tree.LastEpoch + 1 : 0;
 

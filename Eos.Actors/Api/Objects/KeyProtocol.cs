@@ -50,7 +50,7 @@ internal static partial class KeyProtocol
         string IRequest.Command => "Mkdir";
     }
 
-    /// <summary>Returns <see cref="KeyFound"/> with the removed or rewritten version, or the new marker.</summary>
+    /// <summary>Returns <see cref="KeyFound"/> with a removed or rewritten S3 version, or the new marker.</summary>
     [Message("gw.change-key")]
     public sealed partial record ChangeKey(Head Head, KeyAddress At, [Field(3)] KeyChange Change) : IKeyRequest
     {
@@ -62,6 +62,29 @@ internal static partial class KeyProtocol
                 _ => "Rm",
             };
     }
+
+    /// <summary>
+    /// Removes keys from the unversioned bucket of <paramref name="At"/>, as far as they need only an unlink. The
+    /// response is <see cref="KeysRemoved"/>; each other key needs a <see cref="ChangeKey"/>. Requires format 8.
+    /// </summary>
+    [Message("gw.remove-keys")]
+    public sealed partial record RemoveKeys(
+        Head Head,
+        KeyAddress At,
+        [Field(3, As = nameof(GatewayWire.LineCodec))] ImmutableArray<string> Keys
+    ) : IKeyRequest
+    {
+        public const int MaxKeys = 100;
+
+        string IRequest.Command => "Rm";
+    }
+
+    /// <param name="Keys">The keys that were removed or did not exist.</param>
+    [Message("gw.keys-removed")]
+    public sealed partial record KeysRemoved(
+        OpId Op,
+        [Field(2, As = nameof(GatewayWire.LineCodec))] ImmutableArray<string> Keys
+    ) : IFinal;
 
     /// <summary>
     /// Lists the keys that start with the key of <paramref name="At"/>, in byte order. The response is
@@ -144,6 +167,9 @@ internal sealed partial record KeyAddress(
     /// <summary>The file name that the parts directory is named after, or empty for an S3 upload.</summary>
     [Field(5)]
     public string UploadOf { get; init; } = "";
+
+    /// <summary>The last segment of the key.</summary>
+    public string Name => Key[(Key.LastIndexOf('/') + 1)..];
 
     /// <summary>The name of the directory that holds the upload's parts.</summary>
     public string PartsName => UploadOf.Length > 0 ? HiddenNames.PartsOf(UploadOf, Upload) : ObjectNames.Parts + Upload;

@@ -43,6 +43,9 @@ internal static class ObjectNames
 
     public static string FolderOf(string name) => IsPlain(name) ? name : EscapedFolder + name;
 
+    /// <summary>Returns the name of a key's file, provided that no directory has that name.</summary>
+    public static string FileOf(string name) => IsPlain(name) ? name : EscapedFile + name;
+
     /// <summary>Returns how many bytes a stored name may exceed the limit by, so any key can have versions.</summary>
     public static int OverheadOf(string name) =>
         EntryRoles.OfName(name) == EntryRole.ObjectVersion ? VersionOf("", 0).Length : 0;

@@ -54,6 +54,45 @@ internal static partial class KeyCommands
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => KeyRules.MakeFolder(directory, this, facts);
     }
 
+    /// <summary>
+    /// Unlinks the current files of keys, either all or none, and removes the entries of sealed subfolders. The reply
+    /// is <see cref="Done"/>, also for keys that do not exist.
+    /// </summary>
+    /// <param name="Origin">If set, seals the directory if it becomes empty and still matches this.</param>
+    [Message("dir.remove-entries")]
+    public sealed partial record RemoveEntries(
+        DirectoryId Directory,
+        Call Call,
+        [Field(3, As = nameof(GatewayWire.LineCodec))] ImmutableArray<string> Keys,
+        [Field(4)] ImmutableArray<SealedFolder> Folders,
+        [Field(5)] FolderOrigin? Origin
+    ) : ICommand
+    {
+        IEnumerable<string> ICommand.NamesIn(DirectoryState directory) =>
+            [.. Keys, .. Keys.Select(key => ObjectNames.EscapedFile + key), .. Folders.Select(folder => folder.Name)];
+
+        LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForAccess;
+
+        Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
+            KeyRemovalRules.Remove(directory, this, facts);
+    }
+
+    /// <param name="Removal">The operation that has sealed the folder.</param>
+    [Wire("sealed-folder")]
+    public sealed partial record SealedFolder(
+        [Field(1)] string Name,
+        [Field(2)] DirectoryId Id,
+        [Field(3)] OpId Removal
+    );
+
+    /// <summary>An S3 folder's parent with its mode, and the folder's attributes at its creation.</summary>
+    [Wire("folder-origin")]
+    public sealed partial record FolderOrigin(
+        [Field(1)] DirectoryId Parent,
+        [Field(2)] uint Mode,
+        [Field(3)] ImmutableSortedDictionary<string, string> Attributes
+    );
+
     /// <summary>Looks up one version of a key. The reply is <see cref="Found"/>.</summary>
     /// <param name="Version">The version id, or empty for the latest version.</param>
     [Message("dir.lookup-key")]

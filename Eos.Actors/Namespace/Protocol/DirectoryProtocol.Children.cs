@@ -86,6 +86,13 @@ public static partial class DirectoryProtocol
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => RemovalRules.Bury(directory, this, facts);
     }
 
+    /// <summary>Makes a directory that this operation has sealed send <see cref="AskRemoved"/> at once.</summary>
+    [Message("dir.resolve-seal")]
+    internal sealed partial record ResolveSeal(DirectoryId Directory, Call Call) : IWholeCommand
+    {
+        Decision ICommand.Decide(DirectoryState directory, Facts facts) => RemovalRules.ResolveSeal(directory, this);
+    }
+
     /// <summary>Asks the parent for the outcome of a removal. The reply is <see cref="RemovalDecided"/>.</summary>
     [Message("dir.ask-removed")]
     public sealed partial record AskRemoved(

@@ -191,6 +191,11 @@ public static partial class DirectoryProtocol
         [NotEncoded("remembered")]
         [Field(12)]
         internal DirectoryRecord? Self { get; init; }
+
+        /// <summary>Whether the command has emptied and sealed the directory.</summary>
+        [NotEncoded("remembered")]
+        [Field(20)]
+        internal bool IsSealed { get; init; }
     }
 
     /// <summary>Indicates that the request was rejected and nothing was changed.</summary>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.ComponentModel;
 using Eos.Identity;
 using Eos.Kernel;
@@ -28,26 +29,34 @@ public static class RemovalRules
             return c.Refuse(Errno.Busy, "is a quota node");
         if (s.Entries.Count > 0)
             return c.Refuse(Errno.NotEmpty, "directory not empty");
-        // An open that modifies an existing file does not block removal: its file is gone, so it cannot commit.
-        return s.Opens.Values.Any(o =>
-            OpenRules.IsInUse(o, facts) && o.Plan is { Converts: null, Updates: null, Replaces: null }
-        )
+        return HasUploads(s, facts)
             ? c.Refuse(Errno.Busy, "a file is being written in the directory")
             : Decision.Accept(new Sealed(c.StampAt(facts)), done);
     }
 
+    /// <summary>An open that modifies an existing file does not count: its file is gone, so it cannot commit.</summary>
+    internal static bool HasUploads(DirectoryState s, Facts facts) =>
+        s.Opens.Values.Any(o =>
+            OpenRules.IsInUse(o, facts) && o.Plan is { Converts: null, Updates: null, Replaces: null }
+        );
+
     /// <summary>
     /// Makes the sender retry while the directory is sealed, and queries the parent once the seal has timed out.
     /// </summary>
-    public static Decision AwaitParent(DirectoryState s, ICommand c, Facts facts)
-    {
-        var unknown = new Unknown(c.Directory, c.Call.Op);
-        var (removal, since) = s.Removal!.Value;
-        if (facts.Now - since <= facts.Settings.SealTimeout)
-            return Decision.Answer(unknown);
-        var ask = new AskRemoved(s.Self!.Parent, new Call(c.Call.Op, 0, Caller.Root), s.Self.Id, removal);
-        return Decision.Answer(unknown, new Effect.SendCommand(ask));
-    }
+    public static Decision AwaitParent(DirectoryState s, ICommand c, Facts facts) =>
+        Decision.Answer(new Unknown(c.Directory, c.Call.Op), QueryIfOverdue(s, c.Call.Op, facts));
+
+    /// <summary>Queries the parent only after a timeout, because the query aborts a pending removal.</summary>
+    internal static ImmutableArray<Effect> QueryIfOverdue(DirectoryState s, OpId op, Facts facts) =>
+        s.Removal is { } removal && facts.Now - removal.At > facts.Settings.SealTimeout ? [QueryParent(s, op)] : [];
+
+    internal static Decision ResolveSeal(DirectoryState s, ResolveSeal c) =>
+        Decision.Answer(c.Done(), s.Removal?.Op == c.Call.Op ? [QueryParent(s, c.Call.Op)] : []);
+
+    private static Effect QueryParent(DirectoryState s, OpId op) =>
+        new Effect.SendCommand(
+            new AskRemoved(s.Self!.Parent, new Call(op, 0, Caller.Root), s.Self.Id, s.Removal!.Value.Op)
+        );
 
     /// <summary>Removes a sealed child's entry, unless the removal was aborted. Runs in the parent.</summary>
     public static Decision RemoveChild(DirectoryState s, RemoveChild c, Facts facts)
@@ -76,7 +85,9 @@ public static class RemovalRules
     /// <summary>Reports the final outcome of a removal, aborting it if still pending. Runs in the parent.</summary>
     public static Decision AskRemoved(DirectoryState s, AskRemoved c, Facts facts)
     {
-        var isThere = s.Entries.ChildOf(c.Child) is not null;
+        // A child that has just moved away asks here until it learns of its new parent.
+        var isThere =
+            s.Totals.Rows.ContainsKey(c.Child) || s.Moves.Values.Any(move => (move.Entry as ChildEntry)?.Id == c.Child);
         var isAborted = s.Aborted.Any(a => a.Child == c.Child && a.Removal == c.Removal);
         var reply = new RemovalDecided(c.Directory, c.Call.Op, c.Removal, Removed: !isThere);
         return !isThere || isAborted

@@ -72,7 +72,7 @@ internal static class TreeSnapshotGuard
             return new(Errno.Busy, "a snapshot was created meanwhile");
         if (c is ChangeTape tape && s.Self.Exclusion.ForFile(tape.Name).IsActive)
             return null; // The gateway has checked the earlier snapshots.
-        if (c is Seal)
+        if (decision.Events.Any(e => e is Sealed))
             return trees.CheckRemoval(s.Self.Id);
 
         var names = decision.Events.SelectMany(e => e.TouchedIn(s).Names).ToList();

@@ -61,6 +61,9 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
 
     public void LearnSeed(ChildEntry child) => _seeds[child.Id] = child.Seed;
 
+    /// <summary>Returns the seed of one of the <see cref="Walked"/> directories.</summary>
+    public DirectoryRecord SeedOf(DirectoryId directory) => _seeds[directory];
+
     public void LearnVersionAccess(VersionAccess access) => _caller = Caller with { Versions = access };
 
     /// <summary>The directory of <see cref="Caller.Linked"/>, reachable without rights on its ancestors.</summary>

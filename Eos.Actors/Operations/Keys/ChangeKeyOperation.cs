@@ -31,10 +31,17 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
             is { Versioning: not BucketVersioning.Off }
                 and ({ Action: KeyAction.Publish or KeyAction.Describe } or { Action: KeyAction.Remove, Version: "" });
 
+    private bool MayBeUnlink =>
+        Change is { Action: KeyAction.Remove, Versioning: BucketVersioning.Off, Version: "", Expects: null }
+        && request.At.Upload.Length == 0
+        && Facts.Format >= Levels.RemovalsFormat;
+
     protected override async Task<IFinal> RunInBucketAsync()
     {
         if (Change.Voucher.Length > 0 && !UploadVoucher.IsValid(Change.Voucher, Facts.SigningKeys()))
             return Refuse(Errno.NotPermitted, "the voucher of the upload is invalid");
+        if (MayBeUnlink && await CreateRemover().RemoveAsync([request.At]) is not [])
+            return Success();
         if (Change.BypassesGovernance)
         {
             var (bucket, end) = await GetEffectiveDirectoryAsync(Bucket);
@@ -139,7 +146,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         if (await FindStagedAsync(folder.Directory) is not { } staged)
             return await ApplyAsync(displaces);
 
-        var path = Folder.Child(ObjectNames.IsPlain(Name) ? Name : ObjectNames.EscapedFile + Name);
+        var path = Folder.Child(ObjectNames.FileOf(Name));
         if (await events.FireAsync(WorkflowNames.Create, path, folder.Record, staged, null) is { } refused)
             return refused;
 
@@ -329,33 +336,11 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         };
     }
 
+    private KeyRemover CreateRemover() => new(request.Head, Bucket, Who, Facts, Context);
+
     /// <summary>Removes empty parent directories that S3 created, unless their attributes were changed since.</summary>
-    private async Task PruneAsync()
-    {
-        for (var path = Folder; path.Names.Length > Bucket.Names.Length; path = path.Parent)
-        {
-            var (reply, _) = await AskFolderAsync(path, at => Lookup(at, ""));
-            if (reply is null && Change.Action == KeyAction.Discard)
-                continue; // The failed upload may have created only the upper directories.
-            if (reply is not DirectoryProtocol.Found { Counts: { Files: 0, Directories: 0 }, Self: var folder })
-                return;
-
-            var above = await AskAsync(Lookup(folder.Parent, path.Name));
-            if (above is not DirectoryProtocol.Found { Entry: ChildEntry child, Self: var parent })
-                return;
-            if (child.Id != folder.Id || !IsUnmodifiedS3Directory(folder, parent, child))
-                return;
-
-            var error = await WithOwnIdAsync(call => RemoveDirectoryAsync($"{path}", parent, child, call));
-            if (error is not null)
-                return;
-        }
-    }
-
-    private static bool IsUnmodifiedS3Directory(DirectoryRecord folder, DirectoryRecord parent, ChildEntry entry) =>
-        folder.Attributes.ContainsKey(ObjectAttributes.Folder)
-        && !folder.IsQuotaNode
-        && folder.Mode == parent.Mode
-        && folder.Attributes.Count == entry.Seed.Attributes.Count
-        && !folder.Attributes.Except(entry.Seed.Attributes).Any();
+    private Task PruneAsync() =>
+        Facts.Format >= Levels.RemovalsFormat
+            ? CreateRemover().PruneAsync(Folder)
+            : new Format7Pruner(request.Head, Bucket, Who, Facts, Context).PruneAsync(Folder);
 }

@@ -20,9 +20,9 @@ internal sealed class GrantOperation(
 ) : Operation(head, who, facts)
 {
     private readonly Head _head = head;
-    private Operation? _inner;
 
-    internal override string? RealNameOf(string text) => _inner?.RealNameOf(text);
+    /// <summary>The request's own operation, or null if it has not started.</summary>
+    public Operation? Inner { get; private set; }
 
     /// <summary>
     /// Returns the identity of a grantee. It is limited by the permissions of the bucket's owner, who also owns what it
@@ -89,5 +89,5 @@ internal sealed class GrantOperation(
             }.RunAsync(Context) as KeyFound
             : null;
 
-    private Task<IFinal> RunAsAsync(VirtualIdentity identity) => (_inner = create(identity)).RunAsync(Context);
+    private Task<IFinal> RunAsAsync(VirtualIdentity identity) => (Inner = create(identity)).RunAsync(Context);
 }

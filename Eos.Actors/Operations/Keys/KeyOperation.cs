@@ -16,7 +16,7 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
     private const int MaxTries = 16;
 
     /// <summary>The last segment of the key.</summary>
-    protected string Name { get; } = request.At.Key[(request.At.Key.LastIndexOf('/') + 1)..];
+    protected string Name { get; } = request.At.Name;
 
     /// <summary>The bucket's path, with symbolic links resolved. Set before <see cref="RunInBucketAsync"/>.</summary>
     protected EosPath Bucket { get; private set; } = EosPath.Root;
@@ -24,16 +24,26 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
     /// <summary>The path of the key's directory or of the upload's parts directory, which may not exist.</summary>
     protected EosPath Folder { get; private set; } = EosPath.Root;
 
+    /// <inheritdoc cref="Folder"/>
+    public static EosPath FolderOf(EosPath bucket, KeyAddress at) =>
+        at.Upload.Length > 0
+            ? bucket.Child(at.PartsName)
+            : at.Key.Split('/')[..^1].Aggregate(bucket, (above, name) => above.Child(ObjectNames.FolderOf(name)));
+
+    protected static Refusal? Validate(KeyAddress at)
+    {
+        if (Encoding.UTF8.GetByteCount(at.Key) > ObjectNames.MaxKeyLength)
+            return new(Errno.NameTooLong, $"a key may be at most {ObjectNames.MaxKeyLength} bytes long");
+        return at.Key.Contains('\0') || !at.Upload.All(char.IsAsciiLetterOrDigit)
+            ? new(Errno.Invalid, "a key must not contain NUL, and an upload id must contain only letters and digits")
+            : null;
+    }
+
     protected sealed override async Task<IFinal> RunAsync()
     {
         var at = request.At;
-        if (Encoding.UTF8.GetByteCount(at.Key) > ObjectNames.MaxKeyLength)
-            return Refuse(Errno.NameTooLong, $"a key may be at most {ObjectNames.MaxKeyLength} bytes long");
-        if (at.Key.Contains('\0') || !at.Upload.All(char.IsAsciiLetterOrDigit))
-            return Refuse(
-                Errno.Invalid,
-                "a key must not contain NUL, and an upload id must contain only letters and digits"
-            );
+        if (Validate(at) is { } invalid)
+            return Refuse(invalid);
         var (path, refused) = await ParseAsync(at.Bucket);
         if (refused is not null)
             return refused;
@@ -49,10 +59,7 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
         if (bucket.Directory != at.BucketId)
             return Refuse(Errno.Stale, $"{path}: the path now refers to a different directory");
         Bucket = bucket.Path;
-        Folder =
-            at.Upload.Length > 0
-                ? Bucket.Child(at.PartsName)
-                : at.Key.Split('/')[..^1].Aggregate(Bucket, (above, name) => above.Child(ObjectNames.FolderOf(name)));
+        Folder = FolderOf(Bucket, at);
         return await RunInBucketAsync();
     }
 
@@ -234,8 +241,7 @@ internal sealed class PrepareKeyOperation(PrepareKey request, VirtualIdentity wh
 {
     protected override async Task<IFinal> RunInBucketAsync()
     {
-        var name = ObjectNames.IsPlain(Name) ? Name : ObjectNames.EscapedFile + Name;
-        if ((EosPath.CheckName(name) ?? EosPath.Parse($"{Folder}").Refusal) is { } bad)
+        if ((EosPath.CheckName(ObjectNames.FileOf(Name)) ?? EosPath.Parse($"{Folder}").Refusal) is { } bad)
             return Refuse(bad);
         if (request.Bucket is { } cached && !await IsCurrentAsync(cached))
             return Refuse(CachedBucket.StaleError);

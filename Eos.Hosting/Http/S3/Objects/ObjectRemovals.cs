@@ -1,6 +1,7 @@
 using System.Xml.Linq;
 using Eos.Api;
 using Eos.Client;
+using Eos.Identity;
 using Eos.Kernel;
 
 namespace Eos.Host.Http;
@@ -30,13 +31,41 @@ internal static class ObjectRemovals
         var wanted = body.Elements("Object").ToList();
         if (wanted.Count is 0 or > MaxKeys || wanted.Exists(one => string.IsNullOrEmpty(one.Text("Key"))))
             throw S3Error.Malformed($"the request must specify 1 to {MaxKeys} keys");
+        var removed = await RemoveTogetherAsync(call, wanted);
         var results = new XElement[wanted.Count];
         var limits = new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrency, CancellationToken = call.Cancel };
         await Parallel.ForAsync(0, wanted.Count, limits, async (index, _) =>
-            results[index] = await ResultOfAsync(call, wanted[index])
+            results[index] =
+                HasOnlyKey(wanted[index]) && wanted[index].Text("Key") is { } key && removed.Contains(key)
+                    ? new("Deleted", new XElement("Key", key))
+                    : await ResultOfAsync(call, wanted[index])
         );
         var isQuiet = string.Equals(body.Text("Quiet"), "true", StringComparison.OrdinalIgnoreCase);
         await call.AnswerAsync("DeleteResult", results.Where(result => !isQuiet || result.Name == "Error"));
+    }
+
+    private static bool HasOnlyKey(XElement wanted) => wanted.Elements().Count() == 1;
+
+    /// <summary>Returns the keys that need no request of their own. A policy is evaluated for each key.</summary>
+    private static async Task<HashSet<string>> RemoveTogetherAsync(S3Call call, List<XElement> wanted)
+    {
+        if (call.Bucket is not { Versioning: BucketVersioning.Off, HasPolicy: false } bucket)
+            return [];
+
+        var scope = call.Signer?.Key.Scope ?? KeyScope.Unlimited;
+        var keys = wanted
+            .Where(HasOnlyKey)
+            .Select(one => one.Text("Key")!)
+            .Where(key => key.Length <= ObjectNames.MaxKeyLength)
+            .Where(key => S3Action.OnObject("Delete", key, "").IsWithin(scope, call));
+        try
+        {
+            return await call.ClientFor(S3Right.WRITE).RemoveKeysAsync(bucket.At(""), keys, call.Cancel);
+        }
+        catch (EosException error) when (error.Why is not (Errno.NoNetwork or Errno.TimedOut))
+        {
+            return []; // Each key then gets the error from its own request.
+        }
     }
 
     private static async Task<XElement> ResultOfAsync(S3Call call, XElement wanted)
