@@ -58,6 +58,9 @@ public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, Check
     /// <inheritdoc cref="Api.CachedBucket"/>
     internal Api.CachedBucket? Bucket { get; init; }
 
+    /// <inheritdoc cref="Publication.Key"/>
+    internal string Key { get; init; } = "";
+
     /// <summary>A callback that runs after each successful open, before the data is sent.</summary>
     internal Action? OnOpened { get; init; }
 
@@ -93,6 +96,7 @@ public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, Check
                 Supersedes = Supersedes,
                 Parts = Parts,
                 Bucket = Bucket,
+                Key = Key,
             },
         };
 }

@@ -20,13 +20,19 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
     /// <summary>Whether the calling code adds the key's delete marker itself.</summary>
     internal bool LeavesNoMarker { get; init; }
 
+    /// <summary>Whether S3 removes the file.</summary>
+    internal bool IsOfKey { get; init; }
+
+    /// <summary>The file's lookup with this operation's id, which all steps share, or null.</summary>
+    internal (EosPath Path, DirectoryProtocol.Found Found)? Known { private get; set; }
+
     /// <summary>The key of the removed file in the recycle bin, or empty if it did not go there.</summary>
     internal string RestoreKey { get; private set; } = "";
 
     protected override bool TakesDetached => true;
 
-    /// <remarks>A mount removes a tree file by file, and anchors each request to the file's directory.</remarks>
-    private protected override bool IsOneOfSeries => !request.Head.Anchors.IsEmpty;
+    /// <remarks>S3 clients and mounts remove a tree file by file. A mount anchors its requests.</remarks>
+    private protected override bool IsOneOfSeries => IsOfKey || !request.Head.Anchors.IsEmpty;
 
     /// <param name="Parent">The directory's record, which is fresh if the file was looked up.</param>
     private readonly record struct Inspection(Removal.OfFile Removal, DirectoryRecord Parent);
@@ -71,6 +77,15 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         };
     }
 
+    private async Task<Result<(EosPath Path, DirectoryProtocol.Found Found)>> LookUpAsync(EosPath path)
+    {
+        if (Known is { } known)
+            return known;
+        var result = await LookUpInParentAsync(path, Op);
+        Known = result.End is null ? result.Value : null;
+        return result;
+    }
+
     /// <summary>Gathers the input of the plan. The file is looked up only if its fate can depend on it.</summary>
     private async Task<Result<Inspection>> InspectAsync(KnownPlace home, EosPath real)
     {
@@ -85,7 +100,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         if (request.IsForced || !dependsOnFile)
             return new Inspection(removal, home.Record);
 
-        var ((_, found), end) = await LookUpInParentAsync(real, isInBucket ? Op : null);
+        var ((_, found), end) = await LookUpAsync(real);
         if (isInBucket && (end is not null || found.Earlier is DirectoryProtocol.Done))
             return new(end ?? new Done(Op));
         if (end is not null || found.Entry is not FileEntry { File: var file } entry)
@@ -198,9 +213,12 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         );
         if (events is null || !await events.HasAsync(name, directory))
             return null;
-        var ((_, found), end) = await LookUpInParentAsync(real);
+        var ((_, found), end) = await LookUpAsync(real);
         if (end is not null || found.Entry is not FileEntry file)
             return end;
+        var attributes = await events.AttributesOfAsync(directory);
+        if (attributes.ContainsKey(WorkflowNames.KeyOf(WorkflowNames.Sync + name, events.Workflow)))
+            Known = null; // A synchronous action may take long, and change the file.
         var denied = Authorize(EntryAction.Delete, real, found.Self, file);
         return denied is not null || file.File.IsLink || (request.Only ?? file.File.Id) != file.File.Id
             ? null
@@ -240,7 +258,11 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
 
     private async Task<IFinal> RecycleAsync(KnownPlace home, EosPath path, EosPath real)
     {
-        var ((at, found), end) = await LookUpInParentAsync(path, Op);
+        // Most files go to the bin of their home or their remover, so its folder is read at the same time.
+        var lookup = LookUpAsync(path);
+        if (!lookup.IsCompleted)
+            await BinClient.ReadAheadAsync(await Locator.ChooseAsync(real, home.Record, new(Who.Uid, Who.Gid)));
+        var ((at, found), end) = await lookup;
         if (end is null && found.Entry is FileEntry { File: { IsHardLink: true } link })
         {
             await Shared.RelocateStrandedAsync(found.Directory, link.Link); // The last link takes the file to the bin.

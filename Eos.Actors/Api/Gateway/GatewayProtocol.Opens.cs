@@ -60,7 +60,7 @@ public static partial class GatewayProtocol
         [Field(35, 36, 140)]
         internal EarlierUploads Earlier { get; init; } = new();
 
-        [Field(22, 32, 33, 37)]
+        [Field(22, 32, 33, 37, 120)]
         internal Publication Publication { get; init; } = new();
 
         internal static Refusal ResentError { get; } = new(Errno.Exists, "an earlier attempt has stored the file");
@@ -128,6 +128,9 @@ public static partial class GatewayProtocol
 
         /// <inheritdoc cref="CachedBucket"/>
         public CachedBucket? Bucket { get; init; }
+
+        /// <summary>The key in that bucket whose folders are created if they are missing; empty for none.</summary>
+        public string Key { get; init; } = "";
     }
 
     /// <summary>The kind of process that has the data of an upload. New values may only be appended.</summary>

@@ -13,7 +13,6 @@ internal sealed class KeyTarget(KeyUpload key, ImmutableSortedDictionary<string,
 
     private string? _folder = key.Folder;
     private int _missingFolders;
-    private bool _hasPreparedFolder;
 
     /// <summary>Whether the data is stored under <see cref="HiddenName"/>, and must be published.</summary>
     public bool IsStaged { get; private set; } =
@@ -23,24 +22,18 @@ internal sealed class KeyTarget(KeyUpload key, ImmutableSortedDictionary<string,
 
     public string HiddenName => field ??= $"{ObjectNames.Unpublished}{Guid.NewGuid():n}";
 
+    private bool HasFolders => key.At.Upload.Length == 0 && key.At.Key.Contains('/');
+
     public override async ValueTask<(string Path, PutOptions Options)> ResolveAsync(
         PutOptions options,
         CancellationToken cancel
     )
     {
-        _hasPreparedFolder |= _folder is null;
         _folder ??= await key.Client.PrepareKeyAsync(key.At, key.Cached, cancel);
+        options = options with { Bucket = key.Cached, Key = HasFolders ? key.At.Key : "" };
         return IsStaged
-            ? ($"{_folder}/{HiddenName}", options with { Bucket = key.Cached, Supersedes = key.Name, Publishes = true })
-            : (
-                $"{_folder}/{key.Name}",
-                options with
-                {
-                    Bucket = key.Cached,
-                    Overwrite = false,
-                    OfNewKey = attributes!,
-                }
-            );
+            ? ($"{_folder}/{HiddenName}", options with { Supersedes = key.Name, Publishes = true })
+            : ($"{_folder}/{key.Name}", options with { Overwrite = false, OfNewKey = attributes! });
     }
 
     public override bool TryRecover(EosException error)
@@ -64,7 +57,7 @@ internal sealed class KeyTarget(KeyUpload key, ImmutableSortedDictionary<string,
     /// <summary>Removes a failed upload's hidden file, if it has one, and the directories created for it.</summary>
     public async Task DiscardAsync()
     {
-        if (!IsStaged && !_hasPreparedFolder)
+        if (!IsStaged && !HasFolders)
             return;
 
         // The caller reports the original error. If this cleanup fails, the tracker removes the file.

@@ -26,7 +26,7 @@ internal sealed record KeyUpload(EosClient Client, KeyAddress At, BucketVersioni
     /// <summary>The bucket to verify with the upload, or null if it was just looked up.</summary>
     public CachedBucket? Cached { get; init; }
 
-    public string Name => At.Key[(At.Key.LastIndexOf('/') + 1)..];
+    public string Name => At.Name;
 
     /// <summary>Stores an object that is in memory, with a single request if possible.</summary>
     public async Task<StoredObject> StoreAsync(

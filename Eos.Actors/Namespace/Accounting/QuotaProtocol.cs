@@ -142,7 +142,12 @@ public static partial class QuotaProtocol
         OpId Op,
         [Field(3)] string Refusal,
         [Field(4)] ulong? Left
-    ) : IReply;
+    ) : IReply
+    {
+        /// <summary>Whether every limit is so far away that small files need no query for a while.</summary>
+        [Field(5)]
+        internal bool IsAmple { get; init; }
+    }
 
     [Message("dir.share-said")]
     public sealed partial record ShareSaid(

@@ -17,6 +17,10 @@ public static class QuotaRules
     /// <summary>The fraction of a limit above which the status is "warning".</summary>
     private const double WarningThreshold = 0.95;
 
+    /// <summary>The unused quota above which <see cref="QuotaSaid.IsAmple"/> is set.</summary>
+    private const ulong AmpleVolume = 4ul << 30,
+        AmpleInodes = 10_000;
+
     /// <summary>The attribute that enforces a quota node even if the space has quota off. Not inherited.</summary>
     internal const string EnforceKey = AttributeKeys.EnforceQuota;
 
@@ -98,6 +102,8 @@ public static class QuotaRules
             );
 
         var left = default(ulong?);
+        var isAmple = true;
+        var reserve = q with { Volume = AmpleVolume, Inodes = AmpleInodes };
         foreach (var subject in subjects)
         {
             var limit = s.Quota.Limits[subject];
@@ -110,10 +116,11 @@ public static class QuotaRules
                     $"{what} quota of {NameOf(subject)} exceeded; delete files, or ask an administrator for more",
                     null
                 );
+            isAmple &= Exceeded(subject, limit, usage, reserve) is null;
             if (limit.Volume > 0)
                 left = Math.Min(left ?? ulong.MaxValue, limit.Volume - usage.Physical - usage.BookedBytes);
         }
-        return new QuotaSaid(q.Directory, q.Op, "", left);
+        return new QuotaSaid(q.Directory, q.Op, "", left) { IsAmple = isAmple };
     }
 
     /// <summary>Returns the subjects whose limits apply to an owner: the user and group, or else the project.</summary>

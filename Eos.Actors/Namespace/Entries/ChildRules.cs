@@ -13,7 +13,7 @@ public static class ChildRules
     public static Decision Begin(DirectoryState s, Begin c, Facts facts) =>
         s.Life switch
         {
-            Life.Unborn => Decision.Accept(new Begun(c.StampAt(facts), c.Seed), c.Done()),
+            Life.Unborn => Decision.Accept(new Begun(c.StampAt(facts), c.Seed), c.Done() with { Epoch = facts.Epoch }),
             Life.Gone => Decision.Answer(new Gone(c.Directory, c.Call.Op)),
             _ => Decision.Answer(c.Done()),
         };

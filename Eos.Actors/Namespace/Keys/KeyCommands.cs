@@ -103,6 +103,10 @@ internal static partial class KeyCommands
         [Field(4)] string Version
     ) : IQuery
     {
+        /// <summary>An operation that may already have been applied. Format 7 may ignore it.</summary>
+        [Field(5)]
+        public OpId? Earlier { get; init; }
+
         IEnumerable<string> IQuery.NamesIn(DirectoryState directory) => [Name];
 
         IReply IQuery.Answer(DirectoryState directory) =>
@@ -112,7 +116,7 @@ internal static partial class KeyCommands
                 directory.Self!,
                 directory.Counts,
                 new StoredKey(directory, Name).Find(Version),
-                null
+                Earlier is { } op ? directory.Seen.AnswerTo(op) as Done : null
             );
     }
 

@@ -196,6 +196,11 @@ public static partial class DirectoryProtocol
         [NotEncoded("remembered")]
         [Field(20)]
         internal bool IsSealed { get; init; }
+
+        /// <summary>The <see cref="Facts.Epoch"/> of a directory that the command has initialized, or 0.</summary>
+        [NotEncoded("remembered")]
+        [Field(21)]
+        internal ulong Epoch { get; init; }
     }
 
     /// <summary>Indicates that the request was rejected and nothing was changed.</summary>

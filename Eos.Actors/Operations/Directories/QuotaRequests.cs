@@ -35,6 +35,7 @@ internal sealed class QuotaRequests(DirectorySession session)
     /// <param name="name">The file's name, to credit an earlier attempt or the replaced file at the limit.</param>
     /// <param name="replaces">Whether an existing file of that name is removed.</param>
     /// <param name="credit">Other usage that is freed when the file is stored.</param>
+    /// <param name="isInline">Whether the file is so small that a recent reply with ample quota covers it.</param>
     /// <returns>EDQUOT if the quota is exceeded; otherwise the remaining volume, if it is limited.</returns>
     public async Task<(Refusal? Exceeded, ulong? Left)> AskQuotaAsync(
         KnownPlace place,
@@ -43,7 +44,8 @@ internal sealed class QuotaRequests(DirectorySession session)
         string name,
         bool replaces,
         Usage credit = default,
-        ulong files = 1
+        ulong files = 1,
+        bool isInline = false
     )
     {
         if (session.Who.Uid == 0 || !MayApply(place))
@@ -53,7 +55,12 @@ internal sealed class QuotaRequests(DirectorySession session)
         var left = default(ulong?);
         foreach (var charge in await FindChargesAsync(place, space, owner))
         {
+            if (isInline && Facts.Cache.HasAmpleQuota(charge.Node, owner, Facts.Now))
+                continue;
+
             var said = await AskAsync(charge, owner, volume, files, credit);
+            if (said is { IsAmple: true } && credit == default)
+                Facts.Cache.RememberAmpleQuota(charge.Node, owner);
             if (said is { Refusal.Length: > 0 })
             {
                 var share = await session.AskAsync(

@@ -55,6 +55,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         return await ChangeThroughLinksAsync(path, at => UploadAsync(at, options));
     }
 
+    private UploadBucket Bucket => field ??= new(request, Who, Facts, Context);
+
     private bool Overwrites => request.Overwrite || !request.Publication.OfNewKey.IsEmpty;
 
     private async Task<Result<FoundLink>> UploadAsync(ChangeTarget at, RequestOptions options)
@@ -74,6 +76,10 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
     {
         var path = at.Path;
         var (directory, missing) = await GetEffectiveDirectoryAsync(path.Parent, at.Links);
+        if (missing is Refused { Why: Errno.NoEntry } && Bucket.MayMakeFolders)
+            (directory, missing) = await Bucket.MakeFoldersAsync() is { } failure
+                ? new(failure)
+                : await GetEffectiveDirectoryAsync(path.Parent, at.Links);
         if (missing is not null)
             return new(missing);
         if (ReservedNames.CheckWrite(directory.Path.Child(path.Name)) is { } reserved)
@@ -269,14 +275,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
     {
         var (at, options, directory, choice, chosen, _) = upload;
         var name = at.Path.Name;
-        if (
-            request.Publication.Bucket is { } cached
-            && !await new CachedBucketCheck(request.Head, Facts, Context).IsCurrentAsync(
-                cached,
-                directory,
-                inline is not null
-            )
-        )
+        if (!await Bucket.IsCurrentAsync(directory, inline is not null))
             return (null, CachedBucket.StaleError);
 
         var booking = Math.Max(request.Size ?? options.TargetSize ?? 0, choice.Booking);
@@ -296,7 +295,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
                 choice.Layout.PhysicalOf(booking),
                 isStaged ? request.Publication.Supersedes : name,
                 replaces: Overwrites && !keepsVersion && bucket is not { IsEnabled: true },
-                await MeasurePartsAsync(directory, choice.Layout)
+                await MeasurePartsAsync(directory, choice.Layout),
+                isInline: inline is not null
             );
         // A user who is over quota can still shrink a file, but only to zero if the old data is kept as a version.
         var stored = Held?.Content.Size ?? 0;

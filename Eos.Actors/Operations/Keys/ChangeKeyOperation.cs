@@ -257,8 +257,8 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
 
     private async Task<IFinal> RemoveVersionAsync()
     {
-        var (entry, end) = await FindRemovableAsync();
-        if (entry is null)
+        var (found, end) = await FindRemovableAsync();
+        if (found?.Entry is not FileEntry entry)
             return end ?? Success();
 
         (_, end) = await SendChangeAsync(); // If the directory is gone, so is the version.
@@ -271,14 +271,18 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         FileRecord? first = null;
         for (var tries = 1; ; tries++)
         {
-            var (entry, end) = await FindRemovableAsync();
-            if (entry is null)
+            var (found, end) = await FindRemovableAsync();
+            if (found?.Entry is not FileEntry entry)
                 return end ?? Success(first);
             if (Change.Expects is { } expected && expected != entry.File.Open)
                 return Refuse(Errno.Stale, $"'{Name}' was changed concurrently");
 
             first ??= entry.File;
-            var answer = await RunRemovalAsync(request.Head, entry, leavesNoMarker: false);
+            var answer = await RunRemovalAsync(
+                request.Head,
+                entry,
+                known: Facts.Format >= Levels.RemovalsFormat ? found : null
+            );
             if (answer is Done or Refused { Why: Errno.NoEntry })
                 return Success(first);
 
@@ -288,21 +292,31 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         }
     }
 
-    private Task<IFinal> RunRemovalAsync(Head head, FileEntry entry, bool leavesNoMarker)
+    private Task<IFinal> RunRemovalAsync(
+        Head head,
+        FileEntry entry,
+        bool leavesNoMarker = false,
+        DirectoryProtocol.Found? known = null
+    )
     {
         var removal = new RemoveFile(head, $"{Folder.Child(entry.Name)}") { Only = entry.File.Id };
-        return new RemoveFileOperation(removal, Who, Facts) { LeavesNoMarker = leavesNoMarker }.RunAsync(Context);
+        return new RemoveFileOperation(removal, Who, Facts)
+        {
+            LeavesNoMarker = leavesNoMarker,
+            Known = known is null ? null : (Folder.Child(entry.Name), known),
+            IsOfKey = true,
+        }.RunAsync(Context);
     }
 
-    /// <summary>Returns the version to remove, if it exists. The caller needs write access even if not.</summary>
-    private async Task<Result<FileEntry?>> FindRemovableAsync()
+    /// <summary>Looks up the version to remove. The caller needs write access even if it does not exist.</summary>
+    private async Task<Result<DirectoryProtocol.Found?>> FindRemovableAsync()
     {
-        var (found, end) = await LookUpAsync(Change.Version);
+        var (found, end) = await LookUpAsync(Change.Version, Op);
         if (end is not null)
             return new(end);
         if (found is not null && Facts.AuthorizeWithoutPath(Caller, EntryAction.Create, found.Self) is { } denied)
             return Refuse(denied, Folder);
-        return found?.Entry as FileEntry;
+        return found;
     }
 
     private async Task<FileEntry?> FindVersionAsync(string version) =>

@@ -82,14 +82,17 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
     }
 
     /// <returns>The lookup result, or null if the key's directory does not exist.</returns>
-    protected async Task<Result<DirectoryProtocol.Found?>> LookUpAsync(string version)
+    protected async Task<Result<DirectoryProtocol.Found?>> LookUpAsync(string version, OpId? earlier = null)
     {
         var (reply, end) = await AskFolderAsync(Folder, at => new KeyCommands.LookupKey(
             at,
             Facts.NewOp(),
             Name,
             version
-        ));
+        )
+        {
+            Earlier = earlier,
+        });
         return new(reply as DirectoryProtocol.Found, end);
     }
 
@@ -107,9 +110,18 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
         : null;
 
     /// <summary>Creates <see cref="Folder"/> and any missing parents.</summary>
+    /// <param name="isMissing">Whether a lookup has just shown that the directory does not exist.</param>
     /// <returns>An error response, or null if the directory now exists.</returns>
-    protected async Task<IFinal?> MakeFoldersAsync()
+    protected async Task<IFinal?> MakeFoldersAsync(bool isMissing = false)
     {
+        var mayCreate = isMissing && Folder.Names.Length > Bucket.Names.Length;
+        if (mayCreate && await GetCachedDirectoryAsync(Folder.Parent) is ({ Links: 0 } parent, null))
+        {
+            var (exists, failure) = await CreateFolderAsync(parent.Directory, Folder);
+            if (exists || failure is not null)
+                return failure;
+        }
+
         var (depth, max) = (Folder.Names.Length, MaxTries * Folder.Names.Length);
         for (var steps = 0; depth <= Folder.Names.Length; steps++)
         {
@@ -140,6 +152,12 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
 
         if (found.Entry is FileEntry file && (file.File.IsLink || !ObjectNames.IsPlain(path.Name)))
             return Refuse(Errno.Exists, $"{path}: a file exists where a directory is needed");
+        return await CreateFolderAsync(found.Directory, path);
+    }
+
+    /// <returns>False if the parent directory is missing.</returns>
+    private async Task<Result<bool>> CreateFolderAsync(DirectoryId parent, EosPath path)
+    {
         if (Authorize(EntryAction.CreateDirectory, path) is { } denied)
             return Refuse(denied, path);
         if (request.At.UploadOf.Length > 0 && ReservedNames.CheckMakeDirectory(path) is { } reserved)
@@ -147,8 +165,8 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
 
         var child = new DirectoryId(await Context.NextNumberAsync(IdProtocol.Counter.Directory));
         var note = request.At.Upload.Length > 0 ? Uri.EscapeDataString(request.At.Key) : "";
-        reply = await ChangeWithOwnIdAsync(call => new KeyCommands.MakeFolder(
-            found.Directory,
+        var reply = await ChangeWithOwnIdAsync(call => new KeyCommands.MakeFolder(
+            parent,
             call,
             path.Name,
             child,
@@ -157,17 +175,18 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
         if (reply is DirectoryProtocol.ChildMade made)
         {
             Learn(made.Directory, new ChildEntry(path.Name, made.Seed));
-            await ChangeWithOwnIdAsync(call => new DirectoryProtocol.Begin(made.Seed.Id, call, made.Seed)
+            reply = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.Begin(made.Seed.Id, call, made.Seed)
             {
                 MayDefer = true,
             });
+            if (reply is DirectoryProtocol.Done { Epoch: > 0 } begun)
+                Facts.Cache.Remember(made.Seed, Facts.Now, begun.Epoch);
             return true;
         }
 
         if (reply is not DirectoryProtocol.Refused refused)
             return false;
-        var isMade =
-            await AskAsync(Lookup(found.Directory, path.Name)) is DirectoryProtocol.Found { Entry: ChildEntry };
+        var isMade = await AskAsync(Lookup(parent, path.Name)) is DirectoryProtocol.Found { Entry: ChildEntry };
         return isMade ? true : Refuse(refused, path); // Another client may have created it first.
     }
 }
@@ -239,13 +258,16 @@ internal sealed class FindKeyOperation(FindKey request, VirtualIdentity who, Ope
 internal sealed class PrepareKeyOperation(PrepareKey request, VirtualIdentity who, OperationFacts facts)
     : KeyOperation(request, who, facts)
 {
+    /// <summary>Whether a lookup has just shown that the key's directory does not exist.</summary>
+    public bool IsFolderMissing { get; init; }
+
     protected override async Task<IFinal> RunInBucketAsync()
     {
         if ((EosPath.CheckName(ObjectNames.FileOf(Name)) ?? EosPath.Parse($"{Folder}").Refusal) is { } bad)
             return Refuse(bad);
         if (request.Bucket is { } cached && !await IsCurrentAsync(cached))
             return Refuse(CachedBucket.StaleError);
-        return await MakeFoldersAsync() ?? new KeyFound(Op, $"{Folder}", null);
+        return await MakeFoldersAsync(IsFolderMissing) ?? new KeyFound(Op, $"{Folder}", null);
     }
 
     private async Task<bool> IsCurrentAsync(CachedBucket cached) =>

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.ComponentModel;
 using Eos.Api;
 using Eos.Kernel;
@@ -40,6 +41,9 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
 
         /// <inheritdoc cref="Facts.Epoch"/>
         public ulong Epoch { get; init; }
+
+        /// <summary>The owners for whom this quota node has reported ample quota since it was cached.</summary>
+        public ImmutableHashSet<Owner> AmpleFor { get; init; } = [];
     }
 
     /// <param name="ParentChanged">The parent's ctime when cached, or null if the ctime cannot renew this row.</param>
@@ -101,6 +105,16 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
 
     /// <summary>Returns the last known <see cref="Facts.Epoch"/> of a directory, or 0.</summary>
     internal ulong EpochOf(DirectoryId directory) => _records.GetValueOrDefault(directory)?.Epoch ?? 0;
+
+    /// <summary>Notes that an owner is far from the limits of a quota node, until the node's row ends.</summary>
+    internal void RememberAmpleQuota(DirectoryId node, Owner owner)
+    {
+        if (_records.TryGetValue(node, out var row))
+            _records.TryUpdate(node, row with { AmpleFor = row.AmpleFor.Add(owner) }, row);
+    }
+
+    internal bool HasAmpleQuota(DirectoryId node, Owner owner, Instant now) =>
+        _records.TryGetValue(node, out var row) && now < row.Seen + timeToLive && row.AmpleFor.Contains(owner);
 
     /// <summary>
     /// Extends the rows of an unresponsive directory by one TTL, so that not every request waits for it.

@@ -13,6 +13,11 @@ internal class RecycleBinClient(OperationFacts facts, IOperationContext context)
 {
     private static readonly uint ModeOfProc = Modes.Parse("755");
 
+    /// <summary>How long a folder that was read ahead is used. A purge may remove it, and with it a new file.</summary>
+    private static readonly TimeSpan ReadAheadLifetime = TimeSpan.FromMilliseconds(20);
+
+    private (string Path, DirectoryProtocol.Found? Folder, Instant Until) _readAhead;
+
     protected EosPath Bin => RecycleBin.Root(Facts.Settings.Instance);
 
     /// <summary>Reads the record of a directory in the bin. Returns null if it does not exist.</summary>
@@ -45,13 +50,22 @@ internal class RecycleBinClient(OperationFacts facts, IOperationContext context)
             : null;
     }
 
+    /// <summary>Does the first query of <see cref="FindFolderAsync"/> in advance.</summary>
+    public async Task ReadAheadAsync(string bin)
+    {
+        var path = FirstFolderOf(bin);
+        _readAhead = ($"{path}", (await ReadDirectoryAsync(path)).Value, Facts.Now + ReadAheadLifetime);
+    }
+
     /// <summary>Returns a directory for today that is not full, creating one if needed.</summary>
     /// <param name="bin">The name of the bin of a user, team or project.</param>
     public async Task<Result<DirectoryId>> FindFolderAsync(string bin)
     {
-        var names = RecycleNames.DatedFolder(Facts.Now, 0);
-        var day = names[..^1].Aggregate(Bin.Child(bin), (path, name) => path.Child(name));
-        var (first, _) = await ReadDirectoryAsync(day.Child(names[^1]));
+        var firstPath = FirstFolderOf(bin);
+        var day = firstPath.Parent;
+        var isKnown = _readAhead.Path == $"{firstPath}" && Facts.Now < _readAhead.Until;
+        var first = isKnown ? _readAhead.Folder : (await ReadDirectoryAsync(firstPath)).Value;
+        _readAhead = default;
         if (first is not null && !IsFull(first))
             return first.Directory;
 
@@ -110,6 +124,9 @@ internal class RecycleBinClient(OperationFacts facts, IOperationContext context)
         await MakeAsync(Bin.Parent, ModeOfProc)
         ?? await MakeAsync(Bin, RecycleBin.Mode)
         ?? await MakeAsync(path, RecycleBin.Mode);
+
+    private EosPath FirstFolderOf(string bin) =>
+        RecycleNames.DatedFolder(Facts.Now, 0).Aggregate(Bin.Child(bin), (path, name) => path.Child(name));
 
     private async Task<IFinal?> MakeAsync(EosPath path, uint mode)
     {
