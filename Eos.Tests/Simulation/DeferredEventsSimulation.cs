@@ -2,6 +2,7 @@ using Eos.Fst;
 using Eos.Namespace;
 using Eos.Tests.Support.Files;
 using static Eos.Gateway.GatewayProtocol;
+using static Eos.Tests.Support.Files.CrashPoints;
 using static Eos.Tests.Support.Files.TreeRequests;
 
 namespace Eos.Tests.Simulation;
@@ -21,16 +22,7 @@ public class DeferredEventsSimulation
             async (world, _, crashWith) =>
             {
                 var tree = new TreeRequests(world);
-                crashWith(() =>
-                {
-                    world.Eos.CrashDirectories();
-                    world.Gateway.IsDead = killsGateway;
-                    foreach (var node in world.Servers.Nodes.Where(_ => cutsPower))
-                    {
-                        node.LosesPower = true;
-                        node.Kill();
-                    }
-                });
+                crashWith(() => Crash(world, killsGateway, cutsPower));
                 var isAcknowledged = await tree.PutKeyAsync("c/0/0");
                 crashWith(null);
 
@@ -178,27 +170,5 @@ public class DeferredEventsSimulation
         await world.PauseAsync(TimeSpan.FromSeconds(2));
         world.Eos.MustBeOneTree();
         world.CheckDisks();
-    }
-
-    /// <summary>Repeats a test with its crash before each message that a directory receives, and without one.</summary>
-    /// <param name="test">Passes the crash to its last argument, and null after the last step.</param>
-    private static void AtEachStep(Func<InlineWorld, Support.SnapshotsInMemory, Action<Action?>, Task> test)
-    {
-        var step = 0;
-        for (var left = -1; left < 0; step++)
-        {
-            left = step;
-            FirstDay.Run((world, snapshots) => test(world, snapshots, crash => Arm(world, crash)));
-
-            void Arm(InlineWorld world, Action? crash)
-            {
-                world.Eos.BeforeMessage = _ =>
-                {
-                    if (crash is not null && left-- == 0)
-                        crash();
-                };
-            }
-        }
-        Assert.True(step > 5, $"only {step} steps");
     }
 }

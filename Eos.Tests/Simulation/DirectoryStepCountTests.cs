@@ -25,28 +25,6 @@ public class DirectoryStepCountTests
         });
 
     [Fact]
-    public void A_zarr_chunk_takes_one_commit_for_its_folder_and_one_for_its_file() =>
-        FirstDay.Run(async world =>
-        {
-            var tree = new TreeRequests(world);
-            Assert.True(await tree.PutKeyAsync("c/0/0"));
-            var count = await CountAsync(world, async () => Assert.True(await tree.PutKeyAsync("c/1/0")));
-            Assert.Equal(new(RoundTrips: 6, Commits: 2, Syncs: 2, Bytes: 8192), count);
-        });
-
-    /// <remarks>Two commits preserve the file for snapshots, and three remove its folder.</remarks>
-    [Fact]
-    public void Deleting_a_zarr_chunk_ends_its_handover_with_the_removal_of_its_folder() =>
-        FirstDay.Run(async world =>
-        {
-            var tree = new TreeRequests(world);
-            Assert.True(await tree.PutKeyAsync("c/0/0"));
-            Assert.True(await tree.PutKeyAsync("c/1/0"));
-            var count = await CountAsync(world, () => tree.RunAsync(tree.DeleteKey("c/1/0")));
-            Assert.Equal(new(RoundTrips: 8, Commits: 5, Syncs: 0, Bytes: 0), count);
-        });
-
-    [Fact]
     public void Copying_to_a_mount_takes_two_commits_and_one_sync_per_replica_for_each_file() =>
         FirstDay.Run(async world =>
         {
@@ -68,7 +46,7 @@ public class DirectoryStepCountTests
                 foreach (var name in Files)
                     await tree.RunAsync(tree.Unlink(name));
             });
-            Assert.Equal(new(RoundTrips: 30, Commits: 12, Syncs: 0, Bytes: 0), count);
+            Assert.Equal(new(RoundTrips: 20, Commits: 12, Syncs: 0, Bytes: 0), count);
         });
 
     [Fact]

@@ -8,45 +8,41 @@ using static Eos.Raft.RaftProtocol;
 namespace Eos.Tests.Simulation;
 
 /// <summary>
-/// Holds the exact cost of small requests with the settings of <see cref="FirstDay"/>. The gateway is on a node of its
-/// own, and has its path cached.
+/// Holds the exact cost of the small requests that real clients send, with the settings of <see cref="FirstDay"/>. The
+/// gateway is on a node of its own, and has the path cached.
 /// </summary>
 public class StepCountTests
 {
-    private const string File = $"{InlineWorld.Folder}/f";
+    private const string Key = "data/2024/f";
 
     private sealed record Steps(int Messages, int RoundTrips, int Commits, int Syncs);
 
-    /// <remarks>A replaced file is handed to the store of the snapshots with further commits.</remarks>
+    /// <remarks>No snapshot shows the replaced file, so it needs no further commit.</remarks>
     [Theory]
-    [InlineData("new", 1)]
-    [InlineData("f", 3)]
-    public void A_PUT_stores_the_replicas_and_commits(string name, int commits) =>
-        Check(new(Messages: 8, RoundTrips: 2, commits, Syncs: 2), world =>
+    [InlineData("data/2024/new")]
+    [InlineData(Key)]
+    public void A_PUT_stores_the_replicas_and_commits(string name) =>
+        Check(new(Messages: 6, RoundTrips: 2, Commits: 1, Syncs: 2), world =>
             RunAsync(world, world.Put(name, "x", FirstDay.User))
         );
 
-    [Fact]
-    public void An_S3_PUT_needs_no_step_for_its_bucket() =>
-        Check(new(Messages: 8, RoundTrips: 2, Commits: 1, Syncs: 2), world =>
-        {
-            var bucket = world.Home();
-            var put = world.Put("new", "x", FirstDay.User) with
-            {
-                Publication = new()
-                {
-                    OfNewKey = NoOptions.Add(ObjectAttributes.ETag, "00"),
-                    Bucket = new(InlineWorld.Folder, bucket.Id, CachedBucket.DigestOf(bucket)),
-                },
-            };
-            return RunAsync(world, put);
-        });
+    /// <remarks>A folder's name and the bucket's settings are looked up while the disks sync.</remarks>
+    [Theory]
+    [InlineData("new", 6)]
+    [InlineData("data/new", 8)]
+    [InlineData("data/2024/new", 10)]
+    [InlineData(Key, 10)]
+    public void An_S3_PUT_waits_for_no_step_of_its_bucket(string key, int messages) =>
+        Check(new(messages, RoundTrips: 2, Commits: 1, Syncs: 2), world =>
+            RunAsync(world, new TreeRequests(world).PutKey(key))
+        );
 
+    /// <remarks>The endpoint sends the same request with and without <c>Range</c>.</remarks>
     [Fact]
-    public void An_S3_GET_looks_up_the_key_and_reads_one_replica() =>
-        Check(new(Messages: 4, RoundTrips: 2, Commits: 0, Syncs: 0), async world =>
+    public void An_S3_GET_looks_up_the_key_beside_its_bucket_and_reads_one_replica() =>
+        Check(new(Messages: 6, RoundTrips: 2, Commits: 0, Syncs: 0), async world =>
         {
-            var key = new KeyAddress(InlineWorld.Folder, world.Home().Id, "f");
+            var key = new KeyAddress(InlineWorld.Folder, world.Home().Id, Key);
             var find = new KeyProtocol.FindKey(world.Eos.Head(FirstDay.User), key, "")
             {
                 WantsBucket = true,
@@ -54,7 +50,7 @@ public class StepCountTests
                 TakesBytes = true,
             };
             var found = Assert.IsType<KeyProtocol.KeyFound>(await world.Gateway.RunAsync(find));
-            Assert.Equal("old"u8.ToArray(), found.Opened!.Bytes.ToArray());
+            Assert.Equal(Key, System.Text.Encoding.ASCII.GetString(found.Opened!.Bytes.Span));
         });
 
     /// <remarks>The new directory starts after the response, and stores nothing until its first change.</remarks>
@@ -69,18 +65,17 @@ public class StepCountTests
             await world.PauseAsync(TimeSpan.FromMilliseconds(2));
         });
 
-    /// <remarks>Two more commits hand the file to the store of the snapshots.</remarks>
     [Fact]
-    public void A_remove_waits_for_one_commit() =>
-        Check(new(Messages: 2, RoundTrips: 1, Commits: 3, Syncs: 0), world =>
-            RunAsync(world, new RemoveFile(world.Eos.Head(FirstDay.User), File))
+    public void A_remove_takes_one_commit() =>
+        Check(new(Messages: 2, RoundTrips: 1, Commits: 1, Syncs: 0), world =>
+            RunAsync(world, new RemoveFile(world.Eos.Head(FirstDay.User), TreeRequests.PathOf(Key)))
         );
 
     /// <remarks>The file is looked up for the ticket of its upload, whose grant replaces a quota query.</remarks>
     [Fact]
     public void A_create_on_a_mount_commits_the_name_and_then_the_data() =>
         Check(new(Messages: 12, RoundTrips: 5, Commits: 2, Syncs: 2), async world =>
-            await RunAsync(world, await world.CreateByMountAsync("new", "x", FirstDay.User))
+            await RunAsync(world, await world.CreateByMountAsync("data/2024/new", "x", FirstDay.User))
         );
 
     [Fact]
@@ -118,7 +113,8 @@ public class StepCountTests
     private static void Check(Steps expected, Func<InlineWorld, Task> request) =>
         FirstDay.Run(async world =>
         {
-            await RunAsync(world, world.Put("f", "old", FirstDay.User));
+            await RunAsync(world, new TreeRequests(world).PutKey(Key));
+            world.Eos.Deleting = _ => { }; // The disks confirm deletions later, and many at once.
             var count = await world.CountAsync(() => request(world));
             Assert.Equal(expected, new(count.Messages, count.RoundTrips, count.Commits, count.Syncs));
         });

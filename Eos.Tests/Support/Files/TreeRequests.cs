@@ -24,16 +24,24 @@ internal sealed class TreeRequests(InlineWorld world)
     public KeyProtocol.ChangeKey DeleteKey(string key) =>
         new(Head, new(InlineWorld.Folder, Home, key), new(KeyAction.Remove, BucketVersioning.Off));
 
-    /// <summary>Stores an object that contains its key. Returns whether that was acknowledged.</summary>
-    public async Task<bool> PutKeyAsync(string key)
-    {
-        var folder = await world.Gateway.RunAsync(new KeyProtocol.PrepareKey(Head, new(InlineWorld.Folder, Home, key)));
-        var put = world.Put(key, key, FirstDay.User) with
+    public KeyProtocol.RemoveKeys DeleteKeys(params string[] keys) =>
+        new(world.Eos.HeadOfAnother(FirstDay.User), new(InlineWorld.Folder, Home, ""), [.. keys]);
+
+    /// <summary>Returns the upload of an object that contains its key, with a cached bucket.</summary>
+    public OpenWrite PutKey(string key) =>
+        world.Put(key, key, FirstDay.User) with
         {
-            Publication = new() { OfNewKey = NoOptions.Add(ObjectAttributes.ETag, "00") },
+            Overwrite = false,
+            Publication = new()
+            {
+                OfNewKey = NoOptions.Add(ObjectAttributes.ETag, "00"),
+                Bucket = new(InlineWorld.Folder, Home, CachedBucket.DigestOf(world.Eos.State(Home).Self!)),
+                Key = key,
+            },
         };
-        return folder is KeyProtocol.KeyFound && await world.Gateway.RunAsync(put) is Status;
-    }
+
+    /// <summary>Returns whether the upload was acknowledged.</summary>
+    public async Task<bool> PutKeyAsync(string key) => await world.Gateway.RunAsync(PutKey(key)) is Status;
 
     /// <summary>Stores files that contain their names.</summary>
     public async Task CopyAsync(params string[] names)
@@ -55,6 +63,6 @@ internal sealed class TreeRequests(InlineWorld world)
     public async Task RunAsync(IRequest request)
     {
         var answer = await world.Gateway.RunAsync(request);
-        Assert.True(answer is Done or Status or KeyProtocol.KeyFound, $"{answer}");
+        Assert.True(answer is Done or Status or KeyProtocol.KeyFound or KeyProtocol.KeysRemoved, $"{answer}");
     }
 }

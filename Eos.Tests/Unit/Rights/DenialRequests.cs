@@ -132,6 +132,7 @@ internal static class DenialRequests
         (Deletes, a => new RemoveFile(a.Head, a.File)),
         (Deletes, a => new RemoveTree(a.Head, a.File)),
         (Deletes, a => new ChangeKey(a.Head, a.Key(a.Name), new(KeyAction.Remove, BucketVersioning.Off))),
+        (Deletes, a => new RemoveKeys(a.Head, a.Key(""), [a.Name])),
         (DeletesDirectory, a => new RemoveDirectory(a.Head, $"{a.Directory}/empty")),
         (DeletesDirectory, a => new RemoveTree(a.Head, $"{a.Directory}/empty")),
         (DeletesDirectory, a => new DropUpload(a.Head, StartUpload(a))),

@@ -110,7 +110,11 @@ public sealed class DenialTableTests
             where row.Effect is not (None or NeedsRoot) && (way != Way.LinkElsewhere || OnFile.HasFlag(row.Effect))
             let at = Create(way)
             let request = row.Create(at)
-            where !(request is PrefetchProtocol.Prefetch && way is Way.LinkElsewhere or Way.HomeElsewhere)
+            where
+                !(
+                    request is PrefetchProtocol.Prefetch or KeyProtocol.RemoveKeys
+                    && way is Way.LinkElsewhere or Way.HomeElsewhere
+                )
             let answer = Send(at.World, request, Owner)
             where IsDenied(answer)
             select $"{NameOf(request)} by {way}: {answer}"
@@ -224,6 +228,7 @@ public sealed class DenialTableTests
         answer
             is Refused { Why: Errno.AccessDenied or Errno.NotPermitted or Errno.Busy }
                 or TreeDone { Faults: > 0 }
+                or KeyProtocol.KeysRemoved { Keys.IsEmpty: true }
                 or PrefetchProtocol.Prefetched { Files.IsEmpty: true };
 
     private static string NameOf(IRequest request) =>
