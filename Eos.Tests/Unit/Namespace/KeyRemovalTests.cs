@@ -58,7 +58,7 @@ public sealed class KeyRemovalTests
     [Theory]
     [InlineData(RecycleBin.Key, "/eos/dev/proc/recycle")]
     [InlineData("sys.versioning", "2")]
-    [InlineData("sys.workflow.delete.default", "mail:ann@example.org:removed")]
+    [InlineData("sys.workflow.sync::delete.default", "proto")]
     public void Keys_that_a_bin_a_version_or_a_workflow_may_take_are_left(string attribute, string value)
     {
         Eos.Instance.Set("global", "/config/eosdev/space/default#wfe", "on");
