@@ -54,6 +54,9 @@ public sealed record OperationFacts(
     /// <summary>The instance's format level. Every node supports the features that it enables.</summary>
     internal int Format => Roster()?.Format ?? Levels.Current.Formats.Highest;
 
+    /// <inheritdoc cref="Capability.FansOut"/>
+    internal bool FansOut => !Transfers.UploadChain.IsNeeded(Format);
+
     internal TreeSnapshotTable Snapshots => TreeSnapshotTable.Of(Instance());
 
     /// <summary>Returns <see cref="Content.FirstEpoch"/> for a new file in a directory.</summary>

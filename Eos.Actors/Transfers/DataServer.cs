@@ -43,8 +43,8 @@ public sealed class DataServer(DataServerParts parts, TransferSettings settings)
             : WrongNode;
     }
 
-    /// <summary>Starts an upload to the local disk and to all later locations in the chain.</summary>
-    /// <param name="modified">The modification time set by the head of the chain, or null on the head.</param>
+    /// <summary>Starts an upload to the local disk and, on the head, to all other locations.</summary>
+    /// <param name="modified">The modification time set by the head, or null on the head.</param>
     public Task<TransferOutcome<FileWriter>> OpenWriteAsync(
         Admission to,
         UploadChecks checks,

@@ -8,9 +8,9 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// Receives one upload on one data server: writes it to disk, forwards it to the next server in the chain, and computes
-/// checksums. The head compares all copies and commits once for all; the others hold their data until the head reports
-/// the outcome. Not thread-safe.
+/// Receives one upload on one data server: writes it to disk, and computes checksums. The head also sends it to the
+/// other locations, compares all copies and commits once for all; the others hold their data until the head reports the
+/// outcome. Not thread-safe.
 /// </summary>
 /// <remarks>After any failure before the commit, disposing the writer leaves no data on any disk.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -27,7 +27,7 @@ public sealed partial class FileWriter : IAsyncDisposable
     private readonly ulong _limit;
     private readonly Pacer _pacer;
     private TransferId _transfer;
-    private DownstreamReplicas? _next;
+    private ReplicaLinks _others = new([]);
     private StripeSender? _stripes;
     private ChecksumStream[] _sums = [];
     private IResumableUpload? _upload;
@@ -108,7 +108,13 @@ public sealed partial class FileWriter : IAsyncDisposable
         TransferStep.Run(
             ExpectsPartList
                 ? JoinAsync(source, cancel)
-                : IdleTimeoutReader.ReadAllAsync(source, WaitTimeout, bytes => StoreAsync(bytes, cancel), cancel)
+                : IdleTimeoutReader.ReadAllAsync(
+                    source,
+                    WaitTimeout,
+                    bytes => StoreAsync(bytes, cancel),
+                    cancel,
+                    minBytes: _settings.BlockSize
+                )
         );
 
     /// <summary>Verifies the announced values and all copies, commits, and waits for the directory to accept.</summary>
@@ -164,12 +170,10 @@ public sealed partial class FileWriter : IAsyncDisposable
                 _began,
                 _settings
             );
-        _next = await DownstreamReplicas.OpenAsync(
-            _dependencies.Peers,
-            _grant,
-            capability.IsJoin ? null : _checks.Size,
-            _began,
-            _settings
+        var size = capability.IsJoin ? null : _checks.Size;
+        var targets = UploadChain.TargetsOf(_grant) ?? (Commits && _stripes is null ? _grant.Others : []);
+        _others = await ReplicaLinks.OpenAsync(
+            targets.Select(to => ReplicaLink.OpenAsync(_dependencies.Peers, to, size, _began, _settings))
         );
         var type = LocalChecksumType;
         if (!ChecksumStream.Knows(type))
@@ -183,7 +187,7 @@ public sealed partial class FileWriter : IAsyncDisposable
     }
 
     /// <summary>
-    /// Assembles the file from a list of parts. In a join, the next server gets the list and joins its own replicas.
+    /// Assembles the file from a list of parts. In a join, each location gets the list and joins its own replicas.
     /// </summary>
     private async Task JoinAsync(PipeReader source, CancellationToken cancel)
     {
@@ -192,8 +196,12 @@ public sealed partial class FileWriter : IAsyncDisposable
             Linked = _grant.Capability.LinksParts && _sums.Length == 0 ? bytes => _size += bytes : null,
         };
         await IdleTimeoutReader.ReadAllAsync(source, WaitTimeout, join.AddToListAsync, cancel);
-        if (_next is not null && _grant.Capability.IsJoin)
-            await _next.SendAllAsync(join.List, cancel);
+        if (_grant.Capability.IsJoin)
+        {
+            _others.Write(join.List);
+            await _others.FlushAsync(cancel);
+            _others.End();
+        }
         foreach (var part in join.Parse())
             await (
                 _grant.Capability.IsJoin ? join.AppendAsync(_upload!, part.Capability) : join.PullAsync(part, cancel)
@@ -215,13 +223,23 @@ public sealed partial class FileWriter : IAsyncDisposable
         cancel.ThrowIfCancellationRequested();
         if ((ulong)_size + (ulong)bytes.Length > _limit)
             throw TooLarge();
-        if (_upload is not null && !bytes.IsEmpty)
-            await Lane.ForPiece(_size, bytes.Length).RunAsync(() => WriteToDisk(bytes, _size), cancel);
 
-        var next = _grant.Capability.IsJoin ? null : _next;
+        // The links send from the caller's buffers while the disk writes them.
+        var others = _grant.Capability.IsJoin ? null : _others;
+        List<ReadOnlyMemory<byte>> pieces = [];
         foreach (var piece in bytes)
         {
-            next?.Write(piece.Span);
+            pieces.Add(piece);
+            others?.Write(piece);
+        }
+        if (_upload is not null && !bytes.IsEmpty)
+        {
+            await Lane.ForPiece(_size, bytes.Length).RunAsync(() => _upload.Write(pieces, _size), cancel);
+            _gate.Meter.Wrote((int)bytes.Length);
+        }
+
+        foreach (var piece in pieces)
+        {
             foreach (var sum in _sums)
                 sum.Append(piece.Span);
             if (_stripes is not null)
@@ -229,20 +247,10 @@ public sealed partial class FileWriter : IAsyncDisposable
             _size += piece.Length;
         }
 
-        if (next is not null)
-            await next.FlushAsync(cancel);
+        if (others is not null)
+            await others.FlushAsync(cancel);
         if (_grant.Capability.Pace.SyncsEach)
             await (_stripes?.SyncAsync() ?? Lane.RunAsync(_upload!.Sync, CancellationToken.None));
-    }
-
-    private void WriteToDisk(ReadOnlySequence<byte> bytes, long at)
-    {
-        foreach (var piece in bytes)
-        {
-            _upload!.Write(piece.Span, at);
-            _gate.Meter.Wrote(piece.Length);
-            at += piece.Length;
-        }
     }
 
     private async Task<ReplicaRecord> FinishAsync(CancellationToken cancel)
@@ -262,8 +270,8 @@ public sealed partial class FileWriter : IAsyncDisposable
         if (_upload is not null)
             values[LocalChecksumType] = await Lane.Express.RunAsync(_upload.Sum, CancellationToken.None);
         _checks.Compare((ulong)_size, wanted => values[wanted], capability);
-        var answers = _next?.FinishAsync(cancel); // The other servers sync in parallel with this one.
-        var isAlone = _next is null && _stripes is null && Commits;
+        var answers = _others.FinishAsync(); // The other servers sync in parallel with this one.
+        var isAlone = _others.IsEmpty && _stripes is null && Commits;
         var record = new ReplicaRecord(
             capability.File,
             capability.Directory,
@@ -291,16 +299,16 @@ public sealed partial class FileWriter : IAsyncDisposable
         return record;
     }
 
-    /// <summary>Discards the local copy if a downstream copy differs or the upstream server has disconnected.</summary>
+    /// <summary>Discards the local copy if another copy differs or the sending server has disconnected.</summary>
     private async Task VerifyReplicasAsync(
         ReplicaRecord record,
-        Task<(FsId, PeerReplica)[]>? answers,
+        Task<(FsId, PeerReplica)[]> answers,
         CancellationToken cancel
     )
     {
         try
         {
-            foreach (var (fs, stored) in answers is null ? [] : await answers)
+            foreach (var (fs, stored) in await answers)
                 HeadCommit.Compare(stored, record, fs);
             if (Commits)
                 return;
@@ -319,8 +327,7 @@ public sealed partial class FileWriter : IAsyncDisposable
         await Lane.CloseAsync(_upload);
         foreach (var sum in _sums)
             sum.Dispose();
-        if (_next is not null)
-            await _next.DisposeAsync();
+        await _others.DisposeAsync();
         if (_stripes is not null)
             await _stripes.DisposeAsync();
     }

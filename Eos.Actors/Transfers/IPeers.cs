@@ -15,11 +15,9 @@ public interface IPeers : IDisposable
     /// <summary>The idle timeout after which another server is considered dead.</summary>
     TimeSpan Patience { get; }
 
-    /// <summary>
-    /// Sends data to a location in the chain. Completes when it is durable there and on all later locations.
-    /// </summary>
+    /// <summary>Sends data to a location. Completes when it is durable there.</summary>
     /// <param name="size">The total size, or null if unknown.</param>
-    /// <param name="write">Writes the data. Called once the location and all later ones are ready.</param>
+    /// <param name="write">Writes the data. Called once the location is ready.</param>
     Task<PeerReplica> StoreAsync(
         ChainGrant to,
         ulong? size,

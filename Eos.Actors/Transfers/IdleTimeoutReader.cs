@@ -29,17 +29,25 @@ internal sealed class IdleTimeoutReader(PipeReader bytes, TimeSpan timeout, Canc
     }
 
     /// <summary>Passes all data of a source on, as it arrives.</summary>
+    /// <param name="minBytes">The bytes to collect in the source's buffer before they are passed on.</param>
     public static async Task ReadAllAsync(
         PipeReader source,
         TimeSpan timeout,
         Func<ReadOnlySequence<byte>, Task> take,
-        CancellationToken cancel
+        CancellationToken cancel,
+        int minBytes = 0
     )
     {
         using var reader = new IdleTimeoutReader(source, timeout, cancel);
         while (true)
         {
             var read = await reader.ReadAsync();
+            if (read is { IsCompleted: false, IsCanceled: false } && read.Buffer.Length < minBytes)
+            {
+                source.AdvanceTo(read.Buffer.Start, read.Buffer.End);
+                continue;
+            }
+
             try
             {
                 await take(read.Buffer);

@@ -29,7 +29,7 @@ public enum CapabilityOperation
 /// <param name="Open">The open to commit for a write, or the open that wrote the contents for a read.</param>
 /// <param name="Directory">The directory that receives the commit.</param>
 /// <param name="Path">The path, used only in logs and listings.</param>
-/// <param name="Places">The filesystems of the file in chain order, starting with the head.</param>
+/// <param name="Places">The filesystems of the file, starting with the head.</param>
 /// <remarks>Field 6 is reserved; it held the filesystems without their addresses.</remarks>
 [Wire("capability")]
 public sealed partial record Capability(
@@ -130,6 +130,10 @@ public sealed partial record Capability(
     [Field(80, After = 33)]
     internal bool IsHeld { get; init; }
 
+    /// <summary>Whether the head of an upload sends to all other replicas, so that none of them forwards it.</summary>
+    [Field(160)]
+    internal bool FansOut { get; init; }
+
     /// <summary>For a replica of an inline upload, the gateway's attempt; otherwise null.</summary>
     [Field(81, After = 80)]
     internal OpId? Attempt { get; init; }
@@ -220,6 +224,7 @@ public sealed partial record Capability(
         && Receipt == other.Receipt
         && IsSmall == other.IsSmall
         && IsHeld == other.IsHeld
+        && FansOut == other.FansOut
         && Attempt == other.Attempt
         && Lineage == other.Lineage
         && Snapshot == other.Snapshot

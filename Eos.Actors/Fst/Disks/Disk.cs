@@ -148,6 +148,16 @@ public interface IUpload : IDisposable
     /// <summary>Writes at the offset. Except in an update, writes must be sequential.</summary>
     void Write(ReadOnlySpan<byte> bytes, long offset);
 
+    /// <summary>Writes the buffers consecutively, with one system call if possible.</summary>
+    internal void Write(IReadOnlyList<ReadOnlyMemory<byte>> pieces, long offset)
+    {
+        foreach (var piece in pieces)
+        {
+            Write(piece.Span, offset);
+            offset += piece.Length;
+        }
+    }
+
     /// <summary>Flushes the written data to stable storage.</summary>
     void Sync();
 

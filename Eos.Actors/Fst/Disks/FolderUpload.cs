@@ -65,27 +65,24 @@ internal sealed class FolderUpload : IResumableUpload
             throw PreviousFailure();
         try
         {
-            var end = offset + bytes.Length;
-            if (end > _reserved)
-                ReserveAhead(end);
-            if (end > _shared)
+            if (PrepareWrite(offset, bytes.Length))
                 _handle.Write(bytes, offset);
-            if (offset != _written)
-                throw new InvalidOperationException(
-                    $"writes must be sequential: expected offset {_written}, but got {offset}"
-                );
-            _summer.Append(bytes);
-            _written = end;
-            if (end - _writtenBack < WriteBackEvery)
-                return;
-            _handle.StartWriteBack(_writtenBack, end - _writtenBack);
-            _writtenBack = end;
+            RecordWritten(bytes);
         }
         catch (Exception failure) when (DiskFault.Covers(failure))
         {
             throw _failure = DiskFault.From(failure);
         }
     }
+
+    void IUpload.Write(IReadOnlyList<ReadOnlyMemory<byte>> pieces, long offset) =>
+        Guarded(() =>
+        {
+            if (PrepareWrite(offset, pieces.Sum(piece => (long)piece.Length)))
+                _handle.Write(pieces, offset);
+            foreach (var piece in pieces)
+                RecordWritten(piece.Span);
+        });
 
     void IResumableUpload.Share(IStoredBytes next) =>
         Guarded(() =>
@@ -173,6 +170,28 @@ internal sealed class FolderUpload : IResumableUpload
             ForgetProgress();
             _keepOnDispose = true;
         });
+
+    /// <summary>Reserves the space for a write. Returns false if the file has the bytes already.</summary>
+    private bool PrepareWrite(long offset, long length)
+    {
+        if (offset != _written)
+            throw new InvalidOperationException(
+                $"writes must be sequential: expected offset {_written}, but got {offset}"
+            );
+        if (offset + length > _reserved)
+            ReserveAhead(offset + length);
+        return offset + length > _shared;
+    }
+
+    private void RecordWritten(ReadOnlySpan<byte> bytes)
+    {
+        _summer.Append(bytes);
+        _written += bytes.Length;
+        if (_written - _writtenBack < WriteBackEvery)
+            return;
+        _handle.StartWriteBack(_writtenBack, _written - _writtenBack);
+        _writtenBack = _written;
+    }
 
     private bool TryClone(IStoredBytes source)
     {

@@ -52,6 +52,20 @@ internal sealed class PackedUpload(
         _length += bytes.Length;
     }
 
+    void IUpload.Write(IReadOnlyList<ReadOnlyMemory<byte>> pieces, long offset)
+    {
+        if (_file is not null || offset + pieces.Sum(piece => (long)piece.Length) > _max)
+        {
+            AsFile().Write(pieces, offset);
+            return;
+        }
+        foreach (var piece in pieces)
+        {
+            Write(piece.Span, offset);
+            offset += piece.Length;
+        }
+    }
+
     void IResumableUpload.Share(IStoredBytes next) => AsFile().Share(next);
 
     long IResumableUpload.Link(IStoredBytes part) => _file is null && part is PackedItem ? 0 : AsFile().Link(part);

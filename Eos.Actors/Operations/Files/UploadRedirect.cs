@@ -71,6 +71,7 @@ internal sealed class UploadRedirect(OpenWrite request, VirtualIdentity who, Ope
             Receipt = opened.Receipt,
             IsSmall = way.IsSmall,
             IsHeld = way.IsHeld,
+            FansOut = facts.FansOut,
         };
         return new Redirect(
             request.Head.Op,

@@ -223,6 +223,7 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
             Modified = file.Times.Modified,
             IsConversion = true,
             IsSmall = content.Size <= Fst.Capability.SmallBytes,
+            FansOut = Facts.FansOut,
             Converts = file.Open,
             IoClass = IoClass,
             Generation = content.Generation,

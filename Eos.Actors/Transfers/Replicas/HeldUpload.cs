@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Transfers;
 
-/// <summary>A direct upload, whose locations hold their data until they learn the outcome of its commit.</summary>
+/// <summary>An upload that its endpoint commits. The locations hold their data until they learn the outcome.</summary>
 internal sealed class HeldUpload(DataServer server, ChainGrant head)
 {
     private ImmutableArray<FsId> _lost = [];

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.IO.Pipelines;
 using Eos.Fst;
 using Eos.Kernel;
 
@@ -11,7 +10,7 @@ namespace Eos.Transfers;
 /// </summary>
 internal sealed class ReplicaSender(DataServer server, HandleServer handles)
 {
-    /// <summary>Checks whether the upload is direct, or its head is on this node.</summary>
+    /// <summary>Checks whether the caller may commit the upload, or its head is on this node.</summary>
     public bool Serves(Capability upload) => upload.IsHeld || server.Dependencies.Find(upload.Places[0].Fs) is not null;
 
     /// <param name="text">A capability from a gateway, for which <see cref="Serves"/> is true.</param>
@@ -57,40 +56,29 @@ internal sealed class ReplicaSender(DataServer server, HandleServer handles)
         CancellationToken cancel
     )
     {
-        var opening = Array.ConvertAll(targets, target => OpenAsync(target, modified));
-        try
-        {
-            var links = await Task.WhenAll(opening);
-            var size = await CopyAsync(source, links, cancel);
-            var stored = await Task.WhenAll(links.Select(link => link.FinishAsync()));
-            var checksum = stored[0].Checksum ?? Checksum.None;
-            foreach (var (target, replica) in targets.Zip(stored))
-                HeadCommit.Compare(replica, size, checksum, target.Place.Fs);
-            return stored[0] with { Checksum = checksum };
-        }
-        finally
-        {
-            foreach (var opened in opening.Where(task => task.IsCompletedSuccessfully))
-                await (await opened).DisposeAsync();
-        }
-    }
-
-    private async Task<ulong> CopyAsync(Stream source, ChainLink[] links, CancellationToken cancel)
-    {
         var length = 2 * server.Settings.BlockSize;
-        using var rented = MemoryPool<byte>.Shared.Rent(length);
-        var buffer = rented.Memory[..length];
+        using var buffers = MemoryPool<byte>.Shared.Rent(2 * length);
+        await using var links = await ReplicaLinks.OpenAsync(targets.Select(target => OpenAsync(target, modified)));
         var size = 0ul;
-        while (await FillAsync(source, buffer, cancel) is var read and > 0)
+
+        // One half of the buffer is filled while the links send the other.
+        for (var half = 0; ; half = 1 - half)
         {
+            var buffer = buffers.Memory.Slice(half * length, length);
+            var read = await FillAsync(source, buffer, cancel);
+            await links.FlushAsync(cancel);
+            if (read == 0)
+                break;
+            links.Write(buffer[..read]);
             size += (ulong)read;
-            foreach (var link in links)
-            {
-                link.Write(buffer.Span[..read]);
-                await link.FlushAsync(cancel);
-            }
         }
-        return size;
+
+        var replicas = await links.FinishAsync();
+        var first = replicas[0].Stored;
+        var checksum = first.Checksum ?? Checksum.None;
+        foreach (var (fs, replica) in replicas)
+            HeadCommit.Compare(replica, size, checksum, fs);
+        return first with { Checksum = checksum };
     }
 
     /// <summary>Reads until the buffer is full or the source ends. The locations do not time out a client.</summary>
@@ -114,10 +102,10 @@ internal sealed class ReplicaSender(DataServer server, HandleServer handles)
         }
     }
 
-    private Task<ChainLink> OpenAsync(ChainGrant to, Instant modified)
+    private Task<ReplicaLink> OpenAsync(ChainGrant to, Instant modified)
     {
         if (server.Dependencies.Find(to.Place.Fs) is not { } gate)
-            return ChainLink.OpenToAsync(
+            return ReplicaLink.OpenAsync(
                 server.Dependencies.Peers,
                 to,
                 to.Capability.Content.Size,
@@ -125,12 +113,12 @@ internal sealed class ReplicaSender(DataServer server, HandleServer handles)
                 server.Settings
             );
 
-        return ChainLink.OpenLocalAsync(to, server.Settings, async (bytes, onReady, cancel) =>
+        return ReplicaLink.OpenLocalAsync(gate.Id, async (drain, cancel) =>
         {
             var hang = gate.Meter.Hang.Token;
             try
             {
-                return await StoreLocallyAsync(to, modified, bytes, onReady, cancel).WaitAsync(hang);
+                return await StoreLocallyAsync(to, modified, drain, cancel).WaitAsync(hang);
             }
             catch (OperationCanceledException) when (hang.IsCancellationRequested)
             {
@@ -142,8 +130,7 @@ internal sealed class ReplicaSender(DataServer server, HandleServer handles)
     private async Task<PeerReplica> StoreLocallyAsync(
         ChainGrant to,
         Instant modified,
-        PipeReader bytes,
-        Action onReady,
+        ReplicaLink.Drain drain,
         CancellationToken cancel
     )
     {
@@ -159,9 +146,7 @@ internal sealed class ReplicaSender(DataServer server, HandleServer handles)
         var file = (UploadHandle)opened!;
         try
         {
-            onReady();
-            await IdleTimeoutReader.ReadAllAsync(bytes, Timeout.InfiniteTimeSpan, WriteAsync, CancellationToken.None);
-            cancel.ThrowIfCancellationRequested(); // An aborted link ends its data too.
+            await drain(WriteAsync, CancellationToken.None);
             Check(await file.CloseAsync(cancel), to);
             return new(file.Stored!.Size, file.Stored.Checksum) { Lost = [.. file.Lost] };
         }
@@ -170,11 +155,8 @@ internal sealed class ReplicaSender(DataServer server, HandleServer handles)
             await file.AbandonAsync();
         }
 
-        async Task WriteAsync(ReadOnlySequence<byte> pieces)
-        {
-            foreach (var piece in pieces)
-                Check(await file.WriteAsync(file.Length, piece, cancel), to);
-        }
+        async Task WriteAsync(ReadOnlyMemory<byte> piece) =>
+            Check(await file.WriteAsync(file.Length, piece, cancel), to);
     }
 
     /// <summary>Counts the upload as an open file of its client, which only its first location does.</summary>

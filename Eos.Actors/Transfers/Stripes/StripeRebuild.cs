@@ -28,7 +28,7 @@ internal static class StripeRebuild
         var grants = job.Order!.Target.Split('\n').Select(ParseTarget).ToList();
         var sources = job.Grant.Others.Prepend(job.Grant);
         using var set = new StripeSet(peers, gate, sources, content.Layout, peers.Patience, (_, _) => { });
-        var targets = new List<(int Index, ChainLink Link, ChecksumStream Sum)>();
+        var targets = new List<(int Index, ReplicaLink Link, ChecksumStream Sum)>();
         try
         {
             await foreach (var stripes in StripeMaker.ComputeAsync(job, set, grants.Select(IndexOf)))
@@ -36,16 +36,17 @@ internal static class StripeRebuild
                 // The links are opened after the first read, which provides the modification time.
                 foreach (var grant in grants.Skip(targets.Count))
                 {
-                    var link = await ChainLink.OpenToAsync(peers, grant, null, set.Modified, settings);
+                    var link = await ReplicaLink.OpenAsync(peers, grant, null, set.Modified, settings);
                     targets.Add((IndexOf(grant), link, ChecksumStream.Create(StripeMark.Checksum)));
                 }
 
                 foreach (var (index, link, sum) in targets)
                 {
+                    link.Write(stripes[index]);
                     sum.Append(stripes[index].Span);
-                    link.Write(stripes[index].Span);
-                    await link.FlushAsync(job.Cancel);
                 }
+                foreach (var (_, link, _) in targets)
+                    await link.FlushAsync(job.Cancel);
             }
 
             foreach (var (_, link, sum) in targets)

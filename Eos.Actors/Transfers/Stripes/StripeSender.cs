@@ -9,52 +9,41 @@ namespace Eos.Transfers;
 /// <summary>
 /// Encodes and distributes the stripes of an upload at the head. Each stripe group is encoded once it is full; its
 /// first cell goes to the local disk, and the others go directly to their servers. Servers may fail as long as one more
-/// stripe is stored than is needed to read the file. Memory use is one group plus the <see cref="ChainLink"/> buffer of
-/// each server. Not thread-safe.
+/// stripe is stored than is needed to read the file. Memory use is one group and one block. Not thread-safe.
 /// </summary>
-/// <remarks>
-/// The stripes of a small upload are sent at its end, batched with those of other uploads. Links are opened only if
-/// such an upload fills a group after all.
-/// </remarks>
 internal sealed class StripeSender : IAsyncDisposable
 {
-    private readonly IPeers _peers;
+    private const int CellsPerWrite = BlockTable.UsualBlockSize / StripeGeometry.CellSize;
+
     private readonly IFilesystemGate _gate;
     private readonly DiskLane _lane;
-    private readonly Instant _modified;
-    private readonly TransferSettings _settings;
     private readonly ChainGrant _head;
     private readonly ErasureCode _code;
     private readonly byte[] _group;
     private readonly Memory<byte>[] _cells;
+
+    /// <summary>Collects the cells of the local stripe until they fill a block.</summary>
+    private readonly Memory<byte> _ownCells;
     private readonly ChecksumStream[] _sums;
-    private readonly ChainLink?[] _links;
+    private readonly ReplicaLink?[] _links;
     private readonly List<PeerFault> _faults = [];
     private IUpload? _own;
     private int _filled;
+    private int _unwritten;
     private long _length;
-    private bool _hasLinks;
 
-    private StripeSender(
-        IPeers peers,
-        IFilesystemGate gate,
-        ChainGrant head,
-        Instant modified,
-        TransferSettings settings
-    )
+    private StripeSender(IFilesystemGate gate, ChainGrant head)
     {
-        _peers = peers;
-        _modified = modified;
-        _settings = settings;
         _gate = gate;
         _lane = gate.Meter.Scheduler.For(head.Capability);
         _head = head;
         var layout = head.Capability.Content.Layout;
         _code = ErasureCode.Create(layout.Needed, layout.Parities);
-        _group = ArrayPool<byte>.Shared.Rent(_code.Total * StripeGeometry.CellSize);
+        _group = ArrayPool<byte>.Shared.Rent((_code.Total + CellsPerWrite) * StripeGeometry.CellSize);
+        _ownCells = _group.AsMemory(_code.Total * StripeGeometry.CellSize, CellsPerWrite * StripeGeometry.CellSize);
         _cells = new Memory<byte>[_code.Total];
         _sums = [.. _cells.Select(_ => ChecksumStream.Create(StripeMark.Checksum))];
-        _links = new ChainLink?[_code.Total];
+        _links = new ReplicaLink?[_code.Total];
     }
 
     /// <summary>The locations that failed to store their stripes.</summary>
@@ -75,7 +64,7 @@ internal sealed class StripeSender : IAsyncDisposable
         TransferSettings settings
     )
     {
-        var sender = new StripeSender(peers, gate, head, modified, settings);
+        var sender = new StripeSender(gate, head);
         try
         {
             var layout = head.Capability.Content.Layout;
@@ -83,8 +72,12 @@ internal sealed class StripeSender : IAsyncDisposable
             sender._own = await sender._lane.RunAsync(() =>
                 PreservedUpload.Begin(gate.Disk, head, Math.Max(length ?? 0, head.Booking), StripeMark.Checksum)
             );
-            if (!head.Capability.IsSmall)
-                await sender.OpenLinksAsync(length);
+            await Task.WhenAll(
+                head.Others.Select(to =>
+                    sender.AddLinkAsync(to.Position, ReplicaLink.OpenAsync(peers, to, length, modified, settings))
+                )
+            );
+            sender.CheckEnoughStripes();
             return sender;
         }
         catch
@@ -102,16 +95,17 @@ internal sealed class StripeSender : IAsyncDisposable
             part.CopyTo(_group.AsMemory(_filled));
             _filled += part.Length;
             piece = piece[part.Length..];
-            if (_filled < GroupSize)
-                continue;
-            if (!_hasLinks)
-                await OpenLinksAsync(null);
-            await SendGroupAsync(cancel);
+            if (_filled == GroupSize)
+                await SendGroupAsync(cancel);
         }
     }
 
     /// <summary>Flushes the data written so far to the local stripe to stable storage.</summary>
-    public ValueTask SyncAsync() => _lane.RunAsync(_own!.Sync);
+    public async ValueTask SyncAsync()
+    {
+        await WriteOwnCellsAsync();
+        await _lane.RunAsync(_own!.Sync);
+    }
 
     /// <summary>
     /// Ends the upload and waits until enough stripes, including the local one, are on stable storage.
@@ -120,7 +114,8 @@ internal sealed class StripeSender : IAsyncDisposable
     {
         if (_filled > 0)
             await SendGroupAsync(cancel);
-        var answers = _head.Others.Select(place => FinishPlaceAsync(place, cancel));
+        await WriteOwnCellsAsync();
+        var answers = _head.Others.Select(FinishPlaceAsync);
         var all = Task.WhenAll(answers.ToArray()); // The other servers sync in parallel with this one.
         var sum = await _lane.Express.RunAsync(_own!.Sum, CancellationToken.None);
         await _lane.CompleteAsync(
@@ -149,25 +144,18 @@ internal sealed class StripeSender : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _lane.CloseAsync(_own);
-        foreach (var link in _links.OfType<ChainLink>())
+        foreach (var link in _links.OfType<ReplicaLink>())
             await link.DisposeAsync();
         foreach (var sum in _sums)
             sum.Dispose();
         ArrayPool<byte>.Shared.Return(_group);
     }
 
-    private async Task OpenLinksAsync(ulong? length)
-    {
-        _hasLinks = true;
-        await Task.WhenAll(_head.Others.Select(place => OpenLinkAsync(place, length)));
-        CheckEnoughStripes();
-    }
-
-    private async Task OpenLinkAsync(ChainGrant place, ulong? length)
+    private async Task AddLinkAsync(int index, Task<ReplicaLink> opening)
     {
         try
         {
-            _links[place.Position] = await ChainLink.OpenToAsync(_peers, place, length, _modified, _settings);
+            _links[index] = await opening;
         }
         catch (PeerFault fault)
         {
@@ -186,21 +174,32 @@ internal sealed class StripeSender : IAsyncDisposable
 
         foreach (var place in _head.Others)
         {
-            var bytes = _cells[place.Position].Span;
-            _sums[place.Position].Append(bytes);
-            _links[place.Position]?.Write(bytes);
+            _links[place.Position]?.Write(_cells[place.Position]);
+            _sums[place.Position].Append(_cells[place.Position].Span);
         }
-        var lane = _lane.ForPiece(_length, cell);
-        await lane.RunAsync(() => _own!.Write(_cells[_head.Position].Span, _length), CancellationToken.None);
-        _gate.Meter.Wrote(cell);
+        _cells[_head.Position].CopyTo(_ownCells[_unwritten..]);
+        _unwritten += cell;
         _length += cell;
         _filled = 0;
+        if (_unwritten == _ownCells.Length)
+            await WriteOwnCellsAsync();
         for (var index = 0; index < _links.Length; index++)
             if (_links[index] is { } link)
                 await FlushAsync(link, index, cancel);
     }
 
-    private async ValueTask FlushAsync(ChainLink link, int index, CancellationToken cancel)
+    private async ValueTask WriteOwnCellsAsync()
+    {
+        if (_unwritten == 0)
+            return;
+
+        var (cells, at) = (_ownCells[.._unwritten], _length - _unwritten);
+        _unwritten = 0;
+        await _lane.ForPiece(at, cells.Length).RunAsync(() => _own!.Write(cells.Span, at));
+        _gate.Meter.Wrote(cells.Length);
+    }
+
+    private async ValueTask FlushAsync(ReplicaLink link, int index, CancellationToken cancel)
     {
         try
         {
@@ -215,25 +214,22 @@ internal sealed class StripeSender : IAsyncDisposable
         }
     }
 
-    private async Task FinishPlaceAsync(ChainGrant place, CancellationToken cancel)
+    private async Task FinishPlaceAsync(ChainGrant place)
     {
         var index = place.Position;
-        if (_hasLinks && _links[index] is null)
+        if (_links[index] is not { } link)
             return;
         try
         {
             var sum = _sums[index].FinishValue();
-            // Copy the cell, since the batch may be sent after the group buffer returns to the pool.
-            var stored = await (
-                _links[index]?.FinishAsync()
-                ?? _peers.StoreSmallAsync(place, _cells[index].ToArray(), _modified, cancel)
-            );
+            var stored = await link.FinishAsync();
             if (stored.Size != (ulong)_length || (stored.Checksum is { } other && other != sum))
                 RecordFault(
                     new PeerFault(
                         place.Place.Fs,
                         Errno.InputOutput,
-                        $"filesystem {place.Place.Fs} stored {stored.Size} bytes with checksum {stored.Checksum?.Hex}, but {_length} bytes with checksum {sum.Hex} were sent"
+                        $"filesystem {place.Place.Fs} stored {stored.Size} bytes with checksum {stored.Checksum?.Hex}, "
+                            + $"but {_length} bytes with checksum {sum.Hex} were sent"
                     )
                 );
         }

@@ -14,7 +14,7 @@ internal sealed class StripeUpdateWriter : IAsyncDisposable
     private readonly UpdateBasis _basis;
     private readonly int _ownIndex;
     private readonly ReplicaRecord _next;
-    private readonly List<(int Index, ChainLink Link, FsId Fs)> _others = [];
+    private readonly List<(int Index, ReplicaLink Link, FsId Fs)> _others = [];
     private bool _isComplete;
 
     private StripeUpdateWriter(Admission to, TransferSettings settings, ReplicaRecord next)
@@ -43,7 +43,7 @@ internal sealed class StripeUpdateWriter : IAsyncDisposable
             foreach (var place in to.Grant.Others)
             {
                 // Query the index only after opening the link, because opening it makes the location repair its stripe.
-                var link = await ChainLink.OpenToAsync(peers, place, null, next.Modified, settings);
+                var link = await ReplicaLink.OpenAsync(peers, place, null, next.Modified, settings);
                 try
                 {
                     var isFill = place.Place.Fs == place.Capability.Fill?.Target;
@@ -81,7 +81,7 @@ internal sealed class StripeUpdateWriter : IAsyncDisposable
         foreach (var (index, link, _) in _others)
         {
             link.Write(UpdateFrames.Header(at, cells[index].Length));
-            link.Write(cells[index].Span);
+            link.Write(cells[index]);
         }
         foreach (var (_, link, _) in _others)
             await link.FlushAsync(cancel);

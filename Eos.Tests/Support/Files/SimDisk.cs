@@ -67,6 +67,9 @@ internal sealed class SimDisk(SimRandom chances, IClock clock)
     /// <summary>The number of files and folders that were synced.</summary>
     public int Syncs { get; set; }
 
+    /// <summary>The number of system calls that wrote to a file.</summary>
+    public int Writes { get; set; }
+
     public long BytesWritten { get; set; }
 
     public long BytesRead { get; set; }

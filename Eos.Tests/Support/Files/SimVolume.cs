@@ -218,7 +218,8 @@ internal sealed class SimVolume(SimDisk own, Action? dies) : IVolume
 
         public void Write(IReadOnlyList<ReadOnlyMemory<byte>> pieces, long at)
         {
-            var bytes = pieces is [var only] ? only : (byte[])[.. pieces[0].Span, .. pieces[1].Span];
+            var bytes = pieces is [var only] ? only : Concatenate(pieces);
+            disk.Writes++;
             Begin(() => // A write is torn only at a page boundary.
             {
                 var end = (at + disk.Chances.Below(Math.Max(1, bytes.Length))) / SimInode.PageSize * SimInode.PageSize;
@@ -295,6 +296,14 @@ internal sealed class SimVolume(SimDisk own, Action? dies) : IVolume
         {
             ObjectDisposedException.ThrowIf(_isClosed, this);
             volume.MayFail(partly);
+        }
+
+        private static byte[] Concatenate(IReadOnlyList<ReadOnlyMemory<byte>> pieces)
+        {
+            using var all = new MemoryStream();
+            foreach (var piece in pieces)
+                all.Write(piece.Span);
+            return all.ToArray();
         }
 
         private void Put(ReadOnlyMemory<byte> bytes, long at)

@@ -98,11 +98,12 @@ public sealed class DataPort : IAsyncDisposable
             new CapabilityGrant(99, 99, SystemClock.Instance.Now + CapabilityGrant.UsualLife)
         );
 
-    /// <summary>Returns a capability to write a new file to a chain of ports, with this port as the head.</summary>
+    /// <summary>Returns a capability to write a new file to several ports, with this port as the head.</summary>
     public Capability ToWrite(ulong file, params DataPort[] behind) =>
         ToWrite(file) with
         {
             Places = [PlaceOf(this), .. behind.Select(PlaceOf)],
+            FansOut = true,
         };
 
     private static ReplicaPlace PlaceOf(DataPort port) =>
