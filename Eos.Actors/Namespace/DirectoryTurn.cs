@@ -25,9 +25,11 @@ internal static class DirectoryTurn
         decision = TreeSnapshotGuard.Check(before, message, decision, context.View, facts);
 
         // Apply the events. Only the resulting state shows which files must not be deleted yet.
-        decision = TotalsRules.WithDueMark(before, decision, facts.Now);
         var stored = new List<object>(decision.Events.Length);
         var after = ApplyNewEvents(before, decision, stored, context);
+        decision = InlineCommitRules.WithStoredFile(decision, after);
+        decision = TotalsRules.WithDueMark(before, decision, after, facts.Now);
+        after = ApplyNewEvents(after, decision, stored, context);
         decision = PreservationRules.Add(before, decision, after, context.View);
         after = ApplyNewEvents(after, decision, stored, context);
         decision = OpenStateRules.SpareOpenFiles(decision, after, facts.Now);

@@ -25,13 +25,10 @@ public static class TotalsRules
     /// Adds to the decision the event that marks a report as due, if needed. The mark's index row allows a passivated
     /// directory to be found and woken.
     /// </summary>
-    public static Decision WithDueMark(DirectoryState s, Decision decision, Instant now)
+    public static Decision WithDueMark(DirectoryState s, Decision decision, DirectoryState after, Instant now)
     {
         var isMarked = s.Totals.IsDue && !decision.Events.Any(e => e is Buried);
-        if (decision.Events.IsEmpty || isMarked)
-            return decision;
-        var after = decision.Events.Aggregate(s, (state, e) => state.Apply(e));
-        if (after.Self is null)
+        if (decision.Events.IsEmpty || isMarked || after.Self is null)
             return decision;
 
         var stamp = new Stamp(default, 0, now);

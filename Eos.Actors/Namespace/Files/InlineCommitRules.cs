@@ -46,13 +46,22 @@ internal static class InlineCommitRules
         if (decision.Reply is not FstProtocol.Committed)
             return Decision.Answer(new Unknown(c.Directory, c.Call.Op));
 
-        var entry = decision.Events.Aggregate(state, (before, e) => before.Apply(e)).Entries.Find(c.Name);
         return decision with
         {
             Events = [.. opening.Events, .. decision.Events],
-            Reply = opened with { Stored = (entry as FileEntry)?.File },
+            Reply = opened,
             Effects = [.. opening.Effects, .. decision.Effects],
         };
+    }
+
+    /// <summary>Adds the committed file to the reply, which saves the gateway a lookup.</summary>
+    public static Decision WithStoredFile(Decision decision, DirectoryState after)
+    {
+        if (decision is not { Events.IsEmpty: false, Reply: FileOpened { Open.Plan.IsInline: true } opened })
+            return decision;
+
+        var reply = opened with { Stored = (after.Entries.Find(opened.Open.Name) as FileEntry)?.File };
+        return decision with { Reply = reply };
     }
 
     /// <summary>Checks whether a mount may have given up on a late upload, and written the file another way.</summary>

@@ -56,15 +56,18 @@ public sealed class TurnStepTests
     }
 
     [Fact, Trait(Step, "InlineCommitRules.Decide")]
+    [Trait(Step, "InlineCommitRules.WithStoredFile")]
     public void An_inline_upload_is_opened_and_committed_by_one_message()
     {
         var lookup = new DirectoryProtocol.Lookup(_id, Call().Op, "f", null);
         var epoch = Assert.IsType<DirectoryProtocol.Found>(_eos.Tell(lookup)).Epoch;
-        var open = new DirectoryProtocol.OpenFile(_id, Call(), "f", true, DirectoryModel.Plan(99) with { Size = 3 });
+        var plan = DirectoryModel.Plan(99) with { Size = 3, IsInline = true };
+        var open = new DirectoryProtocol.OpenFile(_id, Call(), "f", true, plan);
 
-        _eos.Tell(open with { Inline = new(epoch, new(ChecksumType.Adler32, "0"), _eos.Now, null) });
+        var reply = _eos.Tell(open with { Inline = new(epoch, new(ChecksumType.Adler32, "0"), _eos.Now, null) });
 
         Assert.Equal(3ul, FileOf("f").Content.Size);
+        Assert.Equal(FileOf("f").Open, Assert.IsType<DirectoryProtocol.FileOpened>(reply).Stored!.Open);
     }
 
     [Fact, Trait(Step, "PublishingCommitRules.Decide")]
