@@ -35,6 +35,9 @@ public sealed record Candidate(
     /// <summary>The number of running and queued calls at the disk's last report.</summary>
     internal uint PendingCalls { get; init; }
 
+    /// <summary>Whether the filesystem is on the node that chooses.</summary>
+    internal bool IsHere { get; init; }
+
     /// <summary>The placement strategy of the filesystem's space.</summary>
     internal Strategy Strategy { get; init; }
 }
@@ -68,6 +71,9 @@ public sealed record PlacementRequest(string Space, int Replicas, ulong Size, ul
     /// <summary>The client's geotag, if known. The first scattered replica is placed nearest to it.</summary>
     internal string ClientGeotag { get; init; } = "";
 
+    /// <summary>Whether the data is on the node that chooses, so that a replica there saves a transfer.</summary>
+    internal bool IsDataHere { get; init; }
+
     /// <summary>The number of completed rotations through all groups.</summary>
     internal ulong Round { get; init; }
 
@@ -92,6 +98,9 @@ public static class Placement
 
     /// <summary>The least part of its weight that a disk keeps, so that almost full disks get little.</summary>
     private const double MinWeightKept = 0.01;
+
+    /// <summary>The part of the drawn disk's free space that a local disk needs to take its place.</summary>
+    private const double MinSpaceOfSubstitute = 0.99;
 
     /// <summary>The pending calls that halve a disk's weight, and the max that count, as reports lag.</summary>
     private const double CallsAtHalfWeight = 4,
@@ -201,16 +210,21 @@ public static class Placement
             if (fresh.Exists(c => !c.IsSuspect))
                 fresh.RemoveAll(c => c.IsSuspect);
             var best = fresh.Max(c => Score(c, taken, request, n));
-            var next = Strategies.Choose(
-                [.. fresh.Where(c => Score(c, taken, request, n) == best)],
-                request.Turn,
-                request.Round,
-                n
-            );
+            fresh.RemoveAll(c => Score(c, taken, request, n) < best);
+            var next = Strategies.Choose(fresh, request.Turn, request.Round, n);
+            if (request.IsDataHere && n == 0 && fresh.FindAll(c => IsLocalSubstitute(c, next)) is [_, ..] local)
+                next = Strategies.Choose(local, request.Turn, request.Round, n);
             taken.Add(next);
             yield return next.Fs;
         }
     }
+
+    /// <summary>Checks whether a local disk can take a replica instead of the drawn one, and keep the balance.</summary>
+    private static bool IsLocalSubstitute(Candidate c, Candidate drawn) =>
+        c is { IsHere: true, Strategy: Strategy.Weighted }
+        && !drawn.IsHere
+        && c.Usable >= MinSpaceOfSubstitute * drawn.Usable
+        && c.PendingCalls <= drawn.PendingCalls;
 
     /// <summary>
     /// Scores a candidate for the n-th replica, by proximity to the policy's geotag or distance from the chosen ones.

@@ -24,7 +24,8 @@ internal readonly record struct PlacementEntry(
     bool AllowsNewFiles,
     bool IsBooted,
     Suspicion Suspicion,
-    uint PendingCalls
+    uint PendingCalls,
+    bool IsHere
 )
 {
     public static PlacementEntry Of(ViewState.Heard fs)
@@ -42,7 +43,8 @@ internal readonly record struct PlacementEntry(
             AllowsNewFiles: fs.IsOn && ViewRules.AcceptsWrites(fs),
             IsBooted: fs.Report.Health.Boot == FstProtocol.BootStatus.Booted,
             fs.Report.Health.Suspicion,
-            PendingCalls: fs.Report.Load.Running + fs.Report.Load.Queued
+            PendingCalls: fs.Report.Load.Running + fs.Report.Load.Queued,
+            fs.IsHere
         );
     }
 
@@ -76,6 +78,7 @@ internal sealed class CandidateRules(ViewConfiguration configuration, Instant no
                 configuration.Drained.Contains(seat.Node) || seat.Suspicion is not (Suspicion.None or Suspicion.Slow),
             IsSuspect = seat.Suspicion != Suspicion.None,
             PendingCalls = seat.PendingCalls,
+            IsHere = seat.IsHere,
             Strategy = _last.Strategy,
         };
     }

@@ -55,6 +55,7 @@ internal sealed class UploadLocations(
             Group = choice.Group,
             Policy = choice.Placement,
             ClientGeotag = who.Geotag,
+            IsDataHere = request.Source.Sender != UploadSender.Client && facts.ForwardedFrom is null,
         };
         if (ChooseBeside(choice, wanted, lost) is { IsEmpty: false } near)
             return (near, null);

@@ -69,6 +69,59 @@ public sealed class UploadPlacementTests
         Assert.False((whole with { Locations = whole.Locations[..2] }).IsIncomplete);
     }
 
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("fuller", false)]
+    [InlineData("busier", false)]
+    [InlineData("suspect", false)]
+    [InlineData("farther", false)]
+    [InlineData("round robin", false)]
+    public void The_node_that_has_the_data_gets_a_replica_only_if_its_disks_are_as_good(string how, bool isPreferred)
+    {
+        var nodes = Array.ConvertAll(Nodes(0), Describe);
+        for (var turn = 0UL; turn < 50; turn++)
+        {
+            var request = Request(2, 0) with { Turn = turn, ClientGeotag = "site" };
+            var chosen = UploadPlacement.Choose(request with { IsDataHere = true }, nodes, []).Chosen;
+            if (isPreferred)
+                Assert.Single(chosen, fs => fs.Value <= 2);
+            else
+                Assert.Equal<FsId>(UploadPlacement.Choose(request, nodes, []).Chosen, chosen);
+        }
+
+        Candidate Describe(Candidate fs)
+        {
+            var isHere = fs.Node == "n0";
+            return fs with
+            {
+                IsHere = isHere,
+                Free = isHere && how == "fuller" ? 97u : 99,
+                PendingCalls = isHere && how == "busier" ? 1u : 0,
+                IsSuspect = isHere && how == "suspect",
+                Geotag = isHere && how == "farther" ? "elsewhere" : "site",
+                Strategy = how == "round robin" ? Strategy.RoundRobin : Strategy.Weighted,
+            };
+        }
+    }
+
+    [Fact]
+    public void A_node_that_receives_all_uploads_gets_little_more_than_its_share()
+    {
+        const ulong capacity = 100_000;
+        var nodes = Array.ConvertAll(Nodes(0), fs => fs with { IsHere = fs.Node == "n0", Free = capacity });
+        for (var turn = 0UL; turn < 30_000; turn++)
+        {
+            foreach (
+                var fs in UploadPlacement
+                    .Choose(Request(2, 0) with { Turn = turn, IsDataHere = true }, nodes, [])
+                    .Chosen
+            )
+                nodes[fs.Value - 1] = nodes[fs.Value - 1] with { Free = nodes[fs.Value - 1].Free - 1 };
+        }
+
+        Assert.InRange(nodes.Max(fs => fs.Free) - nodes.Min(fs => fs.Free), 0ul, capacity / 50);
+    }
+
     private static PlacementRequest Request(int places, int parities) =>
         new("default", places, 1, 0) { Parities = parities };
 
