@@ -219,7 +219,7 @@ public static class Placement
         }
     }
 
-    /// <summary>Checks whether a local disk can take a replica instead of the drawn one, and keep the balance.</summary>
+    /// <summary>Checks whether a local disk can replace the drawn one without harm to the balance.</summary>
     private static bool IsLocalSubstitute(Candidate c, Candidate drawn) =>
         c is { IsHere: true, Strategy: Strategy.Weighted }
         && !drawn.IsHere

@@ -54,15 +54,61 @@ public sealed class UploadStructureTests
         );
     }
 
-    /// <remarks>The second layer is the S3 endpoint, which starts again once if its cached bucket is stale.</remarks>
     [Fact]
-    public void The_client_repeats_the_data_of_a_PUT_in_one_loop()
+    public void There_are_two_ways() => Assert.Equal([UploadWay.Inline, UploadWay.Direct], Enum.GetValues<UploadWay>());
+
+    [Fact]
+    public void Heads_and_endpoints_send_through_the_same_links()
+    {
+        Assert.Equal(
+            ["FileWriter.BeginAsync", "ReplicaSender.StoreAsync"],
+            CallersOf(typeof(ReplicaLinks), nameof(ReplicaLinks.OpenAsync)).Order()
+        );
+        Assert.Equal(
+            ["RenewingPeers.StoreSmallAsync", "ReplicaLink.FinishAsync"],
+            CallersOf(typeof(IPeers), nameof(IPeers.StoreSmallAsync)).Select(WithoutInterface).Order()
+        );
+
+        static string WithoutInterface(string caller) => caller.Replace($"{typeof(IPeers).FullName}.", "");
+    }
+
+    [Fact]
+    public void Only_the_code_for_format_7_follows_a_chain() =>
+        Assert.Equal(
+            ["UploadChain.TargetsOf"],
+            CallersOf(typeof(Fst.ChainGrant), "get_Next").Except(["ChainGrant.PrintMembers"])
+        );
+
+    [Theory]
+    [InlineData(typeof(OpenWriteOperation))]
+    [InlineData(typeof(Upload))]
+    public void No_step_of_an_upload_calls_itself(Type type)
+    {
+        var callees = Graph
+            .Calls.Where(call => call.Caller.Type == type && call.Callee.Type == type)
+            .ToLookup(call => call.Caller.Name, call => call.Callee.Name);
+        Assert.NotEmpty(callees);
+        Assert.All(callees, start =>
+        {
+            var reached = new HashSet<string>();
+            for (var next = new Stack<string>(start); next.TryPop(out var method); )
+                if (reached.Add(method))
+                    callees[method].ToList().ForEach(next.Push);
+            Assert.DoesNotContain(start.Key, reached);
+        });
+    }
+
+    /// <remarks>The S3 endpoint starts again once if its cached bucket is stale, to authorize the request.</remarks>
+    [Fact]
+    public void The_client_repeats_an_upload_in_one_loop()
     {
         Assert.Equal(["Upload.RunAsync"], CallersOf(typeof(ReplayStream), nameof(ReplayStream.Rewind)));
-        Assert.Equal(["EosClient.PutAsync", "PendingObject.SendAsync"], CallersOf(typeof(Upload), "RunAsync").Order());
+        Assert.Equal(["Upload.RunAsync"], CallersOf(typeof(UploadTarget), nameof(UploadTarget.TryRecover)));
         Assert.DoesNotContain("UploadOpen.OpenAsync", CallersOf(typeof(EosClient), nameof(EosClient.OpenOrStoreAsync)));
 
-        var senders = CallersOf(typeof(PendingObject), "SendAsync").Append("PendingObject.SendAsync");
+        var senders = CallersOf(typeof(Upload), "RunAsync")
+            .Concat(CallersOf(typeof(PendingObject), "SendAsync"))
+            .Concat(CallersOf(typeof(FileJoin), nameof(FileJoin.StoreAsync)));
         Assert.Empty(senders.Intersect(CallersOf(typeof(Conflicts), nameof(Conflicts.RetryAsync))));
     }
 }

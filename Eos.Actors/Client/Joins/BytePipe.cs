@@ -8,7 +8,7 @@ internal static class BytePipe
     /// <summary>Stores a producer's output as a file, or nothing if it fails, even after its last byte.</summary>
     public static Task<Stored> StoreAsync(
         EosClient client,
-        string path,
+        UploadTarget target,
         PutOptions options,
         Func<PipeWriter, CancellationToken, Task> give,
         CancellationToken cancel
@@ -19,7 +19,7 @@ internal static class BytePipe
         var unsized = options with { Size = null, Query = room };
         return PassAsync(
             give,
-            bytes => client.PutAsync(path, bytes.AsStream(leaveOpen: true), unsized, cancel: cancel),
+            bytes => client.NewUpload().RunAsync(target, bytes.AsStream(leaveOpen: true), unsized, null, cancel),
             cancel
         );
     }

@@ -16,7 +16,7 @@ internal static class FileJoin
     /// </summary>
     public static async Task<Stored> StoreAsync(
         EosClient client,
-        string path,
+        UploadTarget target,
         List<FileSnapshot> parts,
         PutOptions options,
         CancellationToken cancel
@@ -32,10 +32,8 @@ internal static class FileJoin
             try
             {
                 var join = options with { Opening = Opening.Join, Beside = [.. shared] };
-                return await client.PutAsync(path, await OpenAllAsync(parts, cancel), join, cancel: cancel) with
-                {
-                    Size = size,
-                };
+                var list = await OpenAllAsync(parts, cancel);
+                return await client.NewUpload().RunAsync(target, list, join, null, cancel) with { Size = size };
             }
             catch (EosException elsewhere)
                 when (elsewhere.Why is not (Errno.NoEntry or Errno.NotPermitted or Errno.QuotaExceeded))
@@ -46,7 +44,7 @@ internal static class FileJoin
 
         return await BytePipe.StoreAsync(
             client,
-            path,
+            target,
             options with
             {
                 Replay = 0,

@@ -37,7 +37,7 @@ internal record PartsFolder(EosClient Client, KeyAddress At, string Folder)
         List<FileSnapshot> parts,
         PutOptions options,
         CancellationToken cancel
-    ) => FileJoin.StoreAsync(Client, path, parts, options with { Parts = Folder }, cancel);
+    ) => FileJoin.StoreAsync(Client, new(path), parts, options with { Parts = Folder }, cancel);
 
     /// <summary>Removes the upload. Errors are ignored, because any leftovers expire.</summary>
     public async Task DropAsync() =>

@@ -29,13 +29,9 @@ internal sealed class PendingObject(KeyUpload key, ImmutableSortedDictionary<str
     {
         await key.CheckAsync(cancel);
         _needsCleanup = true;
-        return await Conflicts.RetryAsync(AttemptAsync, _target.TryRecover);
 
-        async Task<Stored> AttemptAsync()
-        {
-            var (path, wanted) = await _target.ResolveAsync(options, cancel);
-            return await FileJoin.StoreAsync(key.Client, path, sources, wanted with { Publishes = false }, cancel);
-        }
+        // Without a server, the head commits.
+        return await FileJoin.StoreAsync(key.Client, _target, sources, options with { Server = null }, cancel);
     }
 
     /// <summary>Gives a staged object its key and attributes, and commits a direct upload in the same step.</summary>

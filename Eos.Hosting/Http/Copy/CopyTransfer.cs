@@ -42,7 +42,7 @@ internal sealed class CopyTransfer(
         };
         await BytePipe.StoreAsync(
             call.Client,
-            call.Path,
+            new(call.Path),
             options,
             (to, ended) => ReceiveAsync(source.Content, [.. copyRequest.Checksums.Union(told)], to, ended),
             cancel

@@ -271,7 +271,7 @@ internal static class DavTrees
         if (source.Kind == EntryKind.File)
             await BytePipe.StoreAsync(
                 call.Client,
-                to,
+                new(to),
                 new PutOptions(source.Size, DavHeaders.Overwrites(call.Request))
                 {
                     Query = NoOptions.Add(CopyOptions.Source, from),

@@ -23,7 +23,13 @@ public sealed class FileJoinTests(ServiceInstance instance) : ServiceTest(instan
                 await using var link = new RecordingLink(client, uploads);
                 await using var recorded = new EosClient(link, client.Claim);
 
-                var copy = await FileJoin.StoreAsync(recorded, to.PathOf("copy"), [source], new PutOptions(), default);
+                var copy = await FileJoin.StoreAsync(
+                    recorded,
+                    new(to.PathOf("copy")),
+                    [source],
+                    new PutOptions(),
+                    default
+                );
 
                 var isLocal = from == spaces[0] && to == from;
                 Assert.Equal([(isLocal, !isLocal)], uploads.Select(upload => (upload.IsJoin, upload.IsPull)));
