@@ -55,7 +55,7 @@ internal sealed class BlockSummer(ChecksumType type, PageSums? pages = null) : I
         for (var block = 0; block < count; block++)
         {
             if (otherPages.TryReadAny(block, _row))
-                pages?.Write(_table.Count, _row);
+                pages?.Append(_table.Count, _row);
             _table.Add(blocks.Crcs[block], _table.NeedsSums ? blocks.Sums[block] : 0, size);
         }
         return count * size;
@@ -91,7 +91,7 @@ internal sealed class BlockSummer(ChecksumType type, PageSums? pages = null) : I
     private void EndBlock()
     {
         if (_inBlock == BlockTable.UsualBlockSize)
-            pages?.Write(_table.Count, _row);
+            pages?.Append(_table.Count, _row);
         _table.Add(~_crc, _table.NeedsSums ? TakeSum() : 0, _inBlock);
         _crcOfCrcs = RunningChecksum;
         _crc = Castagnoli.Start;

@@ -19,14 +19,14 @@ internal sealed class PageSums(IVolume volume, string path) : IDisposable
     /// <summary>The block at which the file is created, so that small files need no extra inode.</summary>
     private const int FirstBlock = 4;
 
-    /// <summary>The number of rows per disk read. The ranges of a vector read are mostly in order.</summary>
-    private const int RowsReadTogether = 32;
+    /// <summary>The number of rows per read or write. The ranges of a vector read are mostly in order.</summary>
+    private const int RowsTogether = 32;
 
+    /// <summary>The rows of the blocks just before <see cref="_nextBlock"/>.</summary>
+    private readonly List<uint> _unwritten = [];
     private IVolumeFile? _handle;
     private uint[]? _rows;
-
-    /// <summary>The rows that wait for <see cref="FirstBlock"/>. A join moves them to where readers use them.</summary>
-    private List<uint>? _leadingRows;
+    private long _nextBlock;
     private long _group = -1;
     private bool _isUnusable;
 
@@ -37,25 +37,36 @@ internal sealed class PageSums(IVolume volume, string path) : IDisposable
         var crc = Castagnoli.Start;
         for (var page = 0; page < row.Length; page++)
             row[page] = crc = Castagnoli.Update(crc, bytes.Slice(page * PageSize, PageSize));
-        Write(block, row);
+        Append(block, row);
+        Flush();
     }
 
-    public void Write(long block, ReadOnlySpan<uint> row)
+    /// <summary>Collects the row of a block. Consecutive rows are written together.</summary>
+    public void Append(long block, ReadOnlySpan<uint> row)
     {
-        if (block < FirstBlock && block * PagesOfBlock == (_leadingRows ??= []).Count)
-            _leadingRows.AddRange(row);
-        if (block < FirstBlock || _isUnusable)
-            return;
+        if (block != _nextBlock || _unwritten.Count == RowsTogether * PagesOfBlock)
+            Flush();
+        _unwritten.AddRange(row);
+        _nextBlock = block + 1;
+    }
+
+    public void Flush()
+    {
         try
         {
+            if (_unwritten.Count == 0 || _nextBlock <= FirstBlock || _isUnusable)
+                return;
+            var rows = MemoryMarshal.AsBytes(CollectionsMarshal.AsSpan(_unwritten));
             _handle ??= volume.Open(path, FileMode.OpenOrCreate, FileAccess.Write);
-            if (block == FirstBlock && _leadingRows is not null)
-                _handle.Write(MemoryMarshal.AsBytes(CollectionsMarshal.AsSpan(_leadingRows)), 0);
-            _handle.Write(MemoryMarshal.AsBytes(row), block * RowBytes);
+            _handle.Write(rows, (_nextBlock * RowBytes) - rows.Length);
         }
         catch (Exception failure) when (DiskFault.Covers(failure))
         {
             _isUnusable = true;
+        }
+        finally
+        {
+            _unwritten.Clear();
         }
     }
 
@@ -69,7 +80,7 @@ internal sealed class PageSums(IVolume volume, string path) : IDisposable
             return false;
         try
         {
-            var (group, inGroup) = Math.DivRem(block, RowsReadTogether);
+            var (group, inGroup) = Math.DivRem(block, RowsTogether);
             ReadRows(group).AsSpan((int)inGroup * PagesOfBlock, PagesOfBlock).CopyTo(row);
             return true;
         }
@@ -89,7 +100,7 @@ internal sealed class PageSums(IVolume volume, string path) : IDisposable
 
     private uint[] ReadRows(long group)
     {
-        _rows ??= new uint[RowsReadTogether * PagesOfBlock];
+        _rows ??= new uint[RowsTogether * PagesOfBlock];
         if (group == _group)
             return _rows;
         _handle ??= volume.Open(path, FileMode.Open, FileAccess.Read);

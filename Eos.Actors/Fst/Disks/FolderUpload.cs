@@ -165,6 +165,7 @@ internal sealed class FolderUpload : IResumableUpload
             // Release the space reserved beyond the end. The length does not change.
             if (_reserved > _written)
                 _handle.SetLength(_written);
+            _pages.Flush();
             _handle.Sync();
             _disk.Writer.WriteRecord(record);
             ForgetProgress();
