@@ -79,10 +79,11 @@ public sealed class UploadStructureTests
             CallersOf(typeof(Fst.ChainGrant), "get_Next").Except(["ChainGrant.PrintMembers"])
         );
 
+    /// <remarks>The graph shows only the cycles that pass through another method.</remarks>
     [Theory]
     [InlineData(typeof(OpenWriteOperation))]
     [InlineData(typeof(Upload))]
-    public void No_step_of_an_upload_calls_itself(Type type)
+    public void The_steps_of_an_upload_form_no_cycle(Type type)
     {
         var callees = Graph
             .Calls.Where(call => call.Caller.Type == type && call.Callee.Type == type)

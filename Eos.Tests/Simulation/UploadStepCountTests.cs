@@ -44,6 +44,34 @@ public class UploadStepCountTests
             Assert.InRange(count.Bytes, 2 * size, 2.02 * size);
         });
 
+    /// <remarks>Each location also writes its record and its page checksums, with one call each.</remarks>
+    [Theory]
+    [InlineData("replica", 2, false)]
+    [InlineData("replica", 2, true)]
+    [InlineData("replica", 3, true)]
+    [InlineData("raid5", 3, true)]
+    public void A_bulk_upload_writes_a_block_or_more_with_each_call(string layout, int locations, bool isRedirected) =>
+        Run(async world =>
+        {
+            const int size = 6 << 20;
+            world.Set(InlineWorld.Folder, "sys.forced.layout", layout);
+            world.Set(InlineWorld.Folder, "sys.forced.nstripes", $"{locations}");
+            await world.PauseAsync(TimeSpan.FromSeconds(2));
+            var before = world.Servers.Nodes.Sum(node => node.Disk.Writes);
+
+            Assert.True(
+                await (
+                    isRedirected
+                        ? new WriteOnceClient(world).PutAsync(new byte[size])
+                        : new SimObjectPut(world, "f", new('x', size)) { HasLocalReplica = true }.StoreDirectlyAsync()
+                )
+            );
+
+            var blocks = (layout == "replica" ? size : size / 2) / BlockTable.UsualBlockSize;
+            var writes = world.Servers.Nodes.Sum(node => node.Disk.Writes) - before;
+            Assert.InRange(writes, locations, locations * (blocks + 2));
+        });
+
     [Theory]
     [InlineData(SmallBytes, 1)]
     [InlineData(SmallBytes + 1, 2)]

@@ -4,7 +4,7 @@ using Eos.Tests.Support.Files;
 
 namespace Eos.Tests.Simulation;
 
-/// <summary>Interrupts each disk call with which a replica takes over the files of parts or of a draft.</summary>
+/// <summary>Interrupts each disk call with which a replica is written, or takes over parts or a draft.</summary>
 public class WriteOnceSimulation
 {
     private const int Block = BlockTable.UsualBlockSize;
@@ -16,9 +16,39 @@ public class WriteOnceSimulation
         FullDisk,
     }
 
+    public static TheoryData<Fault, string> Uploads { get; } = WithEachFault("large", "small", "coded", "chain");
+
     public static TheoryData<Fault, int> Joins { get; } = WithEachFault(0, 1);
 
     public static TheoryData<Fault, string> Outputs { get; } = WithEachFault("new", "replaced", "synced", "coded");
+
+    [Theory]
+    [MemberData(nameof(Uploads))]
+    public void An_interrupted_upload_through_a_head_is_stored_whole_or_not_at_all(Fault fault, string kind)
+    {
+        foreach (var position in Enumerable.Range(0, 3))
+            AtEachStep(fault, nodes: 3, (world, arm) => UploadAsync(world, () => arm(world.Servers.Nodes[position])));
+
+        async Task<WriteOnceClient> UploadAsync(InlineWorld world, Action arm)
+        {
+            world.Set(InlineWorld.Folder, "sys.forced.layout", kind == "coded" ? "raid5" : "replica");
+            world.Set(InlineWorld.Folder, "sys.forced.nstripes", "3");
+            world.Eos.Format -= kind == "chain" ? 1 : 0;
+            var client = new WriteOnceClient(world);
+            var bytes = HttpFiles.Bytes(1, kind == "small" ? 5000 : Block + 5000);
+            arm();
+
+            var isStored = await client.PutAsync(bytes);
+            await RecoverAsync(world, fault);
+            await world.PauseAsync(SimFilesystem.Settings.SettleTimeout);
+
+            if (!isStored && world.Servers.Find(WriteOnceClient.Path) is null)
+                Assert.True(await client.PutAsync(bytes));
+            await client.CheckAsync(bytes);
+            Assert.Equal(3, world.Servers.Find(WriteOnceClient.Path)!.Content.Locations.Length);
+            return client;
+        }
+    }
 
     [Theory]
     [MemberData(nameof(Joins))]

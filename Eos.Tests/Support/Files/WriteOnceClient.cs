@@ -31,6 +31,10 @@ internal sealed class WriteOnceClient(InlineWorld world)
         return [.. parts.SelectMany(part => part)];
     }
 
+    /// <summary>Sends a file to its head in pieces of 16 KiB, as TLS delivers them.</summary>
+    public Task<bool> PutAsync(byte[] bytes, string path = Path) =>
+        StoreAsync(h => new OpenWrite(h, path, (ulong)bytes.Length, true, null), bytes, pieceBytes: 16 << 10);
+
     public Task<bool> JoinAsync(int size, string path = Path)
     {
         var parts = Enumerable.Range(0, _parts).Select(index => Open(h => new OpenRead(h, PartPath(index))).Text);
@@ -136,14 +140,18 @@ internal sealed class WriteOnceClient(InlineWorld world)
         return (handle!, node);
     }
 
-    private async Task<bool> StoreAsync(Func<Head, IRequest> request, byte[] body)
+    private async Task<bool> StoreAsync(Func<Head, IRequest> request, byte[] body, int pieceBytes = 1 << 30)
     {
         using var peers = new SimPeers(world.Servers, () => false);
         var to = Open(request);
         Task storing = peers.StoreAsync(
             to,
             to.Capability.Content.Size,
-            (stream, end) => stream.WriteAsync(body, end).AsTask(),
+            async (stream, end) =>
+            {
+                for (var at = 0; at < body.Length; at += pieceBytes)
+                    await stream.WriteAsync(body.AsMemory(at, Math.Min(pieceBytes, body.Length - at)), end);
+            },
             world.Eos.Now,
             default
         );

@@ -6,7 +6,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Http;
 
-/// <summary>Tests uploads through a chain of three data ports, each with its own disk.</summary>
+/// <summary>Tests uploads through a head to three data ports, each with its own disk.</summary>
 public sealed class ChainTests : IAsyncLifetime
 {
     private DataPorts _all = null!;
@@ -48,13 +48,14 @@ public sealed class ChainTests : IAsyncLifetime
         answer.Headers.TryGetValues(name, out var values) ? values.Single() : null;
 
     [Theory]
-    [InlineData(0, 2)]
-    [InlineData(1, 2)]
-    [InlineData(5_000_000, 3)] // with a file of page checksums
-    public async Task All_replicas_store_the_data_and_the_head_commits_once(int size, int filesOfReplica)
+    [InlineData(0, 2, true)]
+    [InlineData(1, 2, true)]
+    [InlineData(5_000_000, 3, true)] // with a file of page checksums
+    [InlineData(5_000_000, 3, false)] // along a chain, as in format 7
+    public async Task All_replicas_store_the_data_and_the_head_commits_once(int size, int filesOfReplica, bool fansOut)
     {
         var bytes = HttpFiles.Bytes(size, size);
-        var capability = Chain(7);
+        var capability = Chain(7) with { FansOut = fansOut };
         Assert.Equal(
             (HttpStatusCode.Created, null, null),
             await PutAsync(Head, capability, new ByteArrayContent(bytes))
@@ -77,8 +78,20 @@ public sealed class ChainTests : IAsyncLifetime
         Assert.Equal(Ports.Count * filesOfReplica, _all.OnDisks.Count());
     }
 
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 1)]
+    public async Task A_replica_forwards_only_the_uploads_of_format_7(bool fansOut, int heldByLast)
+    {
+        var capability = Chain(17) with { FansOut = fansOut };
+        var answer = await PutAsync(Ports[1], capability, new ByteArrayContent(new byte[1000]), "&eos.chain=1");
+
+        Assert.Equal(HttpStatusCode.Created, answer.Status);
+        Assert.Equal([0, 1, heldByLast], Ports.Select(port => port.Gate.Held.Count));
+    }
+
     [Fact]
-    public async Task A_body_of_unknown_length_is_passed_along_the_chain()
+    public async Task A_body_of_unknown_length_is_sent_to_all_replicas()
     {
         using var body = new StreamContent(new MemoryStream(HttpFiles.Bytes(3, 2_000_000)));
         body.Headers.ContentLength = null;
@@ -90,7 +103,7 @@ public sealed class ChainTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_error_at_the_end_of_the_chain_fails_the_upload_and_leaves_no_data()
+    public async Task An_error_at_the_last_replica_fails_the_upload_and_leaves_no_data()
     {
         Ports[2].Gate.Admission = _ => new EosException(Errno.NoSpace, "filesystem 3 is full");
         Assert.Equal(
