@@ -45,6 +45,7 @@ public static class Manifests
         SetFill.Manifest,
         CopiesChanged.Manifest,
         .. KeyCommands.Manifests,
+        .. UploadCommands.Manifests,
         .. QuotaStore.Manifests,
         .. MoveWire.Manifests,
         .. DetachedWire.Manifests,

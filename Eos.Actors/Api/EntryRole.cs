@@ -33,7 +33,7 @@ internal enum EntryRole
     /// <summary>An upload that has no final name yet, or the directory that holds its parts.</summary>
     StagedUpload,
 
-    /// <summary>A part file in the directory of a staged upload.</summary>
+    /// <summary>A file in the directory of a staged upload, or the record or a part of an S3 upload.</summary>
     UploadPart,
 }
 
@@ -47,6 +47,7 @@ internal static class EntryRoles
             _ when !HasPrefix(name, ObjectNames.Reserved) => EntryRole.Current,
             ObjectNames.EscapedFile => EntryRole.FolderMarker,
             _ when HiddenNames.IsVersions(name) => EntryRole.VersionDirectory,
+            _ when UploadNames.IsRecordOrPart(name) => EntryRole.UploadPart,
             _ when HiddenNames.IsAtomic(name) => EntryRole.StagedUpload,
             _ when HiddenNames.IsShared(name) => EntryRole.HardLinkTarget,
             _ when HasPrefix(name, ObjectNames.Version) => EntryRole.ObjectVersion,

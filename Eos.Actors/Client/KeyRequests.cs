@@ -67,6 +67,10 @@ internal static class KeyRequests
     public static Task DropUploadAsync(this EosClient client, KeyAddress at, CancellationToken cancel) =>
         client.AskAsync<Done>(head => new DropUpload(head, at), cancel);
 
+    /// <summary>Removes what is left of an upload. Errors are ignored, because any leftovers expire.</summary>
+    public static async Task TryDropUploadAsync(this EosClient client, KeyAddress at) =>
+        await client.DropUploadAsync(at, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
     /// <summary>Lists keys page by page until the range's limit is reached or no keys remain.</summary>
     public static async Task<List<KeyRow>> ListKeysAsync(
         this EosClient client,
@@ -88,21 +92,15 @@ internal static class KeyRequests
         return rows;
     }
 
-    public static async Task<List<UploadRow>> ListUploadsAsync(
+    /// <summary>Lists a bucket's unfinished uploads in pages.</summary>
+    public static IAsyncEnumerable<UploadListing> ListUploadsAsync(
         this EosClient client,
         KeyAddress at,
         CancellationToken cancel
-    )
-    {
-        var rows = new List<UploadRow>();
-        var pages = PageReader.ReadAsync(
+    ) =>
+        PageReader.ReadAsync(
             "",
             after => client.AskAsync<UploadListing>(head => new ListUploads(head, at, after), cancel),
             page => page.More ? page.Rows[^1].Id : null
         );
-        await foreach (var page in pages)
-            rows.AddRange(page.Rows);
-
-        return rows;
-    }
 }

@@ -39,6 +39,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format in which the first append to an empty journal also claims it.</summary>
     public const int DeferredEventsFormat = 7;
 
+    /// <summary>The first format in which a multipart upload is a record in the directory of its key.</summary>
+    public const int UploadRecordsFormat = 8;
+
     /// <summary>The first format in which a file records its fills and its recent updates.</summary>
     public const int LiveFilesFormat = 8;
 

@@ -36,7 +36,7 @@ public sealed class PartJoinTests
     }
 
     [Fact]
-    public async Task Parts_are_written_once_and_a_tiny_upload_takes_nine_requests()
+    public async Task Parts_are_written_once_and_a_tiny_upload_takes_five_requests()
     {
         await using var node = new EosProcess();
         await node.StartAsync();
@@ -60,7 +60,7 @@ public sealed class PartJoinTests
             Assert.Equal(tag, (await user.CompleteMultipartUploadAsync(parts)).ETag);
             Assert.Equal(bytes[..8000], await user.ReadBytesAsync("once", parts.Key));
         }
-        Assert.InRange(counts.Min(), 1, 9); // The node sends requests of its own too.
+        Assert.InRange(counts.Min(), 1, 5); // The node sends requests of its own too.
         Assert.Empty((await user.ListMultipartUploadsAsync("once")).MultipartUploads ?? []);
 
         // The cached bucket must not hide a change.

@@ -1,10 +1,8 @@
-using Eos.Api;
 using Eos.Tests.Support.Files;
-using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Simulation;
 
-/// <summary>Holds the cost of joining the parts of a multipart upload with two replicas.</summary>
+/// <summary>Holds the cost of multipart uploads with two replicas.</summary>
 public class MultipartStepCountTests
 {
     private const int MiB = 1 << 20;
@@ -49,47 +47,52 @@ public class MultipartStepCountTests
             Assert.InRange(BytesRead(world) - read, page.Length, 3 * page.Length);
         });
 
-    /// <remarks>These are the requests of the S3 endpoint that change something.</remarks>
-    [Fact]
-    public void A_tiny_upload_stores_its_plan_its_part_and_its_object_with_one_commit_each() =>
+    [Theory]
+    [InlineData("0.parquet", 3)]
+    [InlineData("data/2026/0.parquet", 3)]
+    [InlineData("data/2027/0.parquet", 4)] // The parent directory stores the new folder.
+    public void A_tiny_upload_writes_its_data_once_and_commits_once_for_each_request(string key, int commits) =>
         FirstDay.Run(async world =>
         {
-            var at = new KeyAddress(InlineWorld.Folder, world.Home().Id, "f") { Upload = "1" };
             var text = new string('x', 8000);
-            await PutAsync("first", text);
+            await UploadAsync(world, "first", text);
+            await UploadAsync(world, "data/2026/first", text);
             await world.PauseAsync(TimeSpan.FromSeconds(1));
 
-            var steps = await world.CountAsync(async () =>
-            {
-                Assert.IsType<KeyProtocol.KeyFound>(
-                    await world.Gateway.RunAsync(new KeyProtocol.PrepareKey(world.Eos.Head(FirstDay.User), at))
-                );
-                await PutAsync($"{at.PartsName}/+plan", "");
-                await PutAsync($"{at.PartsName}/00001", text);
-                await PutAsync("f", text);
-                Assert.IsType<Done>(
-                    await world.Gateway.RunAsync(new KeyProtocol.DropUpload(world.Eos.Head(FirstDay.User), at))
-                );
-            });
+            var steps = await world.CountAsync(() => UploadAsync(world, key, text));
 
-            Assert.InRange(steps.Bytes, 4 * text.Length, 8 * text.Length);
-            Assert.Equal((9, 6), (steps.Commits, steps.Syncs));
-
-            async Task PutAsync(string name, string contents) =>
-                Assert.IsType<Status>(
-                    await world.Gateway.RunAsync(
-                        world.Put(name, contents, FirstDay.User) with
-                        {
-                            Publication = new() { OfNewKey = NoOptions.Add(ObjectAttributes.ETag, "00") },
-                            Source = new()
-                            {
-                                Bytes = System.Text.Encoding.ASCII.GetBytes(contents),
-                                Sender = UploadSender.Publisher,
-                            },
-                        }
-                    )
-                );
+            Assert.Equal((5, commits, 2), (steps.Requests, steps.Commits, steps.Syncs));
+            Assert.InRange(steps.Bytes, 2 * text.Length, 4 * text.Length);
+            Assert.Equal(text, world.Read(key));
         });
+
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(2, 3)]
+    [InlineData(20, 3)]
+    public void A_completion_takes_no_commits_for_the_removal_of_its_parts(int parts, int commits) =>
+        FirstDay.Run(async world =>
+        {
+            var upload = new SimMultipartUpload(world, "data/f");
+            Assert.True(await upload.BeginAsync());
+            for (var number = 1; number <= parts; number++)
+                Assert.True(await upload.PutPartAsync(number, new string('x', 256 << 10)));
+            await world.PauseAsync(TimeSpan.FromSeconds(1));
+            world.Eos.Deleting = _ => { }; // The filesystems confirm deletions after the response.
+
+            var steps = await world.CountAsync(async () => Assert.True(await upload.CompleteAsync()));
+
+            Assert.Equal(commits, steps.Commits);
+            Assert.Equal(["f"], world.Eos.Ls($"{InlineWorld.Folder}/data"));
+        });
+
+    private static async Task UploadAsync(InlineWorld world, string key, string text)
+    {
+        var upload = new SimMultipartUpload(world, key);
+        Assert.True(await upload.BeginAsync());
+        Assert.True(await upload.PutPartAsync(1, text));
+        Assert.True(await upload.CompleteAsync());
+    }
 
     private static long BytesRead(InlineWorld world) => world.Servers.Nodes.Sum(node => node.Disk.BytesRead);
 }

@@ -16,6 +16,7 @@ public static class ClientMessages
         .. HandleProtocol.Manifests,
         .. HoldProtocol.Manifests,
         .. KeyProtocol.Manifests,
+        .. UploadProtocol.Manifests,
         .. LeaseProtocol.Manifests,
         .. MountProtocol.Manifests,
         .. PrefetchProtocol.Manifests,

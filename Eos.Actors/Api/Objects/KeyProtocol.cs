@@ -13,6 +13,9 @@ internal static partial class KeyProtocol
         [Field(2)]
         KeyAddress At { get; }
 
+        /// <summary>Whether the request may address an upload in its key's directory, which is not audited.</summary>
+        bool IsForUpload => false;
+
         ImmutableArray<(string Key, string Text)> IRequest.Subject => [("path", $"{At.Bucket}/{At.Key}")];
     }
 
@@ -47,6 +50,12 @@ internal static partial class KeyProtocol
         [Field(3)]
         internal CachedBucket? Bucket { get; init; }
 
+        /// <summary>The multipart upload to begin, or null. See <see cref="KeyFound.HasBegunUpload"/>.</summary>
+        [Field(150)]
+        public NewUpload? Begins { get; init; }
+
+        bool IKeyRequest.IsForUpload => Begins is not null;
+
         string IRequest.Command => "Mkdir";
     }
 
@@ -54,6 +63,11 @@ internal static partial class KeyProtocol
     [Message("gw.change-key")]
     public sealed partial record ChangeKey(Head Head, KeyAddress At, [Field(3)] KeyChange Change) : IKeyRequest
     {
+        bool IKeyRequest.IsForUpload =>
+            Change is { Action: KeyAction.Publish or KeyAction.Discard, Ends: "" }
+            && At.Part > 0
+            && UploadNames.IsPart(Change.Source);
+
         string IRequest.Command =>
             Change.Action switch
             {
@@ -120,6 +134,8 @@ internal static partial class KeyProtocol
     [Message("gw.drop-upload")]
     public sealed partial record DropUpload(Head Head, KeyAddress At) : IKeyRequest
     {
+        bool IKeyRequest.IsForUpload => true;
+
         string IRequest.Command => "Rm";
     }
 
@@ -138,6 +154,13 @@ internal static partial class KeyProtocol
         /// <summary>Whether an upload may supply its own version id. Always true; earlier releases read it.</summary>
         [Field(6)]
         public bool TakesVersionIds { get; init; }
+
+        /// <summary>
+        /// Whether the record for <see cref="PrepareKey.Begins"/> is stored. Format 7 has no such records, so its
+        /// gateways create the parts directory of the request's address instead.
+        /// </summary>
+        [Field(150)]
+        public bool HasBegunUpload { get; init; }
     }
 
     /// <param name="Next">The range left to list, even after a short page, or null at the end.</param>
@@ -160,7 +183,7 @@ internal sealed partial record KeyAddress(
     [Field(3)] string Key
 )
 {
-    /// <summary>The id of the upload if the key names one of its parts, or empty for an object.</summary>
+    /// <summary>The id of the upload if the address is of that upload or of a part, or empty for an object.</summary>
     [Field(4)]
     public string Upload { get; init; } = "";
 
@@ -168,8 +191,15 @@ internal sealed partial record KeyAddress(
     [Field(5)]
     public string UploadOf { get; init; } = "";
 
-    /// <summary>The last segment of the key.</summary>
-    public string Name => Key[(Key.LastIndexOf('/') + 1)..];
+    /// <summary>The number of a part in the key's directory, or 0.</summary>
+    [Field(150, Is32Bit = true)]
+    public int Part { get; init; }
+
+    /// <summary>Whether the upload has a directory of its own, in which the key is the name of a part.</summary>
+    public bool HasPartsFolder => Upload.Length > 0 && (UploadOf.Length > 0 || !UploadNames.IsId(Upload));
+
+    /// <summary>The last segment of the key, or the entry name of <see cref="Part"/>.</summary>
+    public string Name => Part > 0 ? UploadNames.PartOf(Upload, Part) : Key[(Key.LastIndexOf('/') + 1)..];
 
     /// <summary>The name of the directory that holds the upload's parts.</summary>
     public string PartsName => UploadOf.Length > 0 ? HiddenNames.PartsOf(UploadOf, Upload) : ObjectNames.Parts + Upload;
@@ -215,7 +245,12 @@ internal sealed partial record UploadRow(
     [Field(2)] string Key,
     [Field(3)] Owner Owner,
     [Field(4)] Instant Began
-);
+)
+{
+    /// <summary>The directory with the upload's record.</summary>
+    [Field(5)]
+    public DirectoryId Directory { get; init; }
+}
 
 /// <summary>A change to an S3 key. New values may only be appended.</summary>
 internal enum KeyAction
@@ -274,6 +309,17 @@ internal sealed partial record KeyChange([Field(1)] KeyAction Action, [Field(2)]
     /// <summary>Whether to bypass governance retention. Effective only for root and the bucket owner.</summary>
     [Field(8)]
     public bool BypassesGovernance { get; init; }
+
+    /// <summary>
+    /// The id of the multipart upload that a publish completes or a discard aborts, or empty. The change fails with
+    /// ENOENT if that upload has ended.
+    /// </summary>
+    [Field(150)]
+    public string Ends { get; init; } = "";
+
+    /// <summary>The open that must have written the source, if that is a part that becomes the object.</summary>
+    [Field(151)]
+    public OpenId SourceOpen { get; init; }
 
     private static void ExpectsField(FieldWriter w, int flag, int field, OpenId? value)
     {

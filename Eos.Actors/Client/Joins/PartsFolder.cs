@@ -2,19 +2,13 @@ using Eos.Api;
 
 namespace Eos.Client;
 
-/// <summary>An S3 or ownCloud multipart upload: a hidden directory with a file for each part.</summary>
+/// <summary>An ownCloud chunked upload: a hidden directory with a file for each part.</summary>
 /// <param name="Folder">The path of the directory.</param>
 internal record PartsFolder(EosClient Client, KeyAddress At, string Folder)
 {
-    public const int MaxParts = 10_000;
-
     /// <summary>Creates the upload's directory, unless an earlier request has created it.</summary>
-    public static async Task<PartsFolder> BeginAsync(
-        EosClient client,
-        KeyAddress at,
-        CachedBucket? cached,
-        CancellationToken cancel
-    ) => new(client, at with { Key = "" }, await client.PrepareKeyAsync(at, cached, cancel));
+    public static async Task<PartsFolder> BeginAsync(EosClient client, KeyAddress at, CancellationToken cancel) =>
+        new(client, at with { Key = "" }, await client.PrepareKeyAsync(at, cached: null, cancel));
 
     /// <summary>Lists the parts and their numbers in name order, starting at the name <c>first</c>.</summary>
     public async Task<List<(int Number, FileSnapshot Part)>> ListPartsAsync(
@@ -39,7 +33,6 @@ internal record PartsFolder(EosClient Client, KeyAddress At, string Folder)
         CancellationToken cancel
     ) => FileJoin.StoreAsync(Client, new(path), parts, options with { Parts = Folder }, cancel);
 
-    /// <summary>Removes the upload. Errors are ignored, because any leftovers expire.</summary>
-    public async Task DropAsync() =>
-        await Client.DropUploadAsync(At, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    /// <inheritdoc cref="KeyRequests.TryDropUploadAsync"/>
+    public Task DropAsync() => Client.TryDropUploadAsync(At);
 }

@@ -18,9 +18,11 @@ internal sealed class KeyTarget(KeyUpload key, ImmutableSortedDictionary<string,
     public bool IsStaged { get; private set; } =
         attributes is null
         || key is not { Versioning: BucketVersioning.Off, Condition: null }
-        || !ObjectNames.IsPlain(key.Name);
+        || (key.At.Part == 0 && !ObjectNames.IsPlain(key.Name));
 
-    public string HiddenName => field ??= $"{ObjectNames.Unpublished}{Guid.NewGuid():n}";
+    public string HiddenName =>
+        field ??=
+            key.At.Part > 0 ? UploadNames.NewStagedPart(key.At.Upload) : $"{ObjectNames.Unpublished}{Guid.NewGuid():n}";
 
     private bool HasFolders => key.At.Upload.Length == 0 && key.At.Key.Contains('/');
 

@@ -26,6 +26,9 @@ internal sealed record KeyUpload(EosClient Client, KeyAddress At, BucketVersioni
     /// <summary>The bucket to verify with the upload, or null if it was just looked up.</summary>
     public CachedBucket? Cached { get; init; }
 
+    /// <inheritdoc cref="KeyChange.Ends"/>
+    public string Ends { get; init; } = "";
+
     public string Name => At.Name;
 
     /// <summary>Stores an object that is in memory, with a single request if possible.</summary>

@@ -49,6 +49,7 @@ internal sealed class PendingObject(KeyUpload key, ImmutableSortedDictionary<str
                 Source = _target.HiddenName,
                 Voucher = _upload.Held?.Voucher ?? "",
                 Attributes = all,
+                Ends = key.Ends,
                 Expects = await key.CheckAsync(cancel),
             };
             _hasSentVoucher = true;

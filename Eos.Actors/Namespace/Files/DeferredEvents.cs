@@ -31,5 +31,5 @@ internal static class DeferredEvents
 
     /// <summary>Checks whether a query's sender may go on to read the index rows of the files in the reply.</summary>
     public static bool NeedsIndexRows(IQuery query) =>
-        query is not (Lookup or KeyCommands.LookupKey or QuotaProtocol.AskQuota);
+        query is not (Lookup or KeyCommands.LookupKey or UploadCommands.ReadUpload or QuotaProtocol.AskQuota);
 }

@@ -98,7 +98,7 @@ public static class OpenRules
         if (c.Plan.Size is { } size)
         {
             var attributes = AttributeRules.Effective(c.Call.Caller, s.Self!);
-            if (SizeRules.Against(attributes, size) is { } wrong)
+            if (SizeRules.Validate(attributes, c.Name, size) is { } wrong)
                 return wrong;
         }
         if (c.Plan.Versions is not null && HandoverRules.AgainstVersions(s, c.Name) is { } error)
@@ -309,7 +309,10 @@ public static class OpenRules
         if (IsUnexpectedFile(open.Plan, entry))
             return new Refusal(Errno.Stale, $"'{open.Name}' was replaced or modified");
         if (
-            (KeyRules.ValidateNew(s, open.Name, open.Plan) ?? SizeRules.Against(s.Self!.Attributes, c.Size)) is
+            (
+                KeyRules.ValidateNew(s, open.Name, open.Plan)
+                ?? SizeRules.Validate(s.Self!.Attributes, open.Name, c.Size)
+            ) is
             { } wrong
         )
             return wrong;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
+using Eos.Api;
 using Eos.Kernel;
 
 namespace Eos.Namespace;
@@ -24,6 +25,10 @@ public static class SizeRules
                 $"the file has {size} bytes, but the directory requires at least {least} bytes"
             )
         : null;
+
+    /// <summary>Checks the size of the file with this name. A part need not have the minimum size.</summary>
+    internal static Refusal? Validate(ImmutableSortedDictionary<string, string> attributes, string name, ulong size) =>
+        Against(UploadNames.IsPart(name) ? ForParts(attributes) : attributes, size);
 
     public static ulong Largest(IReadOnlyDictionary<string, string> attributes) =>
         ReadLimit(attributes, MaxSizeKey) ?? ulong.MaxValue;

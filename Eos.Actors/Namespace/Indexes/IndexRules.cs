@@ -123,6 +123,12 @@ public static class IndexRules
                     yield return (Shares, ShareKey(file.File), Value(new Spot(directory, file.Name)));
                 if (HasHomeRow(file))
                     yield return (Homes, HomeKey(file.Name), Value(new Spot(directory, file.Name)));
+                if (UploadIndex.RowOf(directory, file) is var (bucket, upload))
+                    yield return (
+                        UploadIndex.Name,
+                        UploadIndex.Key(bucket, upload.Id),
+                        Api.UploadRow.Codec.Encode(upload)
+                    );
                 break;
             case ChildEntry child:
                 yield return (Directories, Key(child.Id), Value(new Spot(directory, child.Name)));

@@ -31,7 +31,8 @@ internal static partial class KeyCommands
 
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForNewEntries;
 
-        Decision ICommand.Decide(DirectoryState directory, Facts facts) => KeyRules.Alter(directory, this, facts);
+        Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
+            UploadRules.Alter(directory, this, facts) ?? KeyRules.Alter(directory, this, facts);
     }
 
     /// <summary>

@@ -11,9 +11,6 @@ namespace Eos.Namespace;
 /// <summary>Decides on changes to S3 keys. Each change is a few ordinary events, stored atomically.</summary>
 internal static class KeyRules
 {
-    /// <summary>The max number of unfinished multipart uploads per bucket.</summary>
-    public const int MaxUploads = 10_000;
-
     private static readonly string[] OwnerOnlyAttributes =
     [
         ObjectAttributes.Grants,
@@ -60,10 +57,6 @@ internal static class KeyRules
 
     public static Decision MakeFolder(DirectoryState s, MakeFolder c, Facts facts)
     {
-        var isOfParts = c.Name.StartsWith(ObjectNames.Parts, StringComparison.Ordinal);
-        if (isOfParts && KeyOrder.Scan(s, ObjectNames.Parts, "").Skip(MaxUploads - 1).Any())
-            return c.Refuse(Errno.TooBig, $"the bucket has reached the limit of {MaxUploads} unfinished uploads");
-
         var steps = ImmutableArray<IEvent>.Empty;
         if (StoredKey.PlainFile(s, c.Name) is { } file)
         {
@@ -94,6 +87,8 @@ internal static class KeyRules
     /// </summary>
     public static OpenFile Restrict(DirectoryState s, OpenFile c, DirectoryEntry? entry, Facts facts)
     {
+        if (UploadNames.IsPart(c.Name))
+            return c with { Plan = c.Plan with { Bucket = null, Versions = null } }; // A part has no versions.
         if (c.Plan.OfNewKey is null || !c.Overwrite)
             return c;
         if (
@@ -128,6 +123,8 @@ internal static class KeyRules
     {
         if (plan.OfNewKey is not { } attributes)
             return null;
+        if (UploadNames.IsPart(name))
+            return UploadRules.ValidatePart(s, name) ?? ValidateAttributes(attributes);
         var key = new StoredKey(s, name);
         return key.Current?.File.Id != plan.Replaces || key.EntryName != name || key.Earlier.Any()
             ? new Refusal(Errno.Exists, $"the key '{name}' exists")
@@ -333,8 +330,11 @@ internal static class KeyRules
             .Aggregate(steps.And(new FileRemoved(c.StampAt(facts), file.Name)), (all, order) => all.And(order));
 
     /// <summary>Finds an unpublished upload of the caller, or any for root. Needs no rename or delete right.</summary>
-    private static FileEntry? FindUpload(DirectoryState s, AlterKey c, Facts facts) =>
-        c.Change.Source.StartsWith(ObjectNames.Unpublished, StringComparison.Ordinal)
+    public static FileEntry? FindUpload(DirectoryState s, AlterKey c, Facts facts) =>
+        (
+            c.Change.Source.StartsWith(ObjectNames.Unpublished, StringComparison.Ordinal)
+            || UploadNames.IsPart(c.Change.Source)
+        )
         && s.Entries.Find(c.Change.Source) is FileEntry { File.IsLink: false } upload
         && (c.Call.Caller.IsRoot || upload.File.Owner.Uid == OwnershipRules.OwnerOfNew(c.Call.Caller, s.Self!).Uid)
         && c.Authorize(s, facts, EntryAction.Create) is null
@@ -358,7 +358,7 @@ internal static class KeyRules
                 : new Refusal(Errno.Exists, $"the name '{name}' is already in use")
         );
 
-    private static Refusal? ValidateAttributes(ImmutableSortedDictionary<string, string> attributes)
+    public static Refusal? ValidateAttributes(ImmutableSortedDictionary<string, string> attributes)
     {
         if (
             attributes.Keys.FirstOrDefault(key => !ObjectAttributes.IsKey(key) || !AttributeRules.IsKey(key)) is { } bad

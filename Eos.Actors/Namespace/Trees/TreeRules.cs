@@ -101,7 +101,11 @@ internal static class TreeRules
         )
             return decision;
         var leadsToChange =
-            message is OpenFile or KeyCommands.MakeFolder or OpenStateProtocol.Hold { Kind: HoldKind.Delegate }
+            message
+                is OpenFile
+                    or KeyCommands.MakeFolder
+                    or UploadCommands.BeginUpload
+                    or OpenStateProtocol.Hold { Kind: HoldKind.Delegate }
             || decision.Events.Any(e => e is Sealed)
             || (message is PrepareMove move && EntryRoles.OfName(move.Name).HasKey());
         if (

@@ -295,7 +295,11 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
                 choice.Layout.PhysicalOf(booking),
                 isStaged ? request.Publication.Supersedes : name,
                 replaces: Overwrites && !keepsVersion && bucket is not { IsEnabled: true },
-                await MeasurePartsAsync(directory, choice.Layout),
+                await new UploadParts(request.Head, Who, Facts, Context).MeasureAsync(
+                    request.Publication.Parts,
+                    directory,
+                    choice.Layout
+                ),
                 isInline: inline is not null
             );
         // A user who is over quota can still shrink a file, but only to zero if the old data is kept as a version.
@@ -333,23 +337,6 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
                 request.Options
             );
         return (plan, null);
-    }
-
-    /// <summary>Returns the usage of the caller's upload parts, which are removed when the file is stored.</summary>
-    private async Task<Usage> MeasurePartsAsync(KnownPlace directory, LayoutId layout)
-    {
-        if (request.Publication.Parts.Length == 0)
-            return default;
-        var path = EosPath.ParseUnchecked(request.Publication.Parts);
-        if (await StatEntryAsync(path) is not (FoundDirectory { Record: var parts, Counts: var counts }, null))
-            return default;
-        if (!parts.HoldsParts() || parts.Owner != OwnershipRules.OwnerOfNew(Caller, directory.Record))
-            return default;
-
-        var (place, _) = await GetCachedDirectoryAsync(path);
-        return place?.DeepestQuotaNode == directory.DeepestQuotaNode
-            ? new(counts.Files, counts.Bytes, layout.PhysicalOf(counts.Bytes), 0, 0)
-            : default;
     }
 
     private bool IsSmall(RequestOptions options) =>

@@ -1,11 +1,12 @@
 using Eos.Api;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>Removes the file or parts directory of an unfinished upload that is no longer being changed.</summary>
+/// <summary>Removes the files or the parts directory of an unfinished upload that is no longer being changed.</summary>
 /// <param name="oldest">The cutoff time; anything changed later is kept.</param>
 internal sealed class LeftOverJob(SourceItem item, Instant oldest, JobStart start) : LruJob(start)
 {
@@ -18,8 +19,13 @@ internal sealed class LeftOverJob(SourceItem item, Instant oldest, JobStart star
         if (path is null || IsExempt(path, Facts.Settings.Instance))
             return new JobResult(Op, null);
 
+        if (await IsPartOfUploadAsync())
+            return new JobResult(Op, null); // The job for the upload's record decides.
+
         var failure = await AskAsync(Lookup(item.Directory, item.Name)) switch
         {
+            DirectoryProtocol.Found { Entry: FileEntry record } when UploadNames.IdOfRecord(item.Name) is { } id =>
+                await AbortUploadAsync(path.Parent, id, record.File),
             DirectoryProtocol.Found { Entry: FileEntry { File: { IsHardLink: false } file } }
                 when file.Times.Changed <= oldest => await RemoveAsync(path, item.Directory, file),
             DirectoryProtocol.Found { Entry: ChildEntry } => await RemovePartsAsync(path),
@@ -27,6 +33,46 @@ internal sealed class LeftOverJob(SourceItem item, Instant oldest, JobStart star
         };
         return new JobResult(Op, failure);
     }
+
+    private async Task<bool> IsPartOfUploadAsync() =>
+        UploadNames.IdOfPart(item.Name) is { } id
+        && await AskAsync(Lookup(item.Directory, UploadNames.RecordOf(id)))
+            is DirectoryProtocol.Found { Entry: FileEntry };
+
+    /// <summary>Aborts a multipart upload unless its record or any of its parts is recent.</summary>
+    private async Task<Refusal?> AbortUploadAsync(EosPath folder, string id, FileRecord record)
+    {
+        if (record.Times.Changed > oldest)
+            return null;
+        var parts = await new UploadParts(Session.Head, Who, Facts, Context).ReadAsync(item.Directory, id);
+        if (parts is null || parts.Exists(part => part.Times.Changed > oldest))
+            return null;
+        if (!Facts.DeletionPause.Allows(DeletionKind.Expiry))
+            return DeletionPause.Refusal;
+
+        // Only an abort by the key removes the directories that were created for it, but they may have moved.
+        if (await FindAddressAsync(record) is { } byKey && await AbortAsync(byKey with { Upload = id }) is null)
+            return null;
+        var failure = await AbortAsync(new KeyAddress($"{folder}", item.Directory, "") { Upload = id });
+        return failure?.Why is Errno.NoEntry or Errno.Stale ? null : failure;
+    }
+
+    /// <summary>Returns the key that the upload was begun for, or null if its bucket is gone.</summary>
+    private async Task<KeyAddress?> FindAddressAsync(FileRecord record)
+    {
+        if (UploadAttributes.BucketOf(record) is not { } bucket || UploadAttributes.KeyOf(record) is not { } key)
+            return null;
+        return await AscendAsync(bucket, new Stack<string>()) is { } path ? new($"{path}", bucket, key) : null;
+    }
+
+    private async Task<Refusal?> AbortAsync(KeyAddress upload) =>
+        JobResult
+            .Of(
+                await WithOwnIdAsync(call =>
+                    new DropUploadOperation(new(HeadOf(call), upload), Who, Facts).RunAsync(Context)
+                )
+            )
+            .Failure;
 
     /// <summary>
     /// Removes a parts directory: one that S3 created, or one that has its parent's mode and only its owner's numbered

@@ -203,7 +203,7 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
             limit = PageSize
         )
         {
-            var found = page.Entries.Where(entry => EntryRoles.OfName(entry.Name) == EntryRole.StagedUpload).ToList();
+            var found = page.Entries.Where(entry => EntryRoles.OfName(entry.Name).IsUnfinished()).ToList();
             items.AddRange(found.Select(entry => new SourceItem(default, at.Directory, null) { Name = entry.Name }));
             if (!page.More || found.Count < page.Entries.Length)
                 break;

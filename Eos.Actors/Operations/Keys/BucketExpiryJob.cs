@@ -81,7 +81,7 @@ internal sealed class BucketExpiryJob(WalkedDirectory bucket, JobStart start)
                 return answer;
             foreach (var upload in page.Rows.Where(plan.HasExpired))
                 await RunRemovalAsync(head => new DropUploadOperation(
-                    new DropUpload(head, _bucketAddress with { Upload = upload.Id }),
+                    new DropUpload(head, _bucketAddress with { Key = upload.Key, Upload = upload.Id }),
                     Who,
                     Facts
                 ));

@@ -15,7 +15,7 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
     /// <summary>The max number of attempts to create directories that are concurrently pruned as empty.</summary>
     private const int MaxTries = 16;
 
-    /// <summary>The last segment of the key.</summary>
+    /// <inheritdoc cref="KeyAddress.Name"/>
     protected string Name { get; } = request.At.Name;
 
     /// <summary>The bucket's path, with symbolic links resolved. Set before <see cref="RunInBucketAsync"/>.</summary>
@@ -26,7 +26,7 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
 
     /// <inheritdoc cref="Folder"/>
     public static EosPath FolderOf(EosPath bucket, KeyAddress at) =>
-        at.Upload.Length > 0
+        at.HasPartsFolder
             ? bucket.Child(at.PartsName)
             : at.Key.Split('/')[..^1].Aggregate(bucket, (above, name) => above.Child(ObjectNames.FolderOf(name)));
 
@@ -44,6 +44,8 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
         var at = request.At;
         if (Validate(at) is { } invalid)
             return Refuse(invalid);
+        if (at is { Upload.Length: > 0, HasPartsFolder: false } && !request.IsForUpload)
+            return Refuse(Errno.Invalid, "this request can't address a multipart upload");
         var (path, refused) = await ParseAsync(at.Bucket);
         if (refused is not null)
             return refused;
@@ -164,7 +166,7 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
             return Refuse(reserved);
 
         var child = new DirectoryId(await Context.NextNumberAsync(IdProtocol.Counter.Directory));
-        var note = request.At.Upload.Length > 0 ? Uri.EscapeDataString(request.At.Key) : "";
+        var note = request.At.HasPartsFolder ? Uri.EscapeDataString(request.At.Key) : "";
         var reply = await ChangeWithOwnIdAsync(call => new KeyCommands.MakeFolder(
             parent,
             call,
@@ -267,6 +269,8 @@ internal sealed class PrepareKeyOperation(PrepareKey request, VirtualIdentity wh
             return Refuse(bad);
         if (request.Bucket is { } cached && !await IsCurrentAsync(cached))
             return Refuse(CachedBucket.StaleError);
+        if (request.Begins is { } upload && Facts.Format >= Levels.UploadRecordsFormat)
+            return await new BeginUploadOperation(upload, request, Who, Facts).RunAsync(Context);
         return await MakeFoldersAsync(IsFolderMissing) ?? new KeyFound(Op, $"{Folder}", null);
     }
 

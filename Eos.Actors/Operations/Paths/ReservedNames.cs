@@ -17,7 +17,12 @@ internal static class ReservedNames
             : CheckTarget(path);
 
     /// <summary>Checks the name of a written file. A hard link target may be written, but only if it exists.</summary>
-    public static Refusal? CheckWrite(EosPath path) => MustExist(path) ? null : CheckCreate(path);
+    public static Refusal? CheckWrite(EosPath path)
+    {
+        if (MustExist(path))
+            return null;
+        return UploadNames.IsPart(path.Name) ? CheckParents(path) : CheckCreate(path);
+    }
 
     public static Refusal? CheckUpdate(EosPath path) =>
         path.Role.IsFileHistory() || path.Role.IsObjectHistory()

@@ -17,7 +17,7 @@ namespace Eos.Host.Http;
 internal static partial class ChunkedUploads
 {
     public const string Header = "OC-Chunked";
-    public const int MaxParts = PartsFolder.MaxParts;
+    public const int MaxParts = UploadNames.MaxParts;
 
     /// <summary>Stores one part. <c>query</c> holds the EOS options for the whole file.</summary>
     public static async Task PutAsync(NamespaceCall call, ImmutableSortedDictionary<string, string> query)
@@ -101,7 +101,7 @@ internal static partial class ChunkedUploads
         var at = new KeyAddress(parent, new DirectoryId(above.Id), name) { Upload = id, UploadOf = name };
         var upload =
             above.Kind == EntryKind.Directory
-                ? await PartsFolder.BeginAsync(call.Client, at, cached: null, call.Cancel)
+                ? await PartsFolder.BeginAsync(call.Client, at, call.Cancel)
                 : throw new EosException(Errno.NotADirectory, $"{parent}: is not a directory");
         var owner = (await call.Client.StatStoredAsync(upload.Folder, call.Cancel)).Attributes.Owner.Uid;
         return owner == above.Attributes.Owner.Uid || owner == await call.UidAsync()

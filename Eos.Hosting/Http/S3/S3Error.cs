@@ -65,7 +65,11 @@ internal sealed class S3Error(int status, string code, string text) : Exception(
         };
 
         // The temporary name of an upload means nothing to the client.
-        var text = Regex.Replace(refusal.Message, $@"{Regex.Escape(ObjectNames.Unpublished)}\w+", "(upload)");
+        var text = Regex.Replace(
+            refusal.Message,
+            $@"({Regex.Escape(ObjectNames.Unpublished)}|{Regex.Escape(UploadNames.Part)}\w+-)\w+",
+            "(upload)"
+        );
         return new(status, code, $"{text} (errc={(int)refusal.Why})");
     }
 }

@@ -94,6 +94,7 @@ internal static class DenialRequests
         (Looks, a => new ReadLocks(a.Head, a.File, 1)),
         (Looks, a => new AskRoom(a.Head, $"{a.Directory}/empty")),
         (Looks, a => new CheckOwner(a.Head, a.Key("") with { Bucket = $"{a.Directory}/empty", BucketId = EmptyOf(a) })),
+        (Looks, a => new UploadProtocol.FindUpload(a.Head, BeginUpload(a), 1, 1)),
         (Looks, a => Admin(a, "permissions", "explain", a.File)),
         (Lists, a => new List(a.Head, a.Directory, "", true)),
         (Lists, a => new Find(a.Head, a.Directory, "", FindQuery.Everything)),
@@ -127,6 +128,10 @@ internal static class DenialRequests
         (Creates, a => new MakeLink(a.Head, $"{a.Directory}/new", "/eos", false)),
         (Creates, a => new MakeHardLink(a.Head, DenialTableTests.Spare, $"{a.Directory}/new")),
         (Creates, a => new Rename(a.Head, DenialTableTests.Spare, $"{a.Directory}/new", false)),
+        (Creates, a => new PrepareKey(a.Head, a.Key("new"))
+        {
+            Begins = new(new('b', UploadNames.IdLength), NoOptions),
+        }),
         (CreatesDirectory, a => new MakeDirectory(a.Head, $"{a.Directory}/new", false, null)),
         (CreatesDirectory, a => new PrepareKey(a.Head, a.Key("new/key"))),
         (Deletes, a => new RemoveFile(a.Head, a.File)),
@@ -182,6 +187,13 @@ internal static class DenialRequests
 
     private static DirectoryId EmptyOf(Address at) =>
         Assert.IsType<DirectoryInformation>(at.World.Eos.Do(h => new Inform(h, $"{at.Directory}/empty"))).Directory.Id;
+
+    private static KeyAddress BeginUpload(Address at)
+    {
+        var upload = new NewUpload($"{at.World.Eos.NextNumber():x36}", NoOptions);
+        Assert.IsType<KeyFound>(at.World.Eos.Do(new PrepareKey(at.Head, at.Key("key")) { Begins = upload }));
+        return at.Key("key") with { Upload = upload.Id };
+    }
 
     private static KeyAddress StartUpload(Address at)
     {

@@ -42,6 +42,9 @@ internal static class PermissionRules
                 ? Check(caller, directory, Intent.Create, null)
                 : Check(caller, directory, intent, null, child.Owner);
 
+        if (IsOwnUpload(caller, directory, intent, entry) && Check(caller, directory, Intent.Create, null).IsAllowed)
+            return new(AccessRule.Owner);
+
         // A file in a version directory that is not a version also needs that directory's own permissions.
         var verdict = Check(caller, directory, intent, request.File);
         return
@@ -298,6 +301,13 @@ internal static class PermissionRules
         directory.HoldsParts()
         && directory.Owner.Uid == OwnershipRules.OwnerOfNew(caller, directory).Uid
         && (ofFile ?? directory.Owner).Uid == directory.Owner.Uid;
+
+    /// <summary>Checks for a step on the record or a part of such an upload in the directory of its key.</summary>
+    private static bool IsOwnUpload(Caller caller, DirectoryRecord directory, Intent intent, DirectoryEntry? entry) =>
+        intent is Intent.Read or Intent.Update or Intent.Replace or Intent.Delete
+        && entry is FileEntry { File: var file }
+        && UploadNames.IsRecordOrPart(entry.Name)
+        && file.Owner.Uid == OwnershipRules.OwnerOfNew(caller, directory).Uid;
 
     private static Verdict? CheckUpdate(Permissions held, DirectoryRecord directory, Owner? of) =>
         held.Forbid(AclFlags.Update)

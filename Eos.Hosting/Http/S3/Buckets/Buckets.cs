@@ -137,8 +137,12 @@ internal static class Buckets
             throw notEmpty;
         if (await client.InfoAsync(bucket.Path, call.Cancel) is not DirectoryInformation)
             throw S3Error.Denied("the bucket is a link; remove it with 'eos rm'");
-        foreach (var upload in await client.ListUploadsAsync(bucket.At(""), call.Cancel))
-            await client.DropUploadAsync(bucket.At("") with { Upload = upload.Id }, call.Cancel);
+        await foreach (var page in client.ListUploadsAsync(bucket.At(""), call.Cancel))
+        {
+            foreach (var upload in page.Rows)
+                await client.DropUploadAsync(bucket.At(upload.Key) with { Upload = upload.Id }, call.Cancel);
+        }
+
         try
         {
             await RemoveDirectoriesAsync(client, bucket.Path, call.Cancel);
@@ -157,7 +161,7 @@ internal static class Buckets
         {
             if (entry.Kind == EntryKind.Directory)
                 await RemoveDirectoriesAsync(client, $"{path}/{entry.Name}", cancel);
-            else if (EntryRoles.OfName(entry.Name) == EntryRole.StagedUpload)
+            else if (EntryRoles.OfName(entry.Name).IsUnfinished())
                 await client.RemoveAsync($"{path}/{entry.Name}", cancel: cancel);
         }
 

@@ -16,9 +16,6 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
     /// <summary>The filesystems to prefer for placement.</summary>
     public ImmutableArray<FsId> PreferredFilesystems { get; init; } = [];
 
-    /// <inheritdoc cref="PutOptions.OnOpened"/>
-    public Action? OnOpened { get; init; }
-
     /// <summary>The path of the source file if the object is a copy; otherwise null.</summary>
     public string? CopyOf { get; init; }
 
@@ -61,7 +58,6 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
         var options = new PutOptions((ulong?)bytes.DeclaredLength)
         {
             Beside = PreferredFilesystems,
-            OnOpened = OnOpened,
             Replay = ReplayBytes,
             Query = CopyOf is null ? NoOptions : NoOptions.Add(CopyOptions.Source, CopyOf),
             Server = Call.Dependencies.Local()?.Sender,
@@ -71,13 +67,6 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
         return await RecordOfAsync(SendAsync(bytes, WithVersion(attributes), options), bytes);
     }
 
-    /// <summary>Stores a small object whose attributes are complete, in a bucket without versioning.</summary>
-    public Task<FileRecord> StoreAsync(
-        byte[] bytes,
-        ImmutableSortedDictionary<string, string> attributes,
-        PutOptions options
-    ) => RecordOfAsync(Upload.StoreAsync(bytes, attributes, options, Call.Cancel));
-
     /// <summary>Copies an object on the data servers. The copy keeps the source's ETag and checksums.</summary>
     public Task<FileRecord> StoreCopyAsync(FileSnapshot source, ImmutableSortedDictionary<string, string> attributes)
     {
@@ -85,15 +74,15 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
             .SetItems(ObjectAttributes.OfContents(source.File))
             .SetItem(ObjectAttributes.ETag, ObjectHeaders.Tag(source.File));
         var options = new PutOptions { Query = NoOptions.Add(CopyOptions.Source, source.Path) };
-        return JoinAsync([source], all, options);
+        return RecordOfAsync(Upload.JoinAsync([source], WithVersion(all), options, Call.Cancel));
     }
 
-    /// <inheritdoc cref="PendingObject.JoinAsync"/>
-    public Task<FileRecord> JoinAsync(
-        List<FileSnapshot> sources,
-        ImmutableSortedDictionary<string, string> attributes,
-        PutOptions options
-    ) => RecordOfAsync(Upload.JoinAsync(sources, WithVersion(attributes), options, Call.Cancel));
+    /// <inheritdoc cref="MultipartUpload.CompleteAsync"/>
+    public Task<FileRecord> CompleteAsync(
+        MultipartUpload multipart,
+        List<FileSnapshot> parts,
+        ImmutableSortedDictionary<string, string> attributes
+    ) => RecordOfAsync(multipart.CompleteAsync(Upload, parts, WithVersion(attributes), Call.Cancel));
 
     /// <summary>Sets the version and expiration headers of the response to a write.</summary>
     public void SetResponseHeaders(FileRecord file)

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Eos.Api;
-using Eos.Client;
 using Eos.Kernel;
 
 namespace Eos.Host.Http;
@@ -8,7 +7,7 @@ namespace Eos.Host.Http;
 /// <summary>Encodes an object's part sizes as an attribute: <c>SIZE*COUNT</c> for each run of equal sizes.</summary>
 internal static class PartSizes
 {
-    public const int MaxParts = PartsFolder.MaxParts;
+    public const int MaxParts = UploadNames.MaxParts;
 
     public static string Text(IEnumerable<long> sizes)
     {

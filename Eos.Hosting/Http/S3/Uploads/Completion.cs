@@ -6,7 +6,7 @@ using Eos.Kernel;
 
 namespace Eos.Host.Http;
 
-/// <summary>Handles CompleteMultipartUpload by joining the parts into one file.</summary>
+/// <summary>Handles CompleteMultipartUpload.</summary>
 internal static class Completion
 {
     /// <summary>The min size of every part except the last.</summary>
@@ -17,7 +17,7 @@ internal static class Completion
 
     public static async Task RunAsync(S3Call call)
     {
-        var upload = await OpenUpload.FindAsync(call);
+        var upload = await OpenUpload.FindAsync(call, PartRange.All);
         call = call.WithVerifiedBucket();
         var target = NewObject.Of(call, call.Request.Key);
         await call.RequireEntryAsync();
@@ -27,10 +27,7 @@ internal static class Completion
         if (named.Count is 0 or > PartSizes.MaxParts)
             throw S3Error.Malformed($"an upload must have 1 to {PartSizes.MaxParts} parts");
 
-        var file = upload is not null && IsRepeatable(target, named) ? null : await FindCompletedAsync(target);
-        file ??= await CompleteAsync(target, upload ?? throw S3Error.NoSuchUpload(), named);
-        if (upload is not null)
-            await upload.DropAsync();
+        var file = await (upload is null ? RepeatAsync(target) : CompleteAsync(target, upload, named));
         target.SetResponseHeaders(file);
         var sum = ObjectHeaders.ChecksumOf(file);
         await call.AnswerAsync(
@@ -44,9 +41,14 @@ internal static class Completion
         );
     }
 
-    /// <summary>Checks whether completing twice is cheap and has the same result as completing once.</summary>
-    private static bool IsRepeatable(NewObject target, List<XElement> named) =>
-        named.Count == 1 && target.Upload is { Versioning: BucketVersioning.Off, Condition: null };
+    /// <summary>Answers a repeated request, and removes any parts that the first one has left.</summary>
+    private static async Task<FileRecord> RepeatAsync(NewObject target)
+    {
+        var file = await FindCompletedAsync(target) ?? throw S3Error.NoSuchUpload();
+        if (OpenUpload.AddressOf(target.Call) is { } upload)
+            await target.Upload.Client.TryDropUploadAsync(upload);
+        return file;
+    }
 
     /// <summary>Returns the already completed object, or null if there is none or the caller may not read it.</summary>
     private static async Task<FileRecord?> FindCompletedAsync(NewObject target)
@@ -75,25 +77,15 @@ internal static class Completion
         return null;
     }
 
-    private static async Task<FileRecord> CompleteAsync(NewObject target, OpenUpload upload, List<XElement> named)
+    private static async Task<FileRecord> CompleteAsync(NewObject target, MultipartUpload upload, List<XElement> named)
     {
         var call = target.Call;
         try
         {
-            var parts = await SelectPartsAsync(upload, named, call.Cancel);
+            var parts = SelectParts(upload, named);
             var attributes = BuildAttributes(call.Request, upload, parts);
-            if (IsRepeatable(target, named) && parts is [{ Opened.Bytes: { IsEmpty: false } bytes }])
-                return await target.StoreAsync(
-                    bytes.ToArray(),
-                    attributes,
-                    new((ulong)bytes.Length) { Parts = upload.Folder }
-                );
-
             target = target.WithVersionId(upload.At.Upload);
-            return await S3Xml.KeepAliveAsync(
-                call,
-                target.JoinAsync(parts, attributes, new() { Parts = upload.Folder })
-            );
+            return await S3Xml.KeepAliveAsync(call, target.CompleteAsync(upload, parts, attributes));
         }
         catch (Exception failure)
             when (failure is S3Error or EosException { Why: not (Errno.NoNetwork or Errno.TimedOut) })
@@ -101,16 +93,17 @@ internal static class Completion
             // A concurrent request may have completed the upload and removed the parts.
             if (await FindCompletedAsync(target) is { } file)
                 return file;
+            if (failure is EosException { Why: Errno.NoEntry or Errno.Stale } && await HasEndedAsync(call))
+                throw S3Error.NoSuchUpload();
             throw;
         }
     }
 
+    private static async Task<bool> HasEndedAsync(S3Call call) =>
+        await OpenUpload.FindAsync(call, PartRange.None) is null;
+
     /// <summary>Validates and returns the listed parts. If a number is repeated, its last entry wins.</summary>
-    private static async Task<List<FileSnapshot>> SelectPartsAsync(
-        OpenUpload upload,
-        List<XElement> named,
-        CancellationToken cancel
-    )
+    private static List<FileSnapshot> SelectParts(MultipartUpload upload, List<XElement> named)
     {
         var numbers = named.ConvertAll(part =>
             S3Request.ParseNumber(part.Text("PartNumber"), "PartNumber")
@@ -118,7 +111,7 @@ internal static class Completion
         );
         if (numbers.Zip(numbers.Skip(1)).Any(pair => pair.First > pair.Second))
             throw new S3Error(400, "InvalidPartOrder", "the parts must be in ascending order of part number");
-        var stored = await FindPartsAsync(upload, numbers, cancel);
+        var stored = upload.Parts.ToDictionary(part => (long)part.Number, part => part.Part);
         var parts = new List<FileSnapshot>();
         foreach (
             var (index, number) in numbers
@@ -140,19 +133,6 @@ internal static class Completion
             : parts;
     }
 
-    private static async Task<Dictionary<long, FileSnapshot>> FindPartsAsync(
-        OpenUpload upload,
-        List<long> numbers,
-        CancellationToken cancel
-    )
-    {
-        if (numbers is [>= 1 and <= PartSizes.MaxParts and var only])
-            return await upload.OpenPartAsync((int)only, cancel) is { } one ? new() { [only] = one } : [];
-
-        var all = await upload.ListPartsAsync(OpenUpload.NameOf(1), PartSizes.MaxParts, cancel);
-        return all.ToDictionary(part => (long)part.Number, part => part.Part);
-    }
-
     private static bool MatchesStoredPart(XElement named, FileRecord part) =>
         named.Text("ETag")?.Trim().Trim('"') is { Length: 32 } tag
         && tag == ObjectHeaders.Tag(part)
@@ -164,7 +144,7 @@ internal static class Completion
 
     private static ImmutableSortedDictionary<string, string> BuildAttributes(
         S3Request request,
-        OpenUpload upload,
+        MultipartUpload upload,
         List<FileSnapshot> parts
     )
     {
@@ -174,16 +154,17 @@ internal static class Completion
         )
             throw S3Error.Request("the total size of the parts does not match x-amz-mp-object-size");
         var tags = parts.SelectMany(part => Convert.FromHexString(ObjectHeaders.Tag(part.File)));
-        var all = upload
-            .Attributes.SetItem(
-                ObjectAttributes.ETag,
-                $"{ChecksumStream.Compute(ChecksumType.Md5, [.. tags]).Hex}-{parts.Count}"
-            )
+        var all = UploadAttributes
+            .OfObject(upload.Record)
+            .SetItem(ObjectAttributes.ETag, $"{ChecksumStream.Compute(ChecksumType.Md5, [.. tags]).Hex}-{parts.Count}")
             .SetItem(ObjectAttributes.Parts, PartSizes.Text(parts.Select(part => part.Size)))
             .SetItem(ObjectAttributes.Upload, upload.At.Upload);
         var said = ObjectChecksum.FromHeaders(request.Headers);
         if (
-            (upload.Checksum ?? ObjectChecksum.ForParts(said?.Kind, request.Header(ObjectChecksum.TypeHeader)))
+            (
+                OpenUpload.ChecksumOf(upload)
+                ?? ObjectChecksum.ForParts(said?.Kind, request.Header(ObjectChecksum.TypeHeader))
+            )
             is not { } wanted
         )
             return all;

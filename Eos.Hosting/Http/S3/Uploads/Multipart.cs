@@ -3,6 +3,7 @@ using System.Xml.Linq;
 using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
+using Eos.Operations;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
@@ -30,22 +31,9 @@ internal static class Multipart
             attributes = attributes.Add(ObjectAttributes.Checksum, sum.Text);
 
         // Upload ids sort by creation time.
-        var id = $"{call.Now.ToUnixTimeMilliseconds():x12}{RandomNumberGenerator.GetHexString(20, lowercase: true)}";
-        var upload = await CreateFolderAsync(call, id);
-        call = call.WithVerifiedBucket();
-        try
-        {
-            await using var nothing = new Payload(Stream.Null, new PayloadOptions { Length = 0 });
-            await OpenUpload
-                .Part(call, upload, OpenUpload.PlanName)
-                .StoreAsync(nothing, OpenUpload.PlanOf(request.Key, attributes));
-        }
-        catch (EosException)
-        {
-            await upload.DropAsync();
-            throw;
-        }
-
+        var time = $"{call.Now.ToUnixTimeMilliseconds():x12}";
+        var random = RandomNumberGenerator.GetHexString(UploadNames.IdLength - time.Length, lowercase: true);
+        var id = await CreateAsync(call, new NewUpload(time + random, attributes));
         call.SetHeader("x-amz-checksum-algorithm", sum?.Kind);
         call.SetHeader(ObjectChecksum.TypeHeader, sum?.Type);
         await call.AnswerAsync(
@@ -59,9 +47,9 @@ internal static class Multipart
     public static async Task PutPartAsync(S3Call call)
     {
         var number = PartNumberOf(call.Request);
-        var upload = await OpenUpload.FindAsync(call) ?? throw S3Error.NoSuchUpload();
+        var upload = await OpenUpload.FindAsync(call, PartRange.None) ?? throw S3Error.NoSuchUpload();
         call = call.WithVerifiedBucket();
-        await using var body = ObjectWrites.OpenBody(call, upload.Checksum);
+        await using var body = ObjectWrites.OpenBody(call, OpenUpload.ChecksumOf(upload));
         var file = await WhileOpenAsync(call, upload, number, part => part.StoreAsync(body, NoOptions));
         call.SetHeader("ETag", ObjectHeaders.QuotedTag(file));
         if (body.Checksum is { } sum)
@@ -73,18 +61,18 @@ internal static class Multipart
     private static async Task CopyPartOnceAsync(S3Call call)
     {
         var number = PartNumberOf(call.Request);
-        var upload = await OpenUpload.FindAsync(call) ?? throw S3Error.NoSuchUpload();
+        var upload = await OpenUpload.FindAsync(call, PartRange.None) ?? throw S3Error.NoSuchUpload();
         var (source, _) = await ObjectWrites.FindSourceAsync(call);
         var range = call.Request.Header("x-amz-copy-source-range") is { } text
             ? RangeOf(text, source.Size)
             : default(ByteRange?);
         var file = await WhileOpenAsync(call, upload, number, part =>
-            ObjectWrites.CopyAsync(part, source, range, upload.Checksum, NoOptions)
+            ObjectWrites.CopyAsync(part, source, range, OpenUpload.ChecksumOf(upload), NoOptions)
         );
         await ObjectWrites.AnswerCopyAsync(call, "CopyPartResult", file);
     }
 
-    /// <summary>Aborts an upload, even if an interrupted operation left it without its plan file.</summary>
+    /// <summary>Aborts an upload, or removes the parts that an interrupted request has left.</summary>
     public static async Task AbortAsync(S3Call call)
     {
         try
@@ -100,44 +88,54 @@ internal static class Multipart
         call.AnswerNoContent();
     }
 
-    /// <summary>Creates an upload's directory, and verifies the bucket with the same request if it is cached.</summary>
-    private static async Task<PartsFolder> CreateFolderAsync(S3Call call, string id)
+    /// <summary>Creates an upload, and verifies the bucket with the same request if it is cached.</summary>
+    /// <returns>The id that the upload has got.</returns>
+    private static async Task<string> CreateAsync(S3Call call, NewUpload upload)
     {
         var client = call.ClientFor(S3Right.WRITE);
-        var at = call.Bucket.At(call.Request.Key) with { Upload = id };
+        var at = call.Bucket.At(call.Request.Key) with { Upload = FolderMultipartUpload.IdFor(upload) };
+        KeyProtocol.KeyFound prepared;
         try
         {
-            return await PartsFolder.BeginAsync(client, at, call.Bucket.Unverified, call.Cancel);
+            prepared = await client.AskAsync<KeyProtocol.KeyFound>(
+                head => new KeyProtocol.PrepareKey(head, at) { Bucket = call.Bucket.Unverified, Begins = upload },
+                call.Cancel
+            );
         }
         catch (EosException refused) when (StaleBucketException.MayExplain(refused, call.Bucket))
         {
             throw new StaleBucketException();
         }
+
+        if (prepared.HasBegunUpload)
+            return upload.Id;
+
+        var options = new PutOptions { Server = call.Dependencies.Local()?.Sender };
+        await FolderMultipartUpload.BeginAsync(new(client, at, prepared.Path), upload.Attributes, options, call.Cancel);
+        return at.Upload;
     }
 
     /// <summary>Stores a part, and discards it if the upload has ended meanwhile.</summary>
     private static async Task<FileRecord> WhileOpenAsync(
         S3Call call,
-        OpenUpload upload,
+        MultipartUpload upload,
         int number,
         Func<NewObject, Task<FileRecord>> store
     )
     {
         try
         {
-            // Only an open keeps the end of the upload from removing the part, and an inline upload has none.
-            var hadOpen = false;
-            var file = await store(upload.Part(call, number) with { OnOpened = () => hadOpen = true });
-            if (!hadOpen || await OpenUpload.FindAsync(call) is not null)
+            var file = await store(new(call, upload.PartTarget(number)) { PreferredFilesystems = upload.Filesystems });
+            if (await upload.HasKeptPartAsync(call.Cancel))
                 return file;
         }
         catch (EosException gone) when (gone.Why == Errno.NoEntry)
         {
-            if (await OpenUpload.FindAsync(call) is not null)
+            if (await OpenUpload.FindAsync(call, PartRange.None) is not null)
                 throw;
         }
 
-        await upload.DropAsync();
+        await upload.Client.TryDropUploadAsync(upload.At);
         throw S3Error.NoSuchUpload();
     }
 

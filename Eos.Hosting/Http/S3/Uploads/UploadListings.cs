@@ -13,20 +13,30 @@ internal static class UploadListings
         var terms = new KeyListingOptions(call.Request, "max-uploads");
         var (marker, id) = (call.Request.Query("key-marker") ?? "", call.Request.Query("upload-id-marker") ?? "");
         var from = terms.After(marker);
-        var all = (await call.ClientFor(S3Right.READ).ListUploadsAsync(call.Bucket.At(""), call.Cancel))
-            .Where(upload => upload.Key.StartsWith(terms.Prefix, StringComparison.Ordinal))
-            .Where(upload =>
-                NameOrder.Instance.Compare(upload.Key, from) >= 0
-                || (upload.Key == marker && id.Length > 0 && string.CompareOrdinal(upload.Id, id) > 0)
-            )
-            .OrderBy(upload => upload.Key, NameOrder.Instance)
-            .Select(upload =>
-                terms.CommonPrefix(upload.Key) is { } common
-                    ? (Key: common, Upload: null)
-                    : (upload.Key, Upload: upload)
-            )
-            .Distinct()
-            .ToList();
+        var all = new List<(string Key, UploadRow? Upload)>();
+        await foreach (var page in call.ClientFor(S3Right.READ).ListUploadsAsync(call.Bucket.At(""), call.Cancel))
+        {
+            // The pages are not in key order, so keep the first rows of all that have arrived.
+            var found = page
+                .Rows.Where(upload => upload.Key.StartsWith(terms.Prefix, StringComparison.Ordinal))
+                .Where(upload =>
+                    NameOrder.Instance.Compare(upload.Key, from) >= 0
+                    || (upload.Key == marker && id.Length > 0 && string.CompareOrdinal(upload.Id, id) > 0)
+                )
+                .Select(upload =>
+                    terms.CommonPrefix(upload.Key) is { } common
+                        ? (Key: common, Upload: null)
+                        : (upload.Key, Upload: upload)
+                );
+            all =
+            [
+                .. all.Union(found)
+                    .OrderBy(row => row.Key, NameOrder.Instance)
+                    .ThenBy(row => row.Upload?.Id, StringComparer.Ordinal)
+                    .Take(terms.Max + 1),
+            ];
+        }
+
         var rows = all.Take(terms.Max).ToList();
         await call.AnswerAsync(
             "ListMultipartUploadsResult",
@@ -52,25 +62,25 @@ internal static class UploadListings
     public static async Task ListPartsAsync(S3Call call)
     {
         var request = call.Request;
-        var upload = await OpenUpload.FindAsync(call) ?? throw S3Error.NoSuchUpload();
         var max = request.Limit("max-parts", KeyListingOptions.MaxRows);
         var after = request.Query("part-number-marker") is null or ""
             ? 0
             : request.Limit("part-number-marker", PartSizes.MaxParts);
-        var all = await upload.ListPartsAsync(OpenUpload.NameOf(after + 1), max + 1, call.Cancel);
-        var parts = all.Take(max).Select(one => (one.Number, one.Part.File)).ToList();
+        var upload = await OpenUpload.FindAsync(call, new(after + 1, max + 1)) ?? throw S3Error.NoSuchUpload();
+        var sum = OpenUpload.ChecksumOf(upload);
+        var parts = upload.Parts.Take(max).Select(one => (one.Number, one.Part.File)).ToList();
         await call.AnswerAsync(
             "ListPartsResult",
             new XElement("Bucket", request.Bucket),
             new XElement("Key", request.Key),
             new XElement("UploadId", upload.At.Upload),
-            Owners(call, upload.Plan.Owner.Uid),
-            S3Xml.Optional("ChecksumAlgorithm", upload.Checksum?.Kind),
-            S3Xml.Optional("ChecksumType", upload.Checksum?.Type),
+            Owners(call, upload.Record.Owner.Uid),
+            S3Xml.Optional("ChecksumAlgorithm", sum?.Kind),
+            S3Xml.Optional("ChecksumType", sum?.Type),
             new XElement("PartNumberMarker", after),
             new XElement("NextPartNumberMarker", parts.LastOrDefault().Number),
             new XElement("MaxParts", max),
-            new XElement("IsTruncated", all.Count > max && max > 0),
+            new XElement("IsTruncated", upload.Parts.Count > max && max > 0),
             parts.Select(part => new XElement(
                 "Part",
                 new XElement("PartNumber", part.Number),

@@ -7,45 +7,47 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>Lists one page of a bucket's unfinished uploads, ordered by id.</summary>
-internal sealed class ListUploadsOperation(ListUploads request, VirtualIdentity who, OperationFacts facts)
-    : KeyOperation(request, who, facts)
-{
-    protected override async Task<IFinal> RunInBucketAsync()
-    {
-        var after = ObjectNames.Parts + request.After;
-        var (reply, end) = await AskFolderAsync(Bucket, at => new DirectoryProtocol.ReadPage(
-            at,
-            Facts.NewOp(),
-            after,
-            EntryPages.MaxEntries
-        ));
-        if (reply is not DirectoryProtocol.Page page)
-            return end ?? Refuse(reply, Bucket);
-        if (Authorize(EntryAction.List, Bucket, page.Self) is { } denied)
-            return Refuse(denied, Bucket);
-
-        var entries = page.Entries.TakeWhile(one => one.Name.StartsWith(ObjectNames.Parts, StringComparison.Ordinal));
-        var rows =
-            from child in entries.OfType<ChildEntry>()
-            let key = Uri.UnescapeDataString(child.Seed.Attributes.GetValueOrDefault(ObjectAttributes.Folder, ""))
-            select new UploadRow(child.Name[ObjectNames.Parts.Length..], key, child.Seed.Owner, child.Seed.Times.Born);
-        return new UploadListing(Op, [.. rows], page.More && entries.Count() == page.Entries.Length && rows.Any());
-    }
-}
-
-/// <summary>Removes an upload's parts directory, bypassing the recycle bin and firing no events.</summary>
+/// <summary>Removes an upload with its parts, bypassing the recycle bin and firing no events.</summary>
 internal sealed class DropUploadOperation(DropUpload request, VirtualIdentity who, OperationFacts facts)
     : KeyOperation(request, who, facts)
 {
     /// <summary>The max number of passes. Inline parts can arrive between a pass and the directory's removal.</summary>
     private const int MaxPasses = 8;
 
-    protected override async Task<IFinal> RunInBucketAsync()
+    /// <summary>The max number of decisions that an abort needs, with a staged part for each numbered one.</summary>
+    private const int MaxDecisions = 2 * UploadNames.MaxParts / UploadRules.MaxRemovedParts;
+
+    protected override Task<IFinal> RunInBucketAsync() =>
+        request.At.HasPartsFolder ? RemoveFolderAsync() : AbortAsync();
+
+    /// <summary>Each discard also removes the directories that S3 no longer needs.</summary>
+    private async Task<IFinal> AbortAsync()
+    {
+        var answer = await DiscardAsync(request.Head);
+        if (answer is not KeyFound)
+            return answer;
+
+        for (var count = 0; count < MaxDecisions && answer is KeyFound; count++)
+            answer = await WithOwnIdAsync(call => DiscardAsync(HeadOf(call)));
+        return answer switch
+        {
+            Refused { Why: not Errno.NoEntry } refused => refused with { Op = Op },
+            Unknown unknown => unknown with { Op = Op },
+            _ => new Done(Op),
+        };
+    }
+
+    private Task<IFinal> DiscardAsync(Head head)
+    {
+        var change = new KeyChange(KeyAction.Discard, BucketVersioning.Off) { Ends = request.At.Upload };
+        return new ChangeKeyOperation(new(head, request.At with { Upload = "" }, change), Who, Facts).RunAsync(Context);
+    }
+
+    private async Task<IFinal> RemoveFolderAsync()
     {
         var (reply, end) = await AskFolderAsync(Bucket, at => Lookup(at, request.At.PartsName));
         if (reply is not DirectoryProtocol.Found { Entry: ChildEntry parts } bucket)
-            return end ?? Refuse(Errno.NoEntry, "no such upload");
+            return end ?? Refuse(UploadRules.EndedError);
         if (Authorize(EntryAction.DeleteDirectory, Folder, bucket.Self, parts) is { } denied)
             return Refuse(denied, Bucket);
 
