@@ -38,7 +38,7 @@ internal static class KeyRequests
         CancellationToken cancel
     )
     {
-        if ((await client.VersionAsync(cancel)).Format < Levels.RemovalsFormat)
+        if ((await client.VersionAsync(cancel)).Format < Levels.FewerStepsFormat)
             return [];
 
         var responses = await Task.WhenAll(

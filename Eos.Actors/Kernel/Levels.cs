@@ -45,8 +45,8 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format in which a file records its fills and its recent updates.</summary>
     public const int LiveFilesFormat = 8;
 
-    /// <summary>The first format in which a file records its first epoch, and S3 keys are removed together.</summary>
-    public const int RemovalsFormat = 8;
+    /// <summary>The first format with a file's first epoch, awaited folders, and S3 keys that go together.</summary>
+    public const int FewerStepsFormat = 8;
 
     /// <summary>
     /// Each range runs from the highest level of the previous release to this build's own. An instance with an older

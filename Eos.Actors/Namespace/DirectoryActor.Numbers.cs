@@ -38,6 +38,7 @@ public sealed partial class DirectoryActor
         Warn("failed to index the entries by id", failure.Cause);
         _snapshots.ResumePageDeletion();
         _state = _state with { Entries = _state.Entries.WithoutIdIndex() };
+        _reportsDue = null; // The totals' tick may be among the dropped messages.
         while (_awaitingIdIndex.TryDequeue(out var next))
         {
             if (UnansweredRequests.UnknownOf(next.Message) is { } unknown)

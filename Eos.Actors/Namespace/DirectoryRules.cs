@@ -30,7 +30,7 @@ public static class DirectoryRules
         {
             TotalsProtocol.ReportTotals m => TotalsRules.HandleReport(reports, s, m),
             TotalsProtocol.TotalsKept m => (TotalsRules.HandleKept(reports, s, m), Decision.Nothing),
-            TotalsProtocol.ReportDue => (reports, Decision.Nothing), // Activation is enough.
+            TotalsProtocol.ReportDue m => (reports, FirstReportRules.HandleDue(s, m, facts.Now)),
             TotalsTick => TotalsRules.HandleTick(reports, s, facts.Settings.Totals, facts.Now),
             Condense m => (reports, TombstoneRules.Decide(s, m, facts)), // The actor compacts.
             CompactJournal => (reports, Decision.Nothing),

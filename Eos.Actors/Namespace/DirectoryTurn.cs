@@ -28,7 +28,9 @@ internal static class DirectoryTurn
         var stored = new List<object>(decision.Events.Length);
         var after = ApplyNewEvents(before, decision, stored, context);
         decision = InlineCommitRules.WithStoredFile(decision, after);
-        decision = TotalsRules.WithDueMark(before, decision, after, facts.Now);
+        reports = FirstReportRules.NoteBeginning(reports, before, message);
+        if (!FirstReportRules.NeedsNoMark(reports, before, decision))
+            decision = TotalsRules.WithDueMark(before, decision, after, facts.Now);
         after = ApplyNewEvents(after, decision, stored, context);
         decision = PreservationRules.Add(before, decision, after, context.View);
         after = ApplyNewEvents(after, decision, stored, context);

@@ -61,7 +61,7 @@ public sealed record OperationFacts(
 
     /// <summary>Returns <see cref="Content.FirstEpoch"/> for a new file in a directory.</summary>
     internal ulong FirstEpochIn(DirectoryRecord directory) =>
-        Format >= Levels.RemovalsFormat && Snapshots[directory.Snapshots] is { } tree ? tree.LastEpoch + 1 : 0;
+        Format >= Levels.FewerStepsFormat && Snapshots[directory.Snapshots] is { } tree ? tree.LastEpoch + 1 : 0;
 
     internal FileCensus Census { get; init; } = new();
 

@@ -32,6 +32,9 @@ public class DeferredEventsSimulation
                 await world.RecoverAsync();
                 world.CheckDisks();
                 Assert.Equal("c/0/0", world.Read("c/0/0") ?? (isAcknowledged ? "lost" : "c/0/0"));
+
+                world.Eos.Settle();
+                Assert.Equal(world.Read("c/0/0") is null ? 0ul : 1ul, world.Eos.State(tree.Home).Tree.Files);
             }
         );
 

@@ -103,6 +103,19 @@ public class KeyStepCountTests
         });
 
     [Fact]
+    public void A_new_folder_reports_its_totals_without_a_later_commit() =>
+        FirstDay.Run(async world =>
+        {
+            await StoreAsync(world, ["c/0/0"]);
+            var folder = world.Eos.FindOwner(world.Servers.Find(TreeRequests.PathOf("c/0/0"))!.Id)!.Value;
+
+            world.Eos.Settle();
+
+            Assert.Equal(1, world.Eos.CommitsOf(folder));
+            Assert.Equal(1ul, world.Eos.State(world.Home().Id).Tree.Files);
+        });
+
+    [Fact]
     public void A_PUT_with_outdated_bucket_settings_creates_no_folder() =>
         FirstDay.Run(async world =>
         {

@@ -169,8 +169,12 @@ public sealed partial class TotalsSimulation
         private void MakeChild(DirectoryId parent)
         {
             var child = new DirectoryId((ulong)_directories.Count + 100);
-            if (Decide(new MakeChild(parent, Call(), $"d{child}", child, null)) is ChildMade made)
-                Decide(new Begin(child, Call(), made.Seed));
+            var isAwaited = parent != DirectoryId.Root && child.Value % 2 == 0;
+            ICommand make = isAwaited
+                ? new KeyCommands.MakeFolder(parent, Call(), $"d{child}", child, "") { IsAwaited = true }
+                : new MakeChild(parent, Call(), $"d{child}", child, null);
+            if (Decide(make) is ChildMade made)
+                Decide(new Begin(child, Call(), made.Seed) { IsAwaited = isAwaited });
         }
 
         private void Put(DirectoryId id)

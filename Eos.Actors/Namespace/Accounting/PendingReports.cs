@@ -26,6 +26,9 @@ public sealed record PendingReports
     /// <summary>When the directory last stored or sent a report.</summary>
     public Instant LastActivity { get; init; } = Instant.Epoch;
 
+    /// <summary>Whether this activation has started a directory whose parent awaits its first report.</summary>
+    internal bool IsAwaited { get; init; }
+
     public PendingReports WithoutInbox() => this with { Inbox = Inbox.Clear() };
 
     public PendingReports WithoutReportsOf(ImmutableArray<ChildReport> reports) =>

@@ -31,12 +31,15 @@ public sealed partial record TreeTotals(
 public sealed record ChildTotals(ulong Version, bool IsQuotaNode, TreeTotals Totals)
 {
     public static readonly ChildTotals Silent = new(0, false, TreeTotals.None);
+
+    /// <summary>Whether the child may have changed without a due mark. Its first report ends that.</summary>
+    internal bool IsAwaited { get; init; }
 }
 
 /// <summary>A child directory and its reported totals.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 [Wire("child-report")]
-public sealed partial record ChildReport([Field(1)] DirectoryId Child, [Field(2, 3, 4)] ChildTotals Row);
+public sealed partial record ChildReport([Field(1)] DirectoryId Child, [Field(2, 3, 4, 5)] ChildTotals Row);
 
 /// <summary>
 /// Holds a directory's accounting state: the usage of its own files, its children's latest reports, and whether its
@@ -95,6 +98,12 @@ public sealed record Totals
         this with
         {
             Own = Own.Minus(open.Owner, Usage.Measure(open)),
+        };
+
+    internal Totals WithAwaited(DirectoryId child) =>
+        this with
+        {
+            Rows = Rows.SetItem(child, ChildTotals.Silent with { IsAwaited = true }),
         };
 
     private Totals With(DirectoryId child) =>

@@ -28,9 +28,14 @@ public static partial class TotalsProtocol
         [Field(3)] ulong Version
     ) : IForDirectory;
 
-    /// <summary>Wakes a directory so that it sends its pending report. An active directory ignores it.</summary>
+    /// <summary>Wakes a directory so that it sends its pending report, and reminds its awaited children.</summary>
     [Message("dir.report-due")]
-    public sealed partial record ReportDue(DirectoryId Directory) : IForDirectory;
+    public sealed partial record ReportDue(DirectoryId Directory) : IForDirectory
+    {
+        /// <summary>The directory's seed if its parent awaits its first report, or else null.</summary>
+        [Field(2)]
+        internal Api.DirectoryRecord? Seed { get; init; }
+    }
 
     /// <summary>An event that no request caused, and that has no reply.</summary>
     public interface IUnasked : IRepeatableEvent;
@@ -48,14 +53,14 @@ public static partial class TotalsProtocol
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
     }
 
-    /// <summary>Records that the parent is no longer up to date, so a report is due.</summary>
+    /// <summary>Records that the parent is no longer up to date, so a report is due. It needs a version.</summary>
     [Message("dir.e.totals-due")]
     public sealed partial record TotalsDue(Stamp Stamp) : IUnasked
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
             directory with
             {
-                Totals = directory.Totals with { IsDue = true },
+                Totals = directory.Totals with { IsDue = true, Version = Math.Max(directory.Totals.Version, 1) },
             };
 
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Self;

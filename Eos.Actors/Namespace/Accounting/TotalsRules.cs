@@ -25,7 +25,11 @@ public static class TotalsRules
     /// Adds to the decision the event that marks a report as due, if needed. The mark's index row allows a passivated
     /// directory to be found and woken.
     /// </summary>
-    public static Decision WithDueMark(DirectoryState s, Decision decision, DirectoryState after, Instant now)
+    public static Decision WithDueMark(DirectoryState s, Decision decision, Instant now) =>
+        WithDueMark(s, decision, decision.Events.Aggregate(s, (state, e) => state.Apply(e)), now);
+
+    /// <param name="after">The state after the decision's events.</param>
+    internal static Decision WithDueMark(DirectoryState s, Decision decision, DirectoryState after, Instant now)
     {
         var isMarked = s.Totals.IsDue && !decision.Events.Any(e => e is Buried);
         if (decision.Events.IsEmpty || isMarked || after.Self is null)
@@ -35,7 +39,7 @@ public static class TotalsRules
         if (after.Life == Life.Gone)
             return after.Totals.IsDue ? decision.And(new TotalsSettled(stamp)) : decision;
         var isNews = HasParent(after) && after.Totals.Version != s.Totals.Version;
-        return isNews ? decision.And(new TotalsDue(stamp)) : decision;
+        return isNews && !after.Totals.IsDue ? decision.And(new TotalsDue(stamp)) : decision;
     }
 
     /// <summary>Queues a child's report. Acknowledges a stored version again, and ignores non-children.</summary>
@@ -81,10 +85,10 @@ public static class TotalsRules
         var nextInterval = pending.LastActivity + settings.Interval;
         if (!pending.Inbox.IsEmpty)
             return TimeTo(nextInterval);
-        if (s.Life is not (Life.Live or Life.Sealed) || !HasParent(s) || !s.Totals.IsDue)
+        if (s.Life is not (Life.Live or Life.Sealed) || !HasParent(s) || !MayOweReport(pending, s))
             return null;
         if (IsParentUpToDate(pending, s))
-            return TimeTo(pending.LastActivity + settings.SettleAfter);
+            return s.Totals.IsDue ? TimeTo(pending.LastActivity + settings.SettleAfter) : null;
         return TimeTo(pending.Sent is { } sent ? sent.At + RetryAfter(settings, sent.Tries) : nextInterval);
 
         TimeSpan TimeTo(Instant due)
@@ -123,7 +127,7 @@ public static class TotalsRules
         var isAll = heard.Length == news.Length;
         var next = isAll ? pending.WithoutInbox() : pending.WithoutReportsOf(heard);
 
-        var isNew = after.Totals.IsDue || after.Totals.Version != s.Totals.Version;
+        var isNew = MayOweReport(next, after) || after.Totals.Version != s.Totals.Version;
         if (HasParent(after) && !IsParentUpToDate(next, after) && isNew)
         {
             if (next.Sent is not { } sent || now - sent.At >= RetryAfter(settings, sent.Tries))
@@ -138,7 +142,13 @@ public static class TotalsRules
             && now - pending.LastActivity >= settings.SettleAfter
         )
         {
-            decision = decision.And(new TotalsSettled(stamp));
+            var reminders = FirstReportRules.Remind(after);
+            decision = reminders.IsEmpty
+                ? decision.And(new TotalsSettled(stamp))
+                : decision with
+                {
+                    Effects = decision.Effects.AddRange(reminders),
+                };
         }
 
         var isIdle = decision.Events.IsEmpty && decision.Effects.IsEmpty;
@@ -156,6 +166,9 @@ public static class TotalsRules
 
         static int RowsOf(ChildReport report) => 1 + report.Row.Totals.Usage.Length;
     }
+
+    private static bool MayOweReport(PendingReports pending, DirectoryState s) =>
+        s.Totals.IsDue || (pending.IsAwaited && s.Totals.Version > 0);
 
     private static bool HasParent(DirectoryState s) =>
         s.Self is { } self && self.Id != DirectoryId.Root && self.Parent != default;

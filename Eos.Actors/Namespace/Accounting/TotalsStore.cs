@@ -28,7 +28,7 @@ public static class TotalsStore
             Own = r.Parts(30, OwnerUsage.Codec),
             Rows = rows.ToImmutableDictionary(
                 row => row.Child,
-                row => row.Row.Version == 0 ? ChildTotals.Silent : row.Row
+                row => row.Row is { Version: 0, IsAwaited: false } ? ChildTotals.Silent : row.Row
             ),
             Below = Totals.SumOf([.. rows.Select(row => row.Row)], r.At(34)),
             Version = r.UInt(32),

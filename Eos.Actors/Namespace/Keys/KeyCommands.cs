@@ -48,6 +48,10 @@ internal static partial class KeyCommands
         [Field(5)] string Note
     ) : INamedCommand
     {
+        /// <inheritdoc cref="ChildAdded.IsAwaited"/>
+        [Field(6)]
+        public bool IsAwaited { get; init; }
+
         IEnumerable<string> ICommand.NamesIn(DirectoryState directory) => [Name, ObjectNames.EscapedFile + Name];
 
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForNewEntries;

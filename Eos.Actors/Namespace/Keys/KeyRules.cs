@@ -78,7 +78,11 @@ internal static class KeyRules
             Owner = c.Note.Length > 0 ? added.Seed.Owner : parent.Owner,
             Attributes = inherited.SetItems(added.Seed.Attributes).SetItem(ObjectAttributes.Folder, c.Note),
         };
-        return new Decision(steps.Add(added with { Seed = seed }), new ChildMade(c.Directory, c.Call.Op, seed), []);
+        return new Decision(
+            steps.Add(added with { Seed = seed, IsAwaited = c.IsAwaited }),
+            new ChildMade(c.Directory, c.Call.Op, seed),
+            []
+        );
     }
 
     /// <summary>

@@ -19,6 +19,10 @@ public static partial class DirectoryProtocol
         [Field(4)]
         internal bool MayDefer { get; init; }
 
+        /// <inheritdoc cref="ChildAdded.IsAwaited"/>
+        [Field(5)]
+        internal bool IsAwaited { get; init; }
+
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => ChildRules.Begin(directory, this, facts);
     }
 
@@ -136,8 +140,15 @@ public static partial class DirectoryProtocol
     public sealed partial record ChildAdded(Stamp Stamp, [Field(2)] string Name, [Field(3)] DirectoryRecord Seed)
         : IEvent
     {
-        DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
-            directory.WithEntry(new ChildEntry(Name, Seed)).ModifiedAt(Stamp.At);
+        /// <summary>Whether the parent stays due until the child reports; see <see cref="FirstReportRules"/>.</summary>
+        [Field(4)]
+        internal bool IsAwaited { get; init; }
+
+        DirectoryState IEvent.ApplyTo(DirectoryState directory)
+        {
+            var next = directory.WithEntry(new ChildEntry(Name, Seed)).ModifiedAt(Stamp.At);
+            return IsAwaited ? next with { Totals = next.Totals.WithAwaited(Seed.Id) } : next;
+        }
 
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Entries(Name);
 

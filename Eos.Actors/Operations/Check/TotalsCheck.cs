@@ -59,7 +59,7 @@ internal sealed class TotalsCheck(IOperationContext context, CheckFindings findi
             return;
 
         // A directory that was moved away and back in the meantime has an empty row and a new version.
-        if ((read.IsDue && row.Version < now.Version) || await HasChangedAsync(directory, read))
+        if (((read.IsDue || row.IsAwaited) && row.Version < now.Version) || await HasChangedAsync(directory, read))
             findings.AddUnsettled(directory);
         else if (CompareTree(read) is [] && await RecountAsync(directory, read) is [])
             findings.AddMismatch(

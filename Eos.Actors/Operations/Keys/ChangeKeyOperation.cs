@@ -34,7 +34,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
     private bool MayBeUnlink =>
         Change is { Action: KeyAction.Remove, Versioning: BucketVersioning.Off, Version: "", Expects: null }
         && request.At.Upload.Length == 0
-        && Facts.Format >= Levels.RemovalsFormat;
+        && Facts.Format >= Levels.FewerStepsFormat;
 
     protected override async Task<IFinal> RunInBucketAsync()
     {
@@ -281,7 +281,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
             var answer = await RunRemovalAsync(
                 request.Head,
                 entry,
-                known: Facts.Format >= Levels.RemovalsFormat ? found : null
+                known: Facts.Format >= Levels.FewerStepsFormat ? found : null
             );
             if (answer is Done or Refused { Why: Errno.NoEntry })
                 return Success(first);
@@ -354,7 +354,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
 
     /// <summary>Removes empty parent directories that S3 created, unless their attributes were changed since.</summary>
     private Task PruneAsync() =>
-        Facts.Format >= Levels.RemovalsFormat
+        Facts.Format >= Levels.FewerStepsFormat
             ? CreateRemover().PruneAsync(Folder)
             : new Format7Pruner(request.Head, Bucket, Who, Facts, Context).PruneAsync(Folder);
 }

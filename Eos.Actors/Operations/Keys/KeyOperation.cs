@@ -167,19 +167,18 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
 
         var child = new DirectoryId(await Context.NextNumberAsync(IdProtocol.Counter.Directory));
         var note = request.At.HasPartsFolder ? Uri.EscapeDataString(request.At.Key) : "";
-        var reply = await ChangeWithOwnIdAsync(call => new KeyCommands.MakeFolder(
-            parent,
-            call,
-            path.Name,
-            child,
-            note
-        ));
+        var isAwaited = Facts.Format >= Levels.FewerStepsFormat && parent != DirectoryId.Root; // The root is never due.
+        var reply = await ChangeWithOwnIdAsync(call => new KeyCommands.MakeFolder(parent, call, path.Name, child, note)
+        {
+            IsAwaited = isAwaited,
+        });
         if (reply is DirectoryProtocol.ChildMade made)
         {
             Learn(made.Directory, new ChildEntry(path.Name, made.Seed));
             reply = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.Begin(made.Seed.Id, call, made.Seed)
             {
                 MayDefer = true,
+                IsAwaited = isAwaited,
             });
             if (reply is DirectoryProtocol.Done { Epoch: > 0 } begun)
                 Facts.Cache.Remember(made.Seed, Facts.Now, begun.Epoch);

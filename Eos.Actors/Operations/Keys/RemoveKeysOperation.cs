@@ -14,11 +14,11 @@ internal sealed class RemoveKeysOperation(RemoveKeys request, VirtualIdentity wh
 
     protected override async Task<IFinal> RunInBucketAsync()
     {
-        if (request.Keys.Length > RemoveKeys.MaxKeys || request.At is not { Key: "", Upload: "", UploadOf: "" })
+        if (request.Keys.Length > RemoveKeys.MaxKeys || request.At is not { Key: "", Upload: "", UploadOf: "", Part: 0 })
             return Refuse(Errno.Invalid, $"the request must name a bucket and at most {RemoveKeys.MaxKeys} keys");
 
         // A rate limit counts requests, so each key then needs one of its own.
-        if (Facts.Format >= Levels.RemovalsFormat && !Facts.Access.HasLimits)
+        if (Facts.Format >= Levels.FewerStepsFormat && !Facts.Access.HasLimits)
         {
             var keys = request.Keys.Select(key => request.At with { Key = key }).Where(at => Validate(at) is null);
             Removed = await new KeyRemover(request.Head, Bucket, Who, Facts, Context).RemoveAsync(keys);

@@ -21,6 +21,9 @@ public sealed partial class NamespaceInMemory
     /// <summary>Clears the gateway's path cache.</summary>
     public void ClearPathCache() => _cache = NewCache();
 
+    /// <summary>Returns the number of a directory's journal writes so far.</summary>
+    public int CommitsOf(Kernel.DirectoryId directory) => Activate(directory).Commits;
+
     /// <summary>Advances time until all directories have reported their totals to their parents.</summary>
     public void Settle()
     {

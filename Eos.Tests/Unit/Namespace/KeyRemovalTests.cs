@@ -142,7 +142,7 @@ public sealed class KeyRemovalTests
     public void Format_7_prunes_folders_without_new_messages_or_fields()
     {
         new SnapshotsInMemory(Eos, B).Enable().Create("old");
-        Eos.Format = Levels.RemovalsFormat - 1;
+        Eos.Format = Levels.FewerStepsFormat - 1;
         Put("a/b/1");
         Assert.Equal(0ul, _bucket.Find("a/b/1")!.Content.FirstEpoch);
 

@@ -195,6 +195,20 @@ public sealed class TurnStepTests
         Assert.Contains(_id, _eos.ListDue());
     }
 
+    [Fact, Trait(Step, "FirstReportRules.NoteBeginning")]
+    [Trait(Step, "FirstReportRules.NeedsNoMark")]
+    public void The_first_change_of_an_S3_folder_is_reported_without_a_due_mark()
+    {
+        _eos.Do(h => new KeyProtocol.PrepareKey(h, new(D, _id, "new/key")));
+        _eos.Must(h => new TouchFile(h, $"{D}/new/key", false, Truncate: false));
+        var folder = ((ChildEntry)_eos.State(_id).Entries.Find("new")!).Id;
+        Assert.DoesNotContain(folder, _eos.ListDue());
+
+        _eos.Settle();
+
+        Assert.Equal(1ul, _eos.State(_id).Totals.Rows[folder].Totals.Files);
+    }
+
     [Fact, Trait(Step, "DepartureRules.RowsFor")]
     public void A_snapshot_keeps_the_last_mode_of_a_removed_directory()
     {
