@@ -356,5 +356,5 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
     private Task PruneAsync() =>
         Facts.Format >= Levels.FewerStepsFormat
             ? CreateRemover().PruneAsync(Folder)
-            : new Format7Pruner(request.Head, Bucket, Who, Facts, Context).PruneAsync(Folder);
+            : new FolderPruner(request.Head, Bucket, Who, Facts, Context).PruneAsync(Folder);
 }

@@ -14,7 +14,10 @@ internal sealed class RemoveKeysOperation(RemoveKeys request, VirtualIdentity wh
 
     protected override async Task<IFinal> RunInBucketAsync()
     {
-        if (request.Keys.Length > RemoveKeys.MaxKeys || request.At is not { Key: "", Upload: "", UploadOf: "", Part: 0 })
+        if (
+            request.Keys.Length > RemoveKeys.MaxKeys
+            || request.At is not { Key: "", Upload: "", UploadOf: "", Part: 0 }
+        )
             return Refuse(Errno.Invalid, $"the request must name a bucket and at most {RemoveKeys.MaxKeys} keys");
 
         // A rate limit counts requests, so each key then needs one of its own.

@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>Prunes S3 folders like <c>rmdir</c>, while directories may lack the commands of format 8.</summary>
-internal sealed class Format7Pruner(
+internal sealed class FolderPruner(
     Head head,
     EosPath bucket,
     VirtualIdentity who,
