@@ -103,6 +103,10 @@ internal sealed partial record ReplicaOrder(
     [Field(14)]
     public uint Limit { get; init; }
 
+    /// <summary>For a list, whether <see cref="IDisk.FindPendingUpdate"/> takes the place of a kept version.</summary>
+    [Field(170)]
+    public bool ListsPending { get; init; }
+
     /// <summary>For a check or verification, whether the filesystem starts to repair a bad copy.</summary>
     [Field(15)]
     public bool IsRepair { get; init; }

@@ -44,6 +44,7 @@ public sealed class DiskAccessTests
         "get_Changes",
         "NoteCleanStop",
         "Suspend",
+        "ExpectNext",
         "CompleteAsync",
     ];
 

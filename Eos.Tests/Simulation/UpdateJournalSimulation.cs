@@ -24,6 +24,28 @@ public class UpdateJournalSimulation
             replica.Update(Write(4096, 4096));
             replica.Update(Write(0, 10));
         },
+        ["all slots, a pause, and a last update"] = replica =>
+        {
+            for (var write = 0; write < 4; write++)
+                replica.Update(Write(Size - 50 + (write * 3000), 3100));
+            replica.Idle();
+            replica.Update(Write(20, 30));
+            replica.IsInSeries = false;
+            replica.Update(Write(0, 30), Write(Size + 20_000, 5000));
+        },
+        ["merge, rival and repair beside a writer"] = replica =>
+        {
+            replica.Update(Write(Size - 100, 5000));
+            using (var writer = replica.Begin())
+            {
+                writer.Apply(Write(Size, 6000));
+                replica.Idle();
+                replica.Commit(writer.Complete());
+            }
+            using var loser = replica.Begin();
+            replica.Repair();
+            replica.Update(Write(100, 100));
+        },
         ["header and append"] = replica => replica.Update(Write(Size, 9000), Write(0, 100)),
         ["cut and regrow"] = replica => replica.Update(Write(Size, 100), Resize(3000), Write(15_000, 100)),
         ["aborted tails"] = replica =>
@@ -60,12 +82,16 @@ public class UpdateJournalSimulation
 
     private static readonly FileChange[] Scattered = [.. Enumerable.Range(0, 500).Select(i => Write(i * 20, 1))];
 
-    public static TheoryData<string> Names => [.. Scenarios.Keys];
+    /// <summary>Each scenario, with updates that are merged at once and with a series.</summary>
+    public static IEnumerable<object[]> Names =>
+        from name in Scenarios.Keys
+        from isInSeries in (bool[])[false, true]
+        select (object[])[name, isInSeries];
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void A_crash_or_power_cut_at_any_step_leaves_the_committed_version(string name) =>
-        CrashAtEachStep(_ => { }, Scenarios[name]);
+    public void A_crash_or_power_cut_at_any_step_leaves_the_committed_version(string name, bool isInSeries) =>
+        CrashAtEachStep(replica => replica.IsInSeries = isInSeries, Scenarios[name]);
 
     [Fact]
     public void A_crash_while_the_journal_is_compacted_leaves_the_committed_version() =>
@@ -82,12 +108,12 @@ public class UpdateJournalSimulation
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void Failing_calls_and_a_full_disk_leave_the_committed_version(string name)
+    public void Failing_calls_and_a_full_disk_leave_the_committed_version(string name, bool isInSeries)
     {
         var failures = 0;
         for (var seed = 0; seed < 60; seed++)
         {
-            var replica = new UpdatedReplica((ulong)seed, Size);
+            var replica = new UpdatedReplica((ulong)seed, Size) { IsInSeries = isInSeries };
             if (seed < 20)
                 replica.Device.LimitFreeSpace((seed / 10 * Block) + (seed % 10 * SimInode.PageSize));
             else

@@ -64,6 +64,8 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
                 .. _online.Select(fs => new ReplicaOrder(fs, Facts.NewOp(), OrderKind.List, new(after), "")
                 {
                     Limit = limit,
+                    // A power cut can leave an acknowledged update pending. During this pause, no sweep drops it.
+                    ListsPending = Facts.DeletionPause.Check(DeletionKind.Cleanup) == PauseCause.Restore,
                 }),
             ],
             Timeout

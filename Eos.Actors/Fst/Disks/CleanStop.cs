@@ -32,6 +32,9 @@ internal sealed class CleanStop(FolderDisk disk)
 
     public void NoteSettled(FileId file, OpenId open) => _unsettled.TryRemove((file, open), out _);
 
+    /// <summary>Checks whether an unsettled open has begun in this run.</summary>
+    public bool WasBegun(FileId file, OpenId open) => _unsettled.GetValueOrDefault((file, open));
+
     /// <summary>Passes a survey through lazily, and records the unsettled opens that it finds.</summary>
     public IEnumerable<FoundFolder?> TrackUnsettled(IEnumerable<FoundFolder?> survey)
     {
@@ -81,6 +84,7 @@ internal sealed class CleanStop(FolderDisk disk)
         Interlocked.MemoryBarrier();
         if (
             !_includesEarlierRuns
+            || !disk.DeferredMerges.IsEmpty
             || _unsettled.Keys.Any(left => disk.Paths.FilesOf(left.File, left.Open).Any(disk.Volume.Exists))
             || _unsettled.Keys.Any(left => disk.Journals.HasLeftovers(left.File))
         )

@@ -121,6 +121,12 @@ public interface IDisk
     /// <summary>Lazily lists the record headers of all files with higher ids, in order.</summary>
     internal IEnumerable<ReplicaRecord> ListRecords(FileId after) => [];
 
+    /// <summary>
+    /// Returns the record header of an intact update that an earlier run has left pending, or null. Stripes have none,
+    /// because their acknowledged updates are finalized durably.
+    /// </summary>
+    internal ReplicaRecord? FindPendingUpdate(FileId file) => null;
+
     /// <inheritdoc cref="FstProtocol.ItemHeader"/>
     /// <returns>Null if the file has no committed item on this disk.</returns>
     internal string? DescribeItem(FileId file) => null;
@@ -228,6 +234,12 @@ public interface IUpdate : IUpload
 
     /// <summary>Fills an unused scratch file from an offset on with the draft that an open commits, if any.</summary>
     internal void TakeDraft(OpenId open, long at) { }
+
+    /// <summary>
+    /// Announces, before the first write, that this update is small and another will follow soon. The disk may then
+    /// merge them together. Needs format 8.
+    /// </summary>
+    internal void ExpectNext() { }
 
     /// <summary>The offset from which the original data is no longer used.</summary>
     long BasisEnd { get; }

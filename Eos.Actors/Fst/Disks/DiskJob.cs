@@ -25,12 +25,7 @@ internal sealed record DiskJob(Func<object> Run, Func<Refusal, object> Failed)
             FilesystemEffect.Keep x => new(() => Keep(disk, x), no => new Kept(x.Transfer, no)),
             FilesystemEffect.Discard x => new(() => Discard(disk, x), no => new Discarded(no) { Order = x }),
             FilesystemEffect.List(var x, var replicas) => new(
-                () =>
-                    OrderResult.Of(x) with
-                    {
-                        Listed = [.. disk.ListRecords(x.File).Take((int)x.Limit)],
-                        Replicas = replicas,
-                    },
+                () => OrderResult.Of(x) with { Listed = [.. ListRecords(disk, x)], Replicas = replicas },
                 no => OrderResult.Of(x, no.Why, no.Text)
             ),
             _ => throw new InvalidOperationException($"unhandled effect {effect.GetType().Name}"),
@@ -56,6 +51,11 @@ internal sealed record DiskJob(Func<object> Run, Func<Refusal, object> Failed)
             disk.TakeCleanStop(); // The disk may have been read-only when it was attached.
         return new Measured(space, null) { Replicas = disk.CountReplicas() };
     }
+
+    private static IEnumerable<ReplicaRecord> ListRecords(IDisk disk, ReplicaOrder order) =>
+        disk.ListRecords(order.File)
+            .Take((int)order.Limit)
+            .Select(kept => (order.ListsPending ? disk.FindPendingUpdate(kept.File) : null) ?? kept);
 
     private static Kept Keep(IDisk disk, FilesystemEffect.Keep x)
     {

@@ -20,6 +20,7 @@ public sealed class FolderDisk : IDisk
         Writer = new FolderWriter(this, Paths);
         Updates = new FolderUpdates(this, Paths);
         Journals = new FolderJournals(this, Paths);
+        DeferredMerges = new DeferredMerges(this);
         Fills = new FolderFills(this);
         Listing = new FolderListing(this, Paths);
         CleanStop = new CleanStop(this);
@@ -59,6 +60,7 @@ public sealed class FolderDisk : IDisk
     internal FolderWriter Writer { get; }
     internal FolderUpdates Updates { get; }
     internal FolderJournals Journals { get; }
+    internal DeferredMerges DeferredMerges { get; }
     internal FolderFills Fills { get; }
     internal FolderListing Listing { get; }
     internal CleanStop CleanStop { get; }
@@ -130,10 +132,13 @@ public sealed class FolderDisk : IDisk
 
     IEnumerable<ReplicaRecord> IDisk.ListRecords(FileId after) => Listing.ListRecords(after);
 
+    ReplicaRecord? IDisk.FindPendingUpdate(FileId file) => Guard(() => Listing.FindPendingUpdate(file));
+
     void IDisk.RunMaintenance()
     {
         Guard(Segments.Temp.Clean);
         Census.Step();
+        Guard(DeferredMerges.MergeIdle);
     }
 
     ulong? IDisk.CountReplicas() => Census.Read();

@@ -42,6 +42,18 @@ internal sealed class FolderListing(FolderDisk disk, FolderPaths paths)
             };
     }
 
+    /// <inheritdoc cref="IDisk.FindPendingUpdate"/>
+    public ReplicaRecord? FindPendingUpdate(FileId file)
+    {
+        using var record = RecordFile.Open(disk.Volume, paths.RecordPath(file));
+        return
+            record?.Journal?.ReadPending() is { Record.Stripe: null } pending
+            && !disk.CleanStop.WasBegun(file, pending.Record.Open)
+            && HasIntactPatches(pending)
+            ? pending.Record
+            : null;
+    }
+
     /// <summary>Classifies the contents of a folder. The result is empty if the folder does not exist.</summary>
     /// <returns>Null after each step, and finally the result.</returns>
     public IEnumerable<FoundFolder?> Survey(ulong number)
@@ -53,6 +65,27 @@ internal sealed class FolderListing(FolderDisk disk, FolderPaths paths)
 
     public IEnumerable<string> FilesIn(string folder) =>
         disk.Volume.List(folder).Where(entry => !entry.IsFolder).Select(entry => entry.Name);
+
+    /// <summary>An entry and its patches share a sync, so a power cut during it can leave the entry alone.</summary>
+    private bool HasIntactPatches(JournalEntry pending)
+    {
+        try
+        {
+            using var stored = disk.Open(pending.Record.File, pending.Record.Open);
+            var buffer = new byte[BlockTable.UsualBlockSize];
+            foreach (var patch in pending.Patches)
+            {
+                for (long at = patch.Start, read; at < patch.End; at += read)
+                    if ((read = stored.Read(buffer.AsSpan(0, (int)Math.Min(buffer.Length, patch.End - at)), at)) == 0)
+                        return false;
+            }
+            return true;
+        }
+        catch (DiskFault fault) when (fault.Why is Errno.InputOutput or Errno.Stale or Errno.NoEntry)
+        {
+            return false;
+        }
+    }
 
     /// <summary>Returns the hexadecimal names in a folder as sorted numbers.</summary>
     private List<ulong> ListHexNames(string folder, bool areFolders) =>
@@ -115,6 +148,8 @@ internal sealed class FolderListing(FolderDisk disk, FolderPaths paths)
                 return false;
 
             (ofOpen ? complete : kept).Add(head);
+            if (!ofOpen && record.Journal is { IsUnmerged: true })
+                disk.DeferredMerges.AddLeftover(head.File);
             if (!ofOpen && record.Journal?.ReadPending() is { } pending)
                 complete.Add(pending.Record with { Update = new(head.Open, pending.CutAt ?? (long)head.Size, []) });
             else if (!ofOpen && disk.Journals.HasAbortedWrites(record))

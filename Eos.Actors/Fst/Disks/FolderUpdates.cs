@@ -34,6 +34,9 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
             if (mayJournal && disk.Journals.TryClaim(next.File, next.Open, basis) is { } claim)
                 return new JournaledUpdate(disk, stored, next, claim);
 
+            // This update reads its unchanged blocks from the data alone, and its record replaces the journal.
+            disk.Journals.TryKeep(next.File, basis);
+            disk.DeferredMerges.Merge(next.File);
             var update = new FolderUpdate(disk, stored, next, paths.PartPath(next.File, next.Open));
             _updates.TryAdd((next.File, next.Open), true);
             return update;

@@ -196,11 +196,15 @@ internal sealed class FolderUpload : IResumableUpload
 
     private bool TryClone(IStoredBytes source)
     {
-        if (source is not StoredFile { SingleFile: { } bytes, Head.File: var file })
+        if (source is not StoredFile { Head.File: var file } stored)
             return false;
 
-        lock (_disk.Writer.LockOf(file))
-            return !_disk.Updates.AwaitsMerge(file) && _handle.TryClone(bytes, _written);
+        using var alone = _disk.Writer.LockOf(file).EnterScope();
+        if (_disk.Updates.AwaitsMerge(file))
+            return false;
+
+        _disk.DeferredMerges.Merge(file);
+        return stored.FindSingleFile() is { } bytes && _handle.TryClone(bytes, _written);
     }
 
     /// <summary>Links a part's file, unless it is packed or has ever been updated.</summary>

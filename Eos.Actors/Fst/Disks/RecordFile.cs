@@ -29,6 +29,8 @@ internal sealed class RecordFile : IDisposable
         _whole = journal is null ? head : null;
         if (journal?.Kept is { } kept)
             Apply(kept);
+        if (journal is { IsUnmerged: true })
+            Patched = new PatchedBytes(journal, journal.Kept!);
     }
 
     /// <summary>The record header. Its block checksums may not be loaded.</summary>
@@ -39,8 +41,8 @@ internal sealed class RecordFile : IDisposable
     /// <summary>The place for a journal, or null if the record must be rewritten to get one.</summary>
     public RecordJournal? Journal { get; }
 
-    /// <summary>The reader for the data after <see cref="TrySelect"/> has chosen the pending update.</summary>
-    public PendingBytes? Pending { get; private set; }
+    /// <summary>The reader for the data of a version that is pending or unmerged, or else null.</summary>
+    public PatchedBytes? Patched { get; private set; }
 
     /// <summary>Returns null if the record is missing or corrupt.</summary>
     public static RecordFile? Open(IVolume volume, string path, FileAccess access = FileAccess.Read)
@@ -72,7 +74,7 @@ internal sealed class RecordFile : IDisposable
         if (Head.Open != open && Journal?.ReadPending() is { } pending && pending.Record.Open == open)
         {
             Apply(pending);
-            Pending = new PendingBytes(Journal, pending);
+            Patched = new PatchedBytes(Journal, pending);
         }
         return Head.Open == open;
     }

@@ -26,8 +26,8 @@ internal sealed class StoredFile(
 
     public long Length { get; } = LengthOf(record, handle.Length);
 
-    /// <summary>The file that starts with all the data, or null if an update overlays it.</summary>
-    public IVolumeFile? SingleFile => basis is null && record.Pending is null ? handle : null;
+    /// <summary>Returns the file that starts with all the data, or null if an update overlays it.</summary>
+    public IVolumeFile? FindSingleFile() => basis is null && record.Patched?.IsMerged() != false ? handle : null;
 
     public int Read(Span<byte> into, long offset)
     {
@@ -73,7 +73,7 @@ internal sealed class StoredFile(
         try
         {
             if (basis is null)
-                return record.Pending?.Read(handle, into, offset) ?? handle.Read(into, offset);
+                return record.Patched?.Read(handle, into, offset) ?? handle.Read(into, offset);
             var size = Head.Blocks!.BlockSize;
             var block = offset / size;
             var max = (int)Math.Min(into.Length, ((block + 1) * size) - offset);
@@ -107,7 +107,7 @@ internal sealed class StoredFile(
     private static long LengthOf(RecordFile record, long onDisk)
     {
         var size = (long)record.Head.Size;
-        return record.Journal is { Exists: true } && onDisk >= (record.Pending?.DataEnd ?? size) ? size : onDisk;
+        return record.Journal is { Exists: true } && onDisk >= (record.Patched?.DataEnd ?? size) ? size : onDisk;
     }
 
     /// <summary>Returns false if the page checksums are missing or differ, so the whole block is needed.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using Eos.Kernel;
 
 namespace Eos.Fst;
@@ -19,7 +20,9 @@ internal sealed class FolderJournals(FolderDisk disk, FolderPaths paths)
 
     public bool IsClaimed(FileId file) => _claims.ContainsKey(file);
 
-    public bool IsCurrent(FileId file, JournalClaim claim) => _claims.GetValueOrDefault(file) == claim;
+    public bool IsCurrent(FileId file, JournalClaim claim) => FindClaim(file) == claim;
+
+    public JournalClaim? FindClaim(FileId file) => _claims.GetValueOrDefault(file);
 
     /// <summary>Claims a replica's journal and tail. Returns null if they are not available.</summary>
     public JournalClaim? TryClaim(FileId file, OpenId open, OpenId basis)
@@ -36,7 +39,8 @@ internal sealed class FolderJournals(FolderDisk disk, FolderPaths paths)
             Compact(record.Whole);
         if (HasAbortedWrites(record))
             Trim(file);
-        return _claims[file] = new JournalClaim(disk, file, open);
+        var free = record.Journal?.FreePosition ?? RecordJournal.FirstPosition;
+        return _claims[file] = new JournalClaim(disk, file, open, basis) { FreePosition = free };
     }
 
     /// <summary>Ends a claim, and removes what an incomplete update has written.</summary>
@@ -103,6 +107,12 @@ internal sealed class FolderJournals(FolderDisk disk, FolderPaths paths)
         _claims.TryRemove(file, out _);
         using var record = OpenToWrite(file);
         var journal = record.Journal!;
+        if (disk.DeferredMerges.Includes(file, open))
+        {
+            Change(file, journal.KeepUnmerged);
+            return true;
+        }
+
         var entry = journal.ReadPending()!;
         using var data = disk.Volume.Open(paths.PathOf(file), FileMode.Open, FileAccess.Write);
         disk.Updates.Merge(file, () => Change(file, () =>
@@ -110,7 +120,7 @@ internal sealed class FolderJournals(FolderDisk disk, FolderPaths paths)
                 CopyPatches(journal, entry, data);
                 journal.KeepPending();
             }));
-        Shrink(file, journal);
+        Shrink(entry.Record, journal, data);
         return true;
     }
 
@@ -138,6 +148,7 @@ internal sealed class FolderJournals(FolderDisk disk, FolderPaths paths)
     /// <summary>Throws EBUSY unless the record can be replaced by one without a journal. Needs the lock.</summary>
     public void PrepareRewrite(FileId file)
     {
+        disk.DeferredMerges.Merge(file);
         RemoveAbortedWrites(file);
         if (HasLeftovers(file))
             throw new DiskFault(Errno.Busy, $"file {file} is being updated");
@@ -247,16 +258,17 @@ internal sealed class FolderJournals(FolderDisk disk, FolderPaths paths)
             foreach (var patch in entry.Patches)
                 data.Reserve(patch.Start, patch.Length);
         }
-        foreach (var patch in entry.Patches)
-            journal.File.CopyTo(journal.PatchesStart + patch.Position, patch.Length, data, patch.Start);
+        journal.CopyPatches(entry.Patches, data);
     }
 
-    private void Shrink(FileId file, RecordJournal journal)
+    private void Shrink(ReplicaRecord kept, RecordJournal journal, IVolumeFile data)
     {
         try
         {
+            if ((ulong)data.Length > kept.Size) // A power cut has made this entry pending again, below a later tail.
+                Trim(kept.File);
             journal.Trim();
-            using var record = journal.NeedsCompaction ? OpenToRead(file) : null;
+            using var record = journal.NeedsCompaction ? OpenToRead(kept.File) : null;
             if (record is not null)
                 Compact(record.Whole);
         }
@@ -268,6 +280,7 @@ internal sealed class FolderJournals(FolderDisk disk, FolderPaths paths)
 
     private void Compact(ReplicaRecord record)
     {
+        disk.DeferredMerges.Merge(record.File);
         _durable.TryRemove(record.File, out _);
         disk.Volume.WriteFile(paths.RecordPath(record.File), RecordJournal.Create(record));
         MarkDurable(record.File);
@@ -293,11 +306,25 @@ internal sealed class FolderJournals(FolderDisk disk, FolderPaths paths)
         using (var to = disk.Volume.Open(fresh, FileMode.Create, FileAccess.Write))
         {
             to.Write(bytes, 0);
-            from.File.CopyTo(from.Start, from.File.Length - from.Start, to, bytes.Length - JournalRoot.Bytes);
+            var journal = new RecordJournal(to, bytes.Length - JournalRoot.Bytes);
+            from.File.CopyTo(from.Start, from.File.Length - from.Start, to, journal.Start);
+            RepairPatches(from.Unmerged, copy, journal);
             to.Sync();
         }
         disk.Volume.Move(fresh, path);
         disk.Volume.SyncFolder(paths.FolderOf(copy.File));
+    }
+
+    /// <summary>Takes the unmerged patches from a repaired copy, because the damage may have been in them.</summary>
+    private void RepairPatches(ImmutableArray<Patch> patches, ReplicaRecord copy, RecordJournal journal)
+    {
+        var path = paths.PartPath(copy.File, copy.Open);
+        if (patches.IsEmpty || !disk.Volume.Exists(path))
+            return;
+
+        using var data = disk.Reader.OpenToRead(path);
+        foreach (var patch in patches)
+            data.CopyTo(patch.Start, patch.Length, journal.File, journal.PatchesStart + patch.Position);
     }
 
     private void CopyTail(ReplicaRecord copy, IEnumerable<Patch> written)

@@ -6,12 +6,16 @@ namespace Eos.Fst;
 /// One running update's exclusive right to write to a replica's journal, and to its data beyond the committed length.
 /// The file's lock guards all members.
 /// </summary>
-internal sealed class JournalClaim(FolderDisk disk, FileId file, OpenId open) : IDisposable
+/// <param name="basis">The open that wrote the kept version.</param>
+internal sealed class JournalClaim(FolderDisk disk, FileId file, OpenId open, OpenId basis) : IDisposable
 {
     private RecordFile? _record;
     private IVolumeFile _data = null!;
 
     public OpenId Open => open;
+
+    /// <inheritdoc cref="RecordJournal.FreePosition"/>
+    public required long FreePosition { get; init; }
 
     public IVolumeFile Data => _data;
 
@@ -45,6 +49,13 @@ internal sealed class JournalClaim(FolderDisk disk, FileId file, OpenId open) : 
     /// <inheritdoc cref="DraftOffers.TryTake"/>
     public bool TryTakeDraft(long length) => disk.Offers.TryTake(open, disk.Paths.PathOf(file), length, ref _data);
 
+    /// <summary>Reads the root again after a merge has changed it. Needs the file's lock.</summary>
+    public void ReloadRoot()
+    {
+        if (!NeedsOpen && !Journal.TryLoad())
+            throw new DiskFault(Errno.InputOutput, $"the record of file {file} is damaged");
+    }
+
     public void Dispose()
     {
         Data?.Dispose();
@@ -65,6 +76,8 @@ internal sealed class JournalClaim(FolderDisk disk, FileId file, OpenId open) : 
         _data = data;
         _record = null;
         _record = disk.Journals.OpenToWrite(file);
+        if (_record.Head.Open != basis) // A root that was not synced is gone from the cache.
+            throw new DiskFault(Errno.InputOutput, $"a write to the record of file {file} was lost");
         NeedsOpen = false;
     }
 }

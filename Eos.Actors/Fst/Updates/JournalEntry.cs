@@ -6,7 +6,7 @@ namespace Eos.Fst;
 /// <summary>The version of a replica that an update has produced.</summary>
 /// <param name="Record">Its record, without block checksums.</param>
 /// <param name="CutAt">The length to which the older data was truncated, or null if all of it remains.</param>
-/// <param name="Patches">The ranges that are copied into the data when the update is finalized.</param>
+/// <param name="Patches">The ranges to merge into the data, including unmerged ones of earlier updates.</param>
 [Wire("replica-journal-entry")]
 internal sealed partial record JournalEntry(
     [Field(1, As = nameof(ReplicaRecordWire.Codec))] ReplicaRecord Record,

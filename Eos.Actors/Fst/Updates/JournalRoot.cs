@@ -14,16 +14,28 @@ internal readonly record struct JournalRoot(JournalPointer Kept, JournalPointer 
     public const int Bytes = (2 * PointerBytes) + sizeof(uint);
     private const int PointerBytes = 16;
 
+    /// <summary>
+    /// Whether the data may lack the patches of the kept entry. Format 8 stores this in the sign of the entry's length.
+    /// </summary>
+    public bool IsUnmerged { get; init; }
+
     /// <summary>Returns null if the bytes are not a valid root.</summary>
-    public static JournalRoot? Decode(ReadOnlySpan<byte> bytes) =>
-        ReadUInt32LittleEndian(bytes[^sizeof(uint)..]) == Castagnoli.Compute(bytes[..^sizeof(uint)])
-            ? new JournalRoot(Read(bytes), Read(bytes[PointerBytes..]))
-            : null;
+    public static JournalRoot? Decode(ReadOnlySpan<byte> bytes)
+    {
+        if (ReadUInt32LittleEndian(bytes[^sizeof(uint)..]) != Castagnoli.Compute(bytes[..^sizeof(uint)]))
+            return null;
+
+        var kept = Read(bytes);
+        return new JournalRoot(kept with { Length = Math.Abs(kept.Length) }, Read(bytes[PointerBytes..]))
+        {
+            IsUnmerged = kept.Length < 0,
+        };
+    }
 
     public byte[] Encode()
     {
         var bytes = new byte[Bytes];
-        Write(Kept, bytes);
+        Write(IsUnmerged ? Kept with { Length = -Kept.Length } : Kept, bytes);
         Write(Pending, bytes.AsSpan(PointerBytes));
         WriteUInt32LittleEndian(bytes.AsSpan(^sizeof(uint)), Castagnoli.Compute(bytes.AsSpan(..^sizeof(uint))));
         return bytes;

@@ -7,7 +7,11 @@ namespace Eos.Fst;
 /// An update that appends directly to the replica's data, and stores other writes as patches in the journal of its
 /// record. After it has truncated committed data, all its writes are patches. Not thread-safe.
 /// </summary>
-internal sealed class JournaledUpdate : BlockUpdate
+/// <remarks>
+/// In a series of updates, appended bytes are patches too, so that only the journal needs a sync. Their copy in the
+/// data takes the space for the merge.
+/// </remarks>
+internal sealed class JournaledUpdate : BlockUpdate, IUpdate
 {
     private const int PageSize = PageSums.PageSize;
 
@@ -16,7 +20,7 @@ internal sealed class JournaledUpdate : BlockUpdate
 
     private readonly JournalClaim _claim;
     private readonly ReplicaRecord _before;
-    private readonly PatchMap _patches = new([]);
+    private readonly PatchMap _patches;
     private readonly PageSums _pages;
     private (Checksum Whole, List<BlockSum> Changed)? _sums;
 
@@ -25,6 +29,7 @@ internal sealed class JournaledUpdate : BlockUpdate
     private bool _hasWrittenTail;
     private bool _hasGaps;
     private bool _hasDraft;
+    private bool _isInSeries;
     private bool _isComplete;
 
     /// <param name="claim">The claim to the replica. The update takes ownership of it.</param>
@@ -33,18 +38,23 @@ internal sealed class JournaledUpdate : BlockUpdate
     {
         _claim = claim;
         _before = basis.Head;
+        _patches = new PatchMap([], claim.FreePosition);
         _pages = new PageSums(disk.Volume, disk.Paths.PagesPath(record.File));
     }
 
     public override IEnumerable<(long Start, int Length)> Changes =>
         _patches
             .All.SelectMany(patch => Split(patch.Start, patch.End))
-            .Concat(_claim.Tail.All.SelectMany(pages => Split(Math.Max(pages.Start, TailStart), pages.End)));
+            .Concat(UnpatchedTail.SelectMany(pages => Split(Math.Max(pages.Start, TailStart), pages.End)));
+
+    private IEnumerable<Patch> UnpatchedTail => _isInSeries ? [] : _claim.Tail.All;
 
     private bool IsCut => BasisEnd < (long)_before.Size;
 
     /// <summary>The offset from which writes go directly to the data.</summary>
     private long TailStart => IsCut ? long.MaxValue : BasisEnd;
+
+    void IUpdate.ExpectNext() => _isInSeries = true;
 
     public override int Read(Span<byte> into, long offset)
     {
@@ -129,10 +139,15 @@ internal sealed class JournaledUpdate : BlockUpdate
                 },
                 overlay.With((BasisEnd + BlockSize - 1) / BlockSize, changed),
                 IsCut ? BasisEnd : null,
-                [.. _patches.All]
+                _patches.Over(_claim.Journal.Unmerged, BasisEnd)
             );
-            ReserveForMerge(entry);
-            Disk.Journals.Change(Record.File, () => _claim.Journal.Prepare(entry, _patches.Bytes));
+            // The next update would take the place of space that is reserved in the journal.
+            var mayDefer = ReserveForMerge(entry) == 0 && _isInSeries && !IsCut;
+            Disk.Journals.Change(Record.File, () =>
+            {
+                if (_claim.Journal.Prepare(entry, _patches.NextPosition, mayDefer))
+                    Disk.DeferredMerges.Add(Record.File, Record.Open);
+            });
             Disk.CheckLabel();
             _isComplete = true;
         });
@@ -194,21 +209,28 @@ internal sealed class JournaledUpdate : BlockUpdate
         ThrowIfFailed();
         try
         {
-            CheckSpace(bytes.Length);
+            var beforeTail = (int)Math.Clamp(TailStart - offset, 0, bytes.Length);
+            var patched = _isInSeries ? bytes : bytes[..beforeTail];
+            CheckSpace(patched.Length + bytes.Length - beforeTail);
             using var alone = _claim.Enter();
-            while (!bytes.IsEmpty && offset < TailStart)
-            {
-                var (length, position) = _patches.Add(offset, (int)Math.Min(bytes.Length, TailStart - offset));
-                _claim.Journal.File.Write(bytes[..length], _claim.Journal.PatchesStart + position);
-                bytes = bytes[length..];
-                offset += length;
-            }
-            if (!bytes.IsEmpty)
-                WriteTail(bytes, offset);
+            WritePatches(patched, offset);
+            if (beforeTail < bytes.Length)
+                WriteTail(bytes[beforeTail..], offset + beforeTail);
         }
         catch (Exception failure) when (DiskFault.Covers(failure))
         {
             throw Fail(failure);
+        }
+    }
+
+    private void WritePatches(ReadOnlySpan<byte> bytes, long offset)
+    {
+        while (!bytes.IsEmpty)
+        {
+            var (length, position) = _patches.Add(offset, bytes.Length);
+            _claim.Journal.File.Write(bytes[..length], _claim.Journal.PatchesStart + position);
+            bytes = bytes[length..];
+            offset += length;
         }
     }
 
@@ -254,17 +276,19 @@ internal sealed class JournaledUpdate : BlockUpdate
     /// <remarks>This can take long, so it holds no lock. A repair that replaces the data syncs the tail too.</remarks>
     private void SyncTail()
     {
-        if (_hasWrittenTail)
+        if (_hasWrittenTail && (_hasGaps || !_isInSeries))
             Disk.Journals.Change(Record.File, _claim.Data.SyncData);
     }
 
     /// <summary>Reserves the space that the merge needs. Keep the lock until the entry is pending.</summary>
-    private void ReserveForMerge(JournalEntry entry)
+    /// <returns>The number of bytes that are reserved in the journal.</returns>
+    private long ReserveForMerge(JournalEntry entry)
     {
-        var copied = PrepareMerge(_claim.Data, entry.Patches.Select(patch => (patch.Start, patch.Length)), IsCut);
+        var copied = PrepareMerge(_claim.Data, _patches.All.Select(patch => (patch.Start, patch.Length)), IsCut);
         if (copied > 0)
-            Disk.FreeSpace.Extend(_claim.Journal.File, _claim.Journal.EndWith(entry, _patches.Bytes), copied);
+            Disk.FreeSpace.Extend(_claim.Journal.File, _claim.Journal.EndWith(entry, _patches.NextPosition), copied);
         ReserveSparseBlocks();
+        return copied;
     }
 
     private void ReserveSparseBlocks()

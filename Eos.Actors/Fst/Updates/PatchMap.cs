@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Eos.Kernel;
 
 namespace Eos.Fst;
@@ -12,10 +13,13 @@ internal readonly partial record struct Patch(
 )
 {
     public long End => Start + Length;
+
+    public long EndPosition => Position + Length;
 }
 
 /// <summary>The ranges that an update has written, in order. Each byte keeps the position that it got first.</summary>
-internal sealed class PatchMap(IEnumerable<Patch> patches)
+/// <param name="firstPosition">The position of the first byte that is added.</param>
+internal sealed class PatchMap(IEnumerable<Patch> patches, long firstPosition = 0)
 {
     private readonly List<Patch> _all = [.. patches];
 
@@ -23,6 +27,9 @@ internal sealed class PatchMap(IEnumerable<Patch> patches)
 
     /// <summary>The number of bytes that <see cref="Add"/> has given a position.</summary>
     public long Bytes { get; private set; }
+
+    /// <summary>The position of the next byte that is added.</summary>
+    public long NextPosition => firstPosition + Bytes;
 
     /// <summary>Returns the leading part of a range that is in one patch, or else has no position.</summary>
     public (int Length, long? Position) Find(long start, int length)
@@ -44,13 +51,32 @@ internal sealed class PatchMap(IEnumerable<Patch> patches)
         if (known is { } position)
             return (count, position);
 
-        var index = IndexFrom(start);
-        if (index > 0 && _all[index - 1] is var last && last.End == start && last.Position + last.Length == Bytes)
-            _all[index - 1] = last with { Length = last.Length + count };
-        else
-            _all.Insert(index, new Patch(start, count, Bytes));
+        var added = new Patch(start, count, NextPosition);
+        Insert(_all, IndexFrom(start), added);
         Bytes += count;
-        return (count, Bytes - count);
+        return (count, added.Position);
+    }
+
+    /// <summary>Returns these patches, with what they leave of earlier ones before the offset <c>end</c>.</summary>
+    public ImmutableArray<Patch> Over(ImmutableArray<Patch> earlier, long end)
+    {
+        var pieces = new List<Patch>(_all);
+        foreach (var patch in earlier)
+        {
+            var stop = Math.Min(patch.End, end);
+            for (var at = patch.Start; at < stop; )
+            {
+                var (length, position) = Find(at, (int)(stop - at));
+                if (position is null)
+                    pieces.Add(new Patch(at, length, patch.Position + at - patch.Start));
+                at += length;
+            }
+        }
+
+        var joined = new List<Patch>(pieces.Count);
+        foreach (var piece in pieces.OrderBy(piece => piece.Start))
+            Insert(joined, joined.Count, piece);
+        return [.. joined];
     }
 
     /// <summary>Removes and returns everything from the offset on.</summary>
@@ -65,6 +91,15 @@ internal sealed class PatchMap(IEnumerable<Patch> patches)
             removed[0] = new Patch(end, split.End - end, split.Position + end - split.Start);
         }
         return removed;
+    }
+
+    /// <summary>Extends the patch before the index if the new one continues it.</summary>
+    private static void Insert(List<Patch> all, int index, Patch patch)
+    {
+        if (index > 0 && all[index - 1] is var last && (last.End, last.EndPosition) == (patch.Start, patch.Position))
+            all[index - 1] = last with { Length = last.Length + patch.Length };
+        else
+            all.Insert(index, patch);
     }
 
     private int IndexFrom(long at)

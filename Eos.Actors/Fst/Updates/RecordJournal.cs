@@ -1,19 +1,30 @@
+using System.Collections.Immutable;
 using Eos.Kernel;
 
 namespace Eos.Fst;
 
 /// <summary>The part of a record file that updates change. Not thread-safe.</summary>
 /// <remarks>
-/// It starts at the first page after the record, and has a page for the root, two slots that take turns holding the
-/// kept and the pending entry, and the data of the patches. An entry that is too large for a slot follows the patches.
+/// It starts at the first page after the record, and has a page for the root, three slots that take turns holding the
+/// entries, and the data of the patches. Their positions count from the third slot, which only a series of updates with
+/// a deferred merge needs. An entry that is too large for a slot follows the patches.
 /// Last comes the space that is reserved for merging the pending entry into blocks that are copied on write.
 /// </remarks>
 /// <param name="file">The record file, which the caller owns.</param>
 internal sealed class RecordJournal(IVolumeFile file, long recordLength)
 {
+    /// <summary>The lowest position for new patches. Format 7 has no third slot, and may have used its space.</summary>
+    public const long FirstPosition = SlotBytes;
+
     private const int PageSize = PageSums.PageSize;
     private const int SlotBytes = 16 << 10;
-    private const int PatchesOffset = PageSize + (2 * SlotBytes);
+    private const int FirstSlot = PageSize,
+        SecondSlot = FirstSlot + SlotBytes,
+        ThirdSlot = SecondSlot + SlotBytes;
+
+    /// <summary>The limits at which a series of updates is merged. Each entry repeats the unmerged patches.</summary>
+    private const int MaxUnmergedBytes = 1 << 20,
+        MaxUnmergedPatches = 128;
 
     /// <summary>The space for patches that stays allocated, so that small updates change no file metadata.</summary>
     private const int RetainedPatchBytes = 64 << 10;
@@ -24,7 +35,7 @@ internal sealed class RecordJournal(IVolumeFile file, long recordLength)
 
     public long Start { get; } = StartAfter(recordLength);
 
-    public long PatchesStart => Start + PatchesOffset;
+    public long PatchesStart => Start + ThirdSlot;
 
     /// <summary>Whether the file has a journal. If so, the data may be longer than the record says.</summary>
     public bool Exists => _root is not null;
@@ -33,7 +44,20 @@ internal sealed class RecordJournal(IVolumeFile file, long recordLength)
     public JournalEntry? Kept { get; private set; }
 
     /// <summary>Whether rewriting the record is cheaper than repeating the kept entry with each update.</summary>
-    public bool NeedsCompaction => Root.Kept.Length > Math.Clamp(Start / 8, PageSize, SlotBytes);
+    public bool NeedsCompaction => Root.Kept.Length > MaxKeptBytes;
+
+    /// <inheritdoc cref="JournalRoot.IsUnmerged"/>
+    public bool IsUnmerged => Root.IsUnmerged;
+
+    /// <summary>The patches of the kept version that the data may lack.</summary>
+    public ImmutableArray<Patch> Unmerged => IsUnmerged ? Kept!.Patches : [];
+
+    /// <summary>The position from which the next update may store its patches.</summary>
+    public long FreePosition => EndOf(Unmerged);
+
+    private long MaxKeptBytes => Math.Clamp(Start / 8, PageSize, SlotBytes);
+
+    private long RetainedEnd => PatchesStart + FreePosition + RetainedPatchBytes;
 
     private JournalRoot Root => _root.GetValueOrDefault();
 
@@ -66,28 +90,46 @@ internal sealed class RecordJournal(IVolumeFile file, long recordLength)
     /// <summary>Returns the pending entry, or null if there is none. A torn one was never acknowledged.</summary>
     public JournalEntry? ReadPending() => Read(Root.Pending);
 
-    /// <summary>Checks whether the entry that was pending still is, so that no other has reused its space.</summary>
-    public bool IsStillPending() => JournalRoot.Decode(ReadRoot())?.Pending == Root.Pending;
+    /// <summary>Checks whether the root has changed since it was loaded.</summary>
+    public bool HasChanged() => JournalRoot.Decode(ReadRoot()) != _root;
 
     /// <summary>Durably stores the pending entry, together with the patches that were written before.</summary>
-    public void Prepare(JournalEntry entry, long patchBytes)
+    /// <param name="patchesEnd">The position after the patches.</param>
+    /// <param name="mayDefer">Whether the update allows <see cref="KeepUnmerged"/>.</param>
+    /// <returns>Whether the journal allows that too.</returns>
+    public bool Prepare(JournalEntry entry, long patchesEnd, bool mayDefer)
     {
         var bytes = JournalEntry.Codec.Encode(entry);
-        var freeSlot = Root.Kept.Offset == PageSize ? PageSize + SlotBytes : PageSize;
-        var offset = bytes.Length <= SlotBytes ? freeSlot : PatchesOffset + patchBytes;
+        var hasSpace = patchesEnd <= MaxUnmergedBytes && entry.Patches.Length <= MaxUnmergedPatches;
+        var defers = mayDefer && hasSpace && bytes.Length <= MaxKeptBytes;
+        // After a deferred merge, the root on the disk may still name the entry before the kept one.
+        var freeSlot = Root.Kept.Offset switch
+        {
+            FirstSlot => SecondSlot,
+            SecondSlot when defers || IsUnmerged => ThirdSlot,
+            _ => FirstSlot,
+        };
+        var offset = bytes.Length <= SlotBytes ? freeSlot : ThirdSlot + patchesEnd;
         file.Write(bytes, Start + offset);
         Store(Root with { Pending = new JournalPointer(offset, bytes.Length, Castagnoli.Compute(bytes)) });
+        return defers;
+    }
+
+    public void CopyPatches(ImmutableArray<Patch> patches, IVolumeFile data)
+    {
+        foreach (var patch in patches)
+            file.CopyTo(PatchesStart + patch.Position, patch.Length, data, patch.Start);
     }
 
     /// <summary>Returns the offset of the first page that is unused after <see cref="Prepare"/>.</summary>
-    public long EndWith(JournalEntry entry, long patchBytes) =>
-        StartAfter(Math.Max(file.Length, PatchesStart + patchBytes + JournalEntry.Codec.Encode(entry).Length));
+    public long EndWith(JournalEntry entry, long patchesEnd) =>
+        StartAfter(Math.Max(file.Length, PatchesStart + patchesEnd + JournalEntry.Codec.Encode(entry).Length));
 
     /// <summary>Returns the number of bytes at the end of the file that are reserved for the pending entry.</summary>
     public long CountReserved(JournalEntry pending)
     {
-        var patchBytes = pending.Patches.Select(patch => patch.Position + patch.Length).DefaultIfEmpty().Max();
-        var end = StartAfter(Math.Max(PatchesStart + patchBytes, Start + Root.Pending.Offset + Root.Pending.Length));
+        var patchesEnd = PatchesStart + Math.Max(FreePosition, EndOf(pending.Patches));
+        var end = StartAfter(Math.Max(patchesEnd, Start + Root.Pending.Offset + Root.Pending.Length));
         var unused = file.Length - end;
         return unused > RetainedPatchBytes ? unused : 0;
     }
@@ -95,27 +137,38 @@ internal sealed class RecordJournal(IVolumeFile file, long recordLength)
     /// <summary>Durably makes the pending entry the kept one. This overwrites only the root.</summary>
     public void KeepPending() => Store(new JournalRoot(Root.Pending, default));
 
+    /// <summary>
+    /// Makes the pending entry the kept one without a merge or a sync. A power cut can make it pending again.
+    /// </summary>
+    public void KeepUnmerged() =>
+        file.Write(new JournalRoot(Root.Pending, default) { IsUnmerged = true }.Encode(), Start);
+
+    public void MarkMerged() => Store(Root with { IsUnmerged = false });
+
     public void DropPending() => Store(Root with { Pending = default });
 
     /// <summary>Stores the root again, which creates the journal if there is none.</summary>
     public void Sync() => Store(Root);
 
-    /// <summary>Frees the space of the patches. No update may be running or pending.</summary>
+    /// <summary>Frees the space of merged and dropped patches. No update may be running or pending.</summary>
     public void Trim()
     {
         if (HasExcess())
-            file.SetLength(PatchesStart);
+            file.SetLength(PatchesStart + FreePosition);
     }
 
     /// <summary>Extends the file by a hole, so that <see cref="HasExcess"/> is true, also after a restart.</summary>
     public void RequestTrim()
     {
-        if (file.Length <= PatchesStart + RetainedPatchBytes)
-            file.SetLength(PatchesStart + RetainedPatchBytes + 1);
+        if (file.Length <= RetainedEnd)
+            file.SetLength(RetainedEnd + 1);
     }
 
     /// <summary>Checks whether <see cref="Trim"/> would free space.</summary>
-    public bool HasExcess() => Root.Kept.Offset < PatchesOffset && file.Length > PatchesStart + RetainedPatchBytes;
+    public bool HasExcess() => Root.Kept.Length <= SlotBytes && file.Length > RetainedEnd;
+
+    private static long EndOf(ImmutableArray<Patch> patches) =>
+        patches.Aggregate(FirstPosition, (end, patch) => Math.Max(end, patch.EndPosition));
 
     private static long StartAfter(long length) => (length + PageSize - 1) / PageSize * PageSize;
 

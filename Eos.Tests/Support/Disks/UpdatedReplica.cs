@@ -32,6 +32,9 @@ internal sealed class UpdatedReplica
 
     public Version Committed { get; set; }
 
+    /// <summary>Whether each update announces another, so that its merge is deferred.</summary>
+    public bool IsInSeries { get; set; }
+
     public SimInode Data => Device.Names[Disk.PathOf(Id)]!;
 
     public SimInode RecordFile => Device.Names[Disk.Paths.RecordPath(Id)]!;
@@ -69,7 +72,10 @@ internal sealed class UpdatedReplica
     public Writer Begin()
     {
         var next = Committed.Record with { Open = NextOpen(), Generation = Committed.Record.Generation + 1 };
-        return new Writer(Disk.BeginUpdate(next, Committed.Open), next, Committed.Bytes);
+        var update = Disk.BeginUpdate(next, Committed.Open);
+        if (IsInSeries)
+            update.ExpectNext();
+        return new Writer(update, next, Committed.Bytes);
     }
 
     public Version Prepare(params FileChange[] changes)
@@ -86,6 +92,13 @@ internal sealed class UpdatedReplica
     }
 
     public void Update(params FileChange[] changes) => Commit(Prepare(changes));
+
+    /// <summary>Lets so much time pass that a series has ended.</summary>
+    public void Idle()
+    {
+        for (var second = 0; second < 2; second++)
+            DiskFault.Guard(Disk.DeferredMerges.MergeIdle);
+    }
 
     /// <summary>Finalizes or discards what a survey finds, as the sweep does with the directory's answers.</summary>
     public void Sweep()
@@ -125,8 +138,10 @@ internal sealed class UpdatedReplica
     /// <summary>Checks that the disk has the committed version, and nothing of any other.</summary>
     public void VerifySettled()
     {
+        Idle();
         Verify(Committed);
         Assert.Equal(Committed.Bytes.Length, Data.Length);
+        Assert.True(Disk.DeferredMerges.IsEmpty);
         var found = Disk.Survey().Single();
         Assert.Equal((Committed.Open, 0, 0), (found.Kept.Single().Open, found.Complete.Count, found.Partial.Count));
     }
