@@ -169,10 +169,10 @@ internal sealed class FileRequests(MountContext mount, OpenFiles files)
         _opener.OnClose(handle, request.Pid);
         await handle.File.Locks.ReleaseAsync(held => held.Owner == owner && !held.Range.IsFlock);
         if (handle.Writes)
-            await CommitAsync(handle);
+            await CommitAsync(handle, isSync: false);
     }
 
-    public Task SyncAsync(FuseRequest request) => CommitAsync(files[request.U64()]);
+    public Task SyncAsync(FuseRequest request) => CommitAsync(files[request.U64()], isSync: true);
 
     /// <summary>Releases a handle, unless the previous worker has already closed it.</summary>
     public Task ReleaseAsync(FuseRequest request) =>
@@ -271,10 +271,10 @@ internal sealed class FileRequests(MountContext mount, OpenFiles files)
         }
     }
 
-    private static async Task CommitAsync(Handle handle)
+    private static async Task CommitAsync(Handle handle, bool isSync)
     {
         using var turn = await handle.File.Mutex.AcquireAsync();
-        await handle.File.CommitAsync();
+        await handle.File.CommitAsync(isSync);
     }
 
     private (Handle Handle, LocalLock Lock, bool IsRelease) ParseLockRequest(FuseRequest request)

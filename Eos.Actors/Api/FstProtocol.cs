@@ -41,7 +41,7 @@ public static partial class FstProtocol
     /// <summary>The HEAD query key that requests the file length acknowledged to open writers.</summary>
     internal const string AnsweredQuery = "eos.answered";
 
-    /// <summary>The header with the capability that a client uses as the handle of a newly created file.</summary>
+    /// <summary>The header with the capability for a newly created file, or for a follow-up update.</summary>
     internal const string HandleHeader = "X-Eos-Handle";
 
     /// <summary>The metadata to correct from a replica's actual data. New values may only be appended.</summary>

@@ -40,10 +40,14 @@ public sealed class ActorGate(
         };
     }
 
-    public async Task CommitAsync(Finish upload)
+    public Task CommitAsync(Finish upload) => ((IFilesystemGate)this).CommitWriteAsync(upload);
+
+    async Task<bool> IFilesystemGate.CommitWriteAsync(Finish upload)
     {
-        if (await AskAsync(upload, commitTimeout, CancellationToken.None) is NotStored refused)
-            throw new EosException(refused.Refusal.Why, refused.Refusal.Text);
+        var answer = await AskAsync(upload, commitTimeout, CancellationToken.None);
+        return answer is NotStored refused
+            ? throw new EosException(refused.Refusal.Why, refused.Refusal.Text)
+            : answer is Stored { HasNext: true };
     }
 
     /// <summary>

@@ -30,6 +30,13 @@ public interface IFilesystemGate
     /// <remarks>After a timeout the outcome is unknown, and the actor retries until it gets a response.</remarks>
     Task CommitAsync(FilesystemProtocol.Finish upload);
 
+    /// <summary>Commits an upload or update. Returns whether the next update is known to be open.</summary>
+    internal async Task<bool> CommitWriteAsync(FilesystemProtocol.Finish upload)
+    {
+        await CommitAsync(upload);
+        return false;
+    }
+
     /// <summary>Commits a replica that was restored from other replicas.</summary>
     /// <param name="replaces">The lost location that the replica replaces, if any.</param>
     internal Task AttachAsync(TransferId transfer, ReplicaRecord record, FsId? replaces) =>

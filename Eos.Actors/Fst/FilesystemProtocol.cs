@@ -42,6 +42,9 @@ public static partial class FilesystemProtocol
         /// <summary>For an update, the open with which the client continues.</summary>
         public OpenId? Next { get; init; }
 
+        /// <inheritdoc cref="FstProtocol.CommitFile.Unwritten"/>
+        internal string? Unwritten { get; init; }
+
         /// <summary>For an upload, the filesystems that did not receive their stripes.</summary>
         public ImmutableArray<FsId> Lost { get; init; } = [];
     }
@@ -136,7 +139,11 @@ public static partial class FilesystemProtocol
     public sealed record NotBegun(Refusal Refusal);
 
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public sealed record Stored(TransferId Transfer);
+    public sealed record Stored(TransferId Transfer)
+    {
+        /// <inheritdoc cref="FstProtocol.Committed.HasNext"/>
+        internal bool HasNext { get; init; }
+    }
 
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record NotStored(TransferId Transfer, Refusal Refusal);

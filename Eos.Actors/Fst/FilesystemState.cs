@@ -46,6 +46,9 @@ public sealed record Transfer(Capability Capability, IForDirectory? Commit, Awai
 
     internal Instant Begun { get; init; }
 
+    /// <inheritdoc cref="FstProtocol.Committed.HasNext"/>
+    internal bool HasNext { get; init; }
+
     /// <summary>The id of a gateway's inline upload, or null for a transfer of a data port.</summary>
     internal OpId? Attempt { get; init; }
 

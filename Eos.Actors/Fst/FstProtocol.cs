@@ -49,6 +49,10 @@ public static partial class FstProtocol
         /// <summary>The directory's receipt for an open that it had not stored yet. Empty for a stored open.</summary>
         [Field(11)]
         internal string Receipt { get; init; } = "";
+
+        /// <summary>For a mount's follow-up, its <see cref="Api.OpenHandle.Unwritten"/>; otherwise null.</summary>
+        [Field(170)]
+        internal string? Unwritten { get; init; }
     }
 
     /// <summary>Aborts the open of a failed upload. The directory entry stays unchanged.</summary>
@@ -166,7 +170,12 @@ public static partial class FstProtocol
 
     [EditorBrowsable(EditorBrowsableState.Never)]
     [Message("fst.committed")]
-    public sealed partial record Committed([Field(1)] OpId Op, [Field(2)] FileId File);
+    public sealed partial record Committed([Field(1)] OpId Op, [Field(2)] FileId File)
+    {
+        /// <summary>Whether <see cref="CommitFile.Next"/> was opened. False is also sent if that is unknown.</summary>
+        [Field(170)]
+        internal bool HasNext { get; init; }
+    }
 
     [EditorBrowsable(EditorBrowsableState.Never)]
     [Message("fst.commit-refused")]

@@ -121,6 +121,7 @@ public static class TransferRules
         {
             IsUpdate = c.ChangesFile,
             Next = x.Next,
+            Unwritten = x.Unwritten,
             Receipt = c.Receipt,
         };
 
@@ -161,11 +162,12 @@ public static class TransferRules
     }
 
     public static FilesystemStep OnCommitted(FilesystemState s, FstProtocol.Committed x) =>
-        s.Sent.TryGetValue(x.Op, out var sent) && s.Transfers[sent.Transfer].Capability is var c
+        s.Sent.TryGetValue(x.Op, out var sent) && s.Transfers[sent.Transfer] is { Capability: var c } transfer
             ? FilesystemStep.To(
                 s with
                 {
                     Sent = s.Sent.Remove(x.Op),
+                    Transfers = s.Transfers.SetItem(sent.Transfer, transfer with { HasNext = x.HasNext }),
                 },
                 new FilesystemEffect.Keep(sent.Transfer, c.File, c.Open)
             )
@@ -236,9 +238,10 @@ public static class TransferRules
     /// </summary>
     public static FilesystemStep OnKept(FilesystemState s, Kept x, FsId fs)
     {
-        var answer = new FilesystemEffect.Answer(x.Transfer, new Stored(x.Transfer));
         var gone = x.Refusal?.Why == Errno.NoEntry; // The file was removed before it was finalized.
         var transfer = s.Transfers.GetValueOrDefault(x.Transfer);
+        var stored = new Stored(x.Transfer) { HasNext = transfer is { HasNext: true } };
+        var answer = new FilesystemEffect.Answer(x.Transfer, stored);
         var counted = transfer is not null && ReplacesExistingCopy(transfer, fs);
         var next = s with
         {

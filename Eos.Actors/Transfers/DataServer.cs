@@ -64,10 +64,24 @@ public sealed class DataServer(DataServerParts parts, TransferSettings settings)
 
     /// <summary>Opens a file for an in-place update, which the capability must allow.</summary>
     /// <param name="modified">See <see cref="OpenWriteAsync"/>.</param>
-    public Task<TransferOutcome<FileUpdater>> OpenUpdateAsync(Admission to, Instant? modified, CancellationToken cancel)
+    public Task<TransferOutcome<FileUpdater>> OpenUpdateAsync(
+        Admission to,
+        Instant? modified,
+        CancellationToken cancel
+    ) => OpenUpdateAsync(to, modified, SeriesRequest.None, cancel);
+
+    internal Task<TransferOutcome<FileUpdater>> OpenUpdateAsync(
+        Admission to,
+        Instant? modified,
+        SeriesRequest series,
+        CancellationToken cancel
+    )
     {
-        var admission = to with { Gate = new UpdateGate(to.Gate, _dependencies) };
-        return TransferStep.Run(FileUpdater.OpenAsync(_dependencies, settings, admission, modified, cancel));
+        var grant = to.Grant;
+        if (grant is { Position: 0, Capability.IsInSeries: true } && !series.WantsNext)
+            grant = grant with { Capability = grant.Capability with { IsInSeries = false } };
+        var admission = to with { Grant = grant, Gate = new UpdateGate(to.Gate, _dependencies) };
+        return TransferStep.Run(FileUpdater.OpenAsync(_dependencies, settings, admission, modified, series, cancel));
     }
 
     /// <summary>Opens the local replica, or another one if that fails.</summary>

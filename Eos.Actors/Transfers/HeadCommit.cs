@@ -18,12 +18,14 @@ internal sealed class HeadCommit(
     public ImmutableArray<FsId> Lost { get; set; } = [];
 
     /// <summary>Commits and notifies the other servers. If the outcome is unknown, they query it later.</summary>
-    public async Task CommitAsync(FilesystemProtocol.Finish upload)
+    /// <returns>Whether the directory is known to have opened the next update.</returns>
+    public async Task<bool> CommitAsync(FilesystemProtocol.Finish upload)
     {
         try
         {
-            await gate.CommitAsync(upload with { Lost = Lost });
+            var hasNext = await gate.CommitWriteAsync(upload with { Lost = Lost });
             Settle(Settlement.Keep);
+            return hasNext;
         }
         catch (EosException refusal) when (refusal.Why != Errno.TryAgain)
         {

@@ -28,6 +28,29 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
 
     private bool _isSendingInline;
 
+    /// <summary>The open that the previous commit has made for the first attempt, or null.</summary>
+    private Redirect? _followUp;
+
+    /// <summary>Whether a follow-up has failed for a reason that a new open may remove, such as an old quota.</summary>
+    private bool _isFollowUpOutdated;
+
+    /// <summary>Whether a small update should ask for a follow-up, and so keep the delegation.</summary>
+    public required bool WantsNext { get; init; }
+
+    /// <summary>Whether any attempt has asked for that.</summary>
+    public bool HasAskedForNext { get; private set; }
+
+    /// <summary>The follow-up that this commit has got, or null.</summary>
+    public FollowUp? Next { get; private set; }
+
+    /// <inheritdoc cref="OpenUpdate.FirstOffset"/>
+    private ulong FirstOffset =>
+        (ulong)
+            Math.Min(
+                changes.RetainedLength ?? long.MaxValue,
+                changes.Written.All is [var first, ..] ? first.Start : long.MaxValue
+            );
+
     private long UploadStart => changes.AreAppends ? changes.Written.All[0].Start : 0;
 
     /// <summary>Whether an upload stores only an empty file, which an update then fills.</summary>
@@ -43,6 +66,8 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
     /// <returns>Whether the node's entry now comes from the server instead of being computed locally.</returns>
     public async Task<bool> RunAsync()
     {
+        var followUp = file.Series.Take(_client, changes.AreAppends, FirstOffset);
+        _followUp = file.Hold.IsDelegated && changes.PendingAttempt is null ? followUp : null;
         var at = file.Hold.AddressFor(_client, MountProtocol.Rights.Write)
             ?? (NodeTable.PathOf(_node) is null ? await LocateAsync() : new(Address.Of(_node).Path, null));
         var isFirst = true;
@@ -58,10 +83,10 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
             },
             async () =>
             {
-                (isFirst, _isSendingInline) = (false, false);
+                (isFirst, _isSendingInline, _isFollowUpOutdated, _followUp) = (false, false, false, null);
                 at = await LocateAsync();
             },
-            isExcused: () => _isSendingInline // A regular upload can try another data server.
+            isExcused: () => _isSendingInline || _isFollowUpOutdated // A regular open may succeed.
         );
     }
 
@@ -135,6 +160,7 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
             else if (await TryUploadAsync(at, UploadStart, changes.ResultingLength(0) - UploadStart))
                 return;
             changes.ClearTruncation();
+            _followUp = null;
         }
 
         await UpdateAsync(at);
@@ -187,23 +213,22 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
         );
     }
 
-    private async Task UpdateAsync(Address at)
-    {
-        // After this open, no earlier attempt can be committed.
-        var redirect = await _client.AskAsync<Redirect>(
+    /// <summary>Opens an update, after which no earlier attempt can be committed.</summary>
+    private Task<Redirect> OpenUpdateAsync(Address at) =>
+        _client.AskAsync<Redirect>(
             head => new OpenUpdate(WithMetadata(at, mayKeepId: false).ApplyTo(head), at.Path)
             {
                 Modified = changes.Modified,
                 IsAppend = changes.AreAppends,
                 Avoided = _retries.AvoidedByUpdate,
-                FirstOffset = (ulong)
-                    Math.Min(
-                        changes.RetainedLength ?? long.MaxValue,
-                        changes.Written.All is [var first, ..] ? first.Start : long.MaxValue
-                    ),
+                FirstOffset = FirstOffset,
             },
             default
         );
+
+    private async Task UpdateAsync(Address at)
+    {
+        var redirect = _followUp ?? await OpenUpdateAsync(at);
         if (redirect.File.Value != _node.Stored.Id)
             throw NodeTable.StaleError();
         if (WasUploaded(redirect.File) || WasUpdated(redirect, hasTicket: at.Handle is not null))
@@ -224,9 +249,10 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
             _node.Pages.Reset();
 
         var checksum = Checksum.None;
-        await SendAsync(attempt, WriteAsync, async body =>
-            (checksum, _) = await _client.DataPorts.PatchAsync(redirect, body, default)
-        );
+        var cutsAt = changes.RetainedLength < (long)redirect.Size ? changes.RetainedLength : null;
+        var frames = changes.Written.All.Count + (cutsAt is null ? 0 : 1) + (changes.HasLength ? 1 : 0);
+        var bodyLength = UpdateFrames.LengthOf(frames, changes.Written.Bytes);
+        await SendAsync(attempt, WriteAsync, async body => checksum = await PatchAsync(redirect, body, bodyLength));
         CacheResult(
             _node.Stored with
             {
@@ -239,7 +265,7 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
 
         async Task WriteAsync(Stream to)
         {
-            if (changes.RetainedLength is { } kept && kept < (long)redirect.Size)
+            if (cutsAt is { } kept)
                 await UpdateFrames.WriteLengthAsync(to, kept, default);
             foreach (var (start, end) in changes.Written.All)
                 await CopyAsync(start, end, (offset, piece) =>
@@ -247,6 +273,29 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
                 );
             if (changes.HasLength)
                 await UpdateFrames.WriteLengthAsync(to, length, default);
+        }
+    }
+
+    /// <param name="length">The length of the body if each range is one frame, as in a small update.</param>
+    /// <returns>The new checksum of the file.</returns>
+    private async Task<Checksum> PatchAsync(Redirect redirect, Stream body, long length)
+    {
+        var smallLength = length <= UpdateFrames.MaxSmallLength ? (ulong?)length : null;
+        var wantsNext = WantsNext && smallLength is not null && FollowUp.MayFollow(redirect);
+        var series = _followUp is null
+            ? new SeriesRequest(wantsNext, "")
+            : new SeriesRequest(wantsNext, changes.Unwritten) { Modified = changes.Modified };
+        HasAskedForNext |= wantsNext;
+        try
+        {
+            var (checksum, next) = await _client.DataPorts.PatchAsync(redirect, body, smallLength, series, default);
+            Next = next is null ? null : new(FollowUp.RedirectAfter(redirect, next), _client, changes.AreAppends);
+            return checksum;
+        }
+        catch (TransferFault fault) when (_followUp is not null && !fault.IsServerFault)
+        {
+            _isFollowUpOutdated = true;
+            throw;
         }
     }
 

@@ -36,6 +36,9 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
     /// <summary>Whether the file is shared, and the delegation only keeps the parts of one append together.</summary>
     private bool _isReserved;
 
+    /// <summary>Whether a commit has asked to keep the delegation, and may or may not have ended it.</summary>
+    private bool _isUnconfirmed;
+
     /// <summary>The last request that confirmed the delegation, and the directory whose lease covers it.</summary>
     private (RequestStamp Asked, Node? Directory)? _lastCheck;
 
@@ -53,7 +56,7 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
         && (_delegationHolder is null || _isReserved || _quota.Exceeds(file.Length, _quota.Granted))
         && !Node.IsRemoved;
 
-    public bool IsDelegated => _delegationHolder is not null;
+    public bool IsDelegated => _delegationHolder is not null && !_isUnconfirmed;
 
     private bool IsSupported => mount.Leases.HasOpenState;
 
@@ -180,13 +183,13 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
     /// <param name="again">True to send the request in any case, to refresh the quota.</param>
     private async Task RequestDelegationAsync(EosClient writer, bool again)
     {
-        if (Node.IsRemoved || !IsSupported || (_delegationHolder is not null && !again))
+        if (Node.IsRemoved || !IsSupported || (IsDelegated && !again))
             return;
         var asked = mount.Leases.Stamp(writer);
         var held = await TryHoldAsync(writer, HoldKind.Delegate, Rights.Write);
         _quota.Update(held);
         if (held is { IsDelegated: true })
-            _delegationHolder = writer;
+            (_delegationHolder, _isUnconfirmed) = (writer, false);
         if (held is not { IsDelegated: true, IsRemoved: false })
         {
             await CommitAndReturnAsync();
@@ -217,11 +220,14 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
         return true;
     }
 
-    /// <summary>Records a commit, which ends the delegation.</summary>
-    public void OnCommitted()
+    /// <summary>Records a commit, which ends the delegation unless it opens a follow-up.</summary>
+    public void OnCommitted(FileCommit commit)
     {
         _quota.CommittedAt = BootClock.Instance.Now;
-        ClearDelegation();
+        file.Series.OnCommitted(commit.Next);
+        _isUnconfirmed = commit.Next is null;
+        if (!commit.HasAskedForNext)
+            ClearDelegation();
     }
 
     /// <summary>Returns the delegation to the server. Requires the file's mutex.</summary>
@@ -230,6 +236,7 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
         if (_delegationHolder is not { } writer)
             return;
         ClearDelegation();
+        file.Series.Drop();
         await TryHoldAsync(writer, HoldKind.Return, Rights.None);
     }
 
@@ -253,6 +260,7 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
         IsSupported
         && !_isChecking
         && !file.AwaitsRestOfAppend
+        && !file.Series.IsActive
         && _delegationHolder is not null
         && (
             file.Changes is null
@@ -310,7 +318,7 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
     }
 
     private void ClearDelegation() =>
-        (_delegationHolder, _isReserved, _lastCheck, DefersSettings) = (null, false, null, null);
+        (_delegationHolder, _isReserved, _isUnconfirmed, _lastCheck, DefersSettings) = (null, false, false, null, null);
 
     private void MarkRemoved()
     {

@@ -54,6 +54,8 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
 
     public FileHold Hold => field ??= new FileHold(this, mount);
 
+    public UpdateSeries Series { get; } = new(BootClock.Instance);
+
     /// <summary>The number of descriptors, plus the requests that use the file without one.</summary>
     public int Users { get; set; }
 
@@ -200,11 +202,14 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
     }
 
     /// <summary>Commits all changes to the server. After a failure, they are kept for a retry.</summary>
-    public async Task CommitAsync()
+    public Task CommitAsync() => CommitAsync(isSync: false);
+
+    /// <param name="isSync">Whether a program has asked for the commit, and keeps the file open.</param>
+    public async Task CommitAsync(bool isSync)
     {
         try
         {
-            await StoreAsync();
+            await StoreAsync(isSync);
         }
         catch
         {
@@ -244,7 +249,7 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
         mount.Channel.InvalidateAttributes(node.Id);
     }
 
-    private async Task StoreAsync()
+    private async Task StoreAsync(bool isSync = false)
     {
         if (Changes is not { } changes || (node.IsRemoved && !await Hold.IsRestoredAsync(changes.Writer)))
             return;
@@ -258,7 +263,8 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
 
         Position.KernelSize = Length;
         await Locks.ConfirmAsync();
-        var commit = new FileCommit(this, mount, changes).RunAsync();
+        var run = new FileCommit(this, mount, changes) { WantsNext = Series.Count(isSync) && !Hold.WritesThrough };
+        var commit = run.RunAsync();
         try
         {
             await mount.Leases.TrackChangeAsync(node, commit);
@@ -268,7 +274,7 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
             return; // As on a local disk, programs continue to use the unlinked file.
         }
 
-        Hold.OnCommitted();
+        Hold.OnCommitted(run);
         var isExact = await commit;
         if (isExact)
         {

@@ -14,8 +14,10 @@ internal static class Holes
     private const long BlockSize = 4096;
 
     /// <summary>Normalizes the holes that a mount reports. Wrong ones affect only a file it may write anyway.</summary>
-    public static string Accept(OpenHandle? handle) =>
-        handle?.Unwritten is { Length: <= MaxTextLength } text ? Format(Parse(text)) : "";
+    public static string Accept(OpenHandle? handle) => AcceptText(handle?.Unwritten);
+
+    /// <inheritdoc cref="Accept"/>
+    public static string AcceptText(string? text) => text is { Length: <= MaxTextLength } ? Format(Parse(text)) : "";
 
     /// <returns>The ranges, or an empty list if the text is malformed.</returns>
     public static List<(long Start, long End)> Parse(string text)

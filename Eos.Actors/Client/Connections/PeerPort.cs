@@ -67,7 +67,9 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         request.Content = new CallbackContent(size, write);
         if (to.Capability.Updates is not null)
             request.Content.Headers.ContentType = new MediaTypeHeaderValue(UpdateFrames.MediaType);
-        request.Headers.ExpectContinue = to.Capability.Attempt is null; // Get a rejection before a long body is sent.
+        // Get a rejection before a long body is sent.
+        var isSmallUpdate = to.Capability.Updates is not null && size <= UpdateFrames.MaxSmallLength;
+        request.Headers.ExpectContinue = to.Capability.Attempt is null && !isSmallUpdate;
         using var response = await SendAsync(to, request, cancel);
         var sums = response.Headers.TryGetValues("Digest", out var values) ? DigestHeader.Read(values.First()) : null;
         var stored =

@@ -52,19 +52,29 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
     }
 
     /// <summary>Sends in-place changes to a file; see <see cref="Transfers.UpdateFrames"/>.</summary>
-    /// <returns>The file's new checksum and, for a new file, the capability that keeps it open.</returns>
+    /// <returns>The file's new checksum, and the capability that keeps a new file open or is a follow-up.</returns>
+    public Task<(Checksum Checksum, string? Handle)> PatchAsync(
+        GatewayProtocol.Redirect redirect,
+        Stream changes,
+        CancellationToken cancel
+    ) => PatchAsync(redirect, changes, null, Transfers.SeriesRequest.None, cancel);
+
+    /// <param name="smallLength">The stream's length if it is small, which is sent at once; otherwise null.</param>
     public async Task<(Checksum Checksum, string? Handle)> PatchAsync(
         GatewayProtocol.Redirect redirect,
         Stream changes,
+        ulong? smallLength,
+        Transfers.SeriesRequest series,
         CancellationToken cancel
     )
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        using var content = new PumpContent(changes, null, null, settings.Patience, limit);
+        using var content = new PumpContent(changes, smallLength, null, settings.Patience, limit);
         content.Headers.ContentType = new MediaTypeHeaderValue(Transfers.UpdateFrames.MediaType);
-        using var request = PinnedTls.Request(HttpMethod.Patch, redirect.Url, redirect.ServerKeys);
+        var url = series.ToQuery() is ['&', .. var query] ? HttpUrl.With(redirect.Url, query) : redirect.Url;
+        using var request = PinnedTls.Request(HttpMethod.Patch, url, redirect.ServerKeys);
         request.Content = content;
-        request.Headers.ExpectContinue = true;
+        request.Headers.ExpectContinue = smallLength is null;
         try
         {
             using var response = await SendAsync(redirect, request, () => null, limit.Token, cancel);
@@ -244,7 +254,7 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
     {
         public long Sent { get; private set; }
 
-        /// <summary>Whether the source was read to its end.</summary>
+        /// <summary>Whether the source was read to its end, so that the server may have all data.</summary>
         public bool HasEnded { get; private set; }
 
         /// <summary>The exception thrown by the caller's stream, if any.</summary>
@@ -264,6 +274,7 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
             Sent = 0;
             while (await ReadAsync(buffer, cancel) is var read and > 0)
             {
+                HasEnded = (ulong)(Sent + read) == size;
                 request.CancelAfter(timeout);
                 await stream.WriteAsync(buffer[..read], cancel);
                 // Flush the small writes of a slow source. If they stayed buffered, the client would appear idle.

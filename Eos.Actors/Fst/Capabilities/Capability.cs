@@ -180,6 +180,14 @@ public sealed partial record Capability(
     [Field(91)]
     internal OpenId? LogEnd { get; init; }
 
+    /// <summary>Whether a mount may ask for a follow-up of this update. The head passes it on only if so.</summary>
+    [Field(170)]
+    internal bool IsInSeries { get; init; }
+
+    /// <summary>Whether a commit has opened this update of a mount, so that its locations may be outdated.</summary>
+    [Field(171)]
+    internal bool IsFollowUp { get; init; }
+
     public ImmutableArray<FsId> Locations => [.. Places.Select(place => place.Fs)];
 
     /// <summary>Returns the capability to read the version that this update changes.</summary>
@@ -232,6 +240,8 @@ public sealed partial record Capability(
         && Appends == other.Appends
         && Fill == other.Fill
         && LogEnd == other.LogEnd
+        && IsInSeries == other.IsInSeries
+        && IsFollowUp == other.IsFollowUp
         && Generation == other.Generation;
 
     public override int GetHashCode() => HashCode.Combine(Operation, Open, File);

@@ -91,7 +91,7 @@ public static class OpenRules
     /// <summary>Checks whether new data may be written. <c>replaced</c> is null for a new file.</summary>
     private static Refusal? ValidateWriting(DirectoryState s, OpenFile c, FileEntry? replaced)
     {
-        if (IsUnexpectedFile(c.Plan, replaced))
+        if (IsUnexpectedFile(c.Plan, replaced) || (!c.Plan.IsInline && RewriteRules.ReusesId(c.Plan, replaced)))
             return new Refusal(Errno.Stale, $"'{c.Name}' was replaced or modified");
         if (KeyRules.ValidateNew(s, c.Name, c.Plan) is { } taken)
             return taken;
@@ -108,7 +108,7 @@ public static class OpenRules
 
     /// <summary>Checks whether an open was granted or renewed recently.</summary>
     internal static bool IsInUse(OpenRecord open, Facts facts) =>
-        open.Expires > facts.Now && SinceStored(open, facts) < IdleTimeout;
+        !open.IsIdle && open.Expires > facts.Now && SinceStored(open, facts) < IdleTimeout;
 
     /// <summary>Marks stalled uploads as idle, which frees their quota until they are renewed.</summary>
     internal static IEnumerable<IEvent> ReleaseIdle(DirectoryState s, Stamp stamp, Facts facts) =>
@@ -153,7 +153,7 @@ public static class OpenRules
         var done = new Done(c.Directory, c.Call.Op);
         var life = facts.Settings.OpenExpiry;
         var since = SinceStored(open, facts);
-        return since < StoredRenewalInterval && since < life / 2
+        return !open.IsIdle && since < StoredRenewalInterval && since < life / 2
             ? Decision.Answer(done)
             : Decision.Accept(new OpenRenewed(new Stamp(c.Call.Op, 0, facts.Now), c.Open, facts.Now + life), done);
     }
@@ -228,38 +228,18 @@ public static class OpenRules
         var committed = new FileCommitted(stamp, c.Open, c.Size, c.Checksum, copies.Locations, c.Modified)
         {
             Fills = copies.Fills,
-            Next = c.Next is { } next ? CreateFollowUpOpen(open, next, copies.Locations, facts) : null,
+            Next = c.Next is { } next ? FollowUpRules.Create(open, next, copies.Locations, facts) : null,
+            Unwritten = c.Unwritten,
         };
         var decision = new Decision(
             [.. preserving, committed],
-            new FstProtocol.Committed(c.Op, c.File),
+            new FstProtocol.Committed(c.Op, c.File) { HasNext = c.Next is not null },
             FillRules.DeletionOrders(c.Directory, old.File, copies)
         );
         return open.Plan.Bucket is { } bucket
             ? KeyHistory.KeepUpdated(preserving.Aggregate(s, (state, e) => state.Apply(e)), old, decision, bucket)
             : decision;
     }
-
-    /// <summary>Returns the follow-up open with which the same client continues updating the file.</summary>
-    private static OpenRecord CreateFollowUpOpen(
-        OpenRecord open,
-        OpenId next,
-        ImmutableArray<FsId> locations,
-        Facts facts
-    ) =>
-        open with
-        {
-            Id = next,
-            Plan = open.Plan with
-            {
-                Updates = open.Id,
-                Locations = locations,
-                Preserves = null,
-                IsPreserved = false,
-                StartsFill = false,
-            },
-            Expires = facts.Now + facts.Settings.OpenExpiry,
-        };
 
     /// <summary>Checks the uploaded data against what the open allows.</summary>
     private static Refusal? ValidateUpload(FstProtocol.CommitFile c, OpenRecord open, Facts facts)

@@ -52,14 +52,16 @@ internal static class OpenStateRules
             return c.Refuse(FencedError);
 
         var after = Change(before, c, WriterOf(s, c.Name), facts);
-        if (after == before)
-            return Decision.Answer(new Held(c.Directory, c.Call.Op, file));
         var set = EventFor(c.StampAt(facts), c.Name, file, after);
-        return Decision.Accept(
-            set,
-            new Held(c.Directory, c.Call.Op, file with { Opened = set.State }),
-            c.Name.Length == 0 ? DeletionRules.BlockingOrders(s, c.File, s.UnlinkedOf(c.File)) : []
-        );
+        var decision =
+            after == before
+                ? Decision.Answer(new Held(c.Directory, c.Call.Op, file))
+                : Decision.Accept(
+                    set,
+                    new Held(c.Directory, c.Call.Op, file with { Opened = set.State }),
+                    c.Name.Length == 0 ? DeletionRules.BlockingOrders(s, c.File, s.UnlinkedOf(c.File)) : []
+                );
+        return FollowUpRules.EndWithDelegation(s, c, decision, facts);
     }
 
     /// <summary>Defers a write while another mount has a delegation. Returns null if it can proceed.</summary>
@@ -112,9 +114,13 @@ internal static class OpenStateRules
         return after == before ? [] : [EventFor(c.StampAt(facts), c.Name, file, after)];
     }
 
-    /// <summary>Commits an upload or update. It ends the writer's delegation, and revokes an overdue one.</summary>
+    /// <summary>
+    /// Commits an upload or update. It ends the writer's delegation unless it opens a follow-up, and revokes an overdue
+    /// one.
+    /// </summary>
     public static Decision Commit(DirectoryState s, FstProtocol.CommitFile c, Facts facts)
     {
+        c = FollowUpRules.Restrict(s, c, facts);
         if (
             !s.Opens.TryGetValue(c.Open, out var open)
             || open.Plan.Converts is not null
@@ -125,6 +131,9 @@ internal static class OpenStateRules
         var mount = MountIds.Of(c.Open.Op);
         if (before.Fenced.Contains(mount))
             return Decision.Answer(new FstProtocol.CommitRefused(c.Op, FencedError.Why, FencedError.Text));
+        if (c.Next is not null && open.Plan.SeriesEnd is not null)
+            return OpenRules.CommitFile(s, c, facts);
+
         var after = Return(before, mount, facts.Now) with { Successor = open.Plan.Continues ? open.File : default };
         if (after.IsOverdue(facts.Now))
             after = Revoke(after, facts.Now);

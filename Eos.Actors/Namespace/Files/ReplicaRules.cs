@@ -149,7 +149,7 @@ public static class ReplicaRules
             return null;
         if (!entry.File.Content.Locations.ToHashSet().SetEquals(condition.Places))
             return new Refusal(Errno.TryAgain, "the locations of the file have changed");
-        if (WriterRules.FindOpen(s, entry.Name) is not { Plan.Updates: not null } update)
+        if (WriterRules.FindOpen(s, entry.Name) is not { Plan.Updates: not null, IsIdle: false } update)
             return null;
 
         var began = update.Expires - facts.Settings.OpenExpiry;

@@ -44,6 +44,10 @@ internal static class RewriteRules
         && IsUnfilled(held)
         && held.Opened?.IsDelegatedTo(Kernel.MountIds.Of(head.Op)) == true;
 
+    /// <summary>Checks whether an upload would reuse the id of a file that has had replicas.</summary>
+    public static bool ReusesId(OpenPlan plan, DirectoryEntry? entry) =>
+        plan.Continues && entry is FileEntry { File: var file } && file.Id == plan.File && !IsUnfilled(file);
+
     /// <summary>Checks whether no upload has ever stored data under the file's id.</summary>
     public static bool IsUnfilled(FileRecord file) => file.Content is { Size: 0, Locations.IsEmpty: true, Drops: 0 };
 
@@ -101,7 +105,7 @@ internal static class RewriteRules
 
     /// <summary>Returns the file record after an in-place update.</summary>
     public static FileRecord Updated(FileRecord file, OpenRecord open, FileCommitted x) =>
-        WithAppendsOrHoles(file, open, x.Size) with
+        WithAppendsOrHoles(file, open, x) with
         {
             Open = x.Open,
             RecentUpdates = open.Plan.IsRecorded ? RecentUpdates.Add(file.RecentUpdates, x.Open) : "",
@@ -123,7 +127,7 @@ internal static class RewriteRules
             },
         };
 
-    private static FileRecord WithAppendsOrHoles(FileRecord file, OpenRecord open, ulong size) =>
+    private static FileRecord WithAppendsOrHoles(FileRecord file, OpenRecord open, FileCommitted x) =>
         open.Plan.IsAppend
             ? file with
             {
@@ -131,7 +135,7 @@ internal static class RewriteRules
             }
             : file with
             {
-                Holes = Holes.After(file.Holes, file.Content.Size, open.Plan.Unwritten, size),
+                Holes = Holes.After(file.Holes, file.Content.Size, x.Unwritten ?? open.Plan.Unwritten, x.Size),
                 Appends = open.Plan.MarksMount ? AppendMarks.AddMount(file.Appends, open.Id) : file.Appends,
             };
 }

@@ -171,6 +171,10 @@ public static partial class DirectoryProtocol
         [Field(91)]
         internal bool StartsFill { get; init; }
 
+        /// <summary>The time until which a mount's commits may open follow-ups, or null. Needs format 8.</summary>
+        [Field(170)]
+        internal Instant? SeriesEnd { get; init; }
+
         /// <inheritdoc cref="Content.FirstEpoch"/>
         [Field(120)]
         internal ulong FirstEpoch { get; init; }
@@ -272,6 +276,10 @@ public static partial class DirectoryProtocol
         /// <summary>The fills of the file after an update.</summary>
         [Field(90)]
         internal ImmutableArray<Fill> Fills { get; init; } = [];
+
+        /// <inheritdoc cref="FstProtocol.CommitFile.Unwritten"/>
+        [Field(170)]
+        internal string? Unwritten { get; init; }
 
         DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithCommit(this);
 

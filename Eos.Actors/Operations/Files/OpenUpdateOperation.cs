@@ -153,6 +153,9 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
 
         // A gateway may learn of the format late, and the file's list must have no gaps.
         var isRecorded = Facts.Format >= Levels.LiveFilesFormat || file.RecentUpdates.Length > 0;
+        var marksMount = isRecorded && Held is not null && request.Head.Open is not null;
+        // A gateway must see each update that makes a version or belongs to a fill.
+        var isInSeries = marksMount && BucketRulesOf(directory) is null && fill is null;
         var plan = new DirectoryProtocol.OpenPlan(file.Id, file.Content.Layout, file.Content.Locations, null)
         {
             Replaces = file.Id,
@@ -161,7 +164,8 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             IsHeldOpen = Held is not null,
             IsAppend = request.IsAppend,
             IsRecorded = isRecorded,
-            MarksMount = isRecorded && Held is not null && request.Head.Open is not null,
+            MarksMount = marksMount,
+            SeriesEnd = isInSeries ? Facts.Now + FollowUpRules.SeriesTime : null,
             Unwritten = Holes.Accept(Held is null ? null : request.Head.Open),
             Bucket = bucket,
             Preserves = copy,
@@ -208,6 +212,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             Places = ViewRules.Places(Facts.View(), targets.All),
             Fill = targets.Logger is null ? null : plan.Fill,
             Lineage = open.Plan.Lineage,
+            IsInSeries = open.Plan.SeriesEnd is not null,
             RecentUpdates = Held is null || plan.MarksMount ? "" : file.RecentUpdates,
         };
         return RedirectTo(capability) with

@@ -93,7 +93,7 @@ internal sealed class HandleServer(HandleDependencies dependencies, OpenHandles 
         // Otherwise the client would continue, and its close would commit only its later changes.
         if (request.HasChanged)
             return new(null, new TransferRefusal(Errno.InputOutput, "changes since the last sync are lost"));
-        var (updater, refusal) = await _server.OpenUpdateAsync(to, request.Modified, cancel);
+        var (updater, refusal) = await _server.OpenUpdateAsync(to, request.Modified, request.Series, cancel);
         return new(
             updater is null ? null : new UpdateHandle(dependencies, to, updater, request.AnnouncedLength, Forget),
             refusal
@@ -110,8 +110,10 @@ internal sealed record HandleRequest(string Capability)
     /// <summary>The chain position given by another server, or null for the head.</summary>
     public int? ChainPosition { get; init; }
 
-    /// <summary>The modification time given by another server.</summary>
+    /// <summary>The modification time given by another server, or by a mount for a follow-up.</summary>
     public Instant? Modified { get; init; }
+
+    public SeriesRequest Series { get; init; } = SeriesRequest.None;
 
     /// <summary>Returns the size and checksums that the client announced.</summary>
     public Func<ChainGrant, UploadChecks> Checks { get; init; } = _ => new UploadChecks(null, []);

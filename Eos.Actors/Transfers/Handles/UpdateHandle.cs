@@ -19,6 +19,9 @@ internal sealed class UpdateHandle(
 {
     public override long Length => updater.Length;
 
+    /// <inheritdoc cref="FileUpdater.FollowUp"/>
+    public string? FollowUp => updater.FollowUp;
+
     protected override Capability Capability => updater.Capability;
 
     public override Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel) =>

@@ -48,6 +48,9 @@ internal sealed class ReplicaChanges : IFileChanges
         var next = await basis.PrepareAsync(modified, cancel);
         IUpdate update = null!;
         await basis.RunAsync(() => update = to.Gate.Disk.BeginUpdate(next, to.Grant.Capability.Updates!.Value), cancel);
+        // A salvage cannot take over a pending stripe: merging fewer than K of them would destroy both versions.
+        if (to.Grant.Capability.IsInSeries && next.Stripe is null)
+            update.ExpectNext();
         return new ReplicaChanges(peers, settings, to, next, update);
     }
 
@@ -100,7 +103,9 @@ internal sealed class ReplicaChanges : IFileChanges
         limit.CancelAfter(_peers.Patience);
         try
         {
-            var stored = await _peers.StoreAsync(to, null, WriteBodyAsync, _next.Modified, limit.Token);
+            var length = _update.Changes.Sum(range => UpdateFrames.LengthOf(1, range.Length));
+            var size = (ulong)(length + UpdateFrames.LengthOf(frames: 2, bytes: 0));
+            var stored = await _peers.StoreAsync(to, size, WriteBodyAsync, _next.Modified, limit.Token);
             // The target of a fill can compare checksums only when it has all the data.
             return to.Place.Fs == to.Capability.Fill?.Target ? stored with { Checksum = null } : stored;
         }
@@ -129,13 +134,14 @@ internal sealed class ReplicaChanges : IFileChanges
         {
             foreach (var (start, length) in _update.Changes)
             {
+                await to.WriteAsync(UpdateFrames.Header(start, length), cancel);
                 for (var at = 0; at < length; )
                 {
                     var into = buffer.AsMemory(0, Math.Min(buffer.Length, length - at));
                     limit.CancelAfter(Timeout.InfiniteTimeSpan);
                     var read = await _to.Lane.RunAsync(() => _update.Read(into.Span, start + at), cancel);
                     limit.CancelAfter(_peers.Patience);
-                    await UpdateFrames.WriteAsync(to, start + at, buffer.AsMemory(0, read), cancel);
+                    await to.WriteAsync(buffer.AsMemory(0, read), cancel);
                     at += read;
                     sent += read;
                 }

@@ -63,6 +63,12 @@ public sealed class FileUpdater : IAsyncDisposable
     /// <summary>The capability of the open that will be committed next.</summary>
     internal Capability Capability => _grant.Capability;
 
+    /// <summary>After the close, the capability of a mount's next update, or null if none was opened.</summary>
+    internal string? FollowUp { get; private set; }
+
+    /// <inheritdoc cref="SeriesRequest.Unwritten"/>
+    private string Unwritten { get; init; } = "";
+
     private bool IsHead => _grant.Position == 0;
 
     /// <summary>The idle timeout. Only the head times out a slow client, which aborts the update everywhere.</summary>
@@ -73,11 +79,12 @@ public sealed class FileUpdater : IAsyncDisposable
         TransferSettings settings,
         Admission to,
         Instant? modified,
+        SeriesRequest series,
         CancellationToken cancel
     )
     {
         var transfer = await to.Gate.BeginAsync(to.Grant.Capability, cancel);
-        var updater = new FileUpdater(parts, settings, to, modified, transfer);
+        var updater = new FileUpdater(parts, settings, to, modified, transfer) { Unwritten = series.Unwritten };
         try
         {
             await updater.ReportFaultsAsync(updater.BeginAsync(cancel));
@@ -129,7 +136,7 @@ public sealed class FileUpdater : IAsyncDisposable
     public async Task<TransferOutcome<ReplicaRecord>> CloseAsync(CancellationToken cancel)
     {
         var record = default(ReplicaRecord);
-        var refusal = await StepAsync(async () => record = await FinishAsync(null, cancel));
+        var refusal = await StepAsync(async () => record = await CommitAndCloseAsync(cancel));
         return new TransferOutcome<ReplicaRecord>(record, refusal);
     }
 
@@ -235,14 +242,8 @@ public sealed class FileUpdater : IAsyncDisposable
     private async Task CommitAndContinueAsync(CancellationToken cancel)
     {
         var next = new OpenId(_ops.Next());
-        var record = await FinishAsync(next, cancel);
-        var capability = _grant.Capability with
-        {
-            Open = next,
-            Updates = record.Open,
-            Generation = record.Generation + 1,
-            Content = _grant.Capability.Content with { Size = record.Size, Checksum = record.Checksum },
-        };
+        var (record, _) = await FinishAsync(next, cancel);
+        var capability = CapabilityAfter(record, next);
         _grant = new ChainGrant(
             capability,
             SignedCapability.Sign(capability, _dependencies.Keys().Current),
@@ -255,8 +256,38 @@ public sealed class FileUpdater : IAsyncDisposable
         await BeginAsync(cancel);
     }
 
-    /// <param name="next">The open with which the client continues, or null if it closes the file.</param>
-    private async Task<ReplicaRecord> FinishAsync(OpenId? next, CancellationToken cancel)
+    private async Task<ReplicaRecord> CommitAndCloseAsync(CancellationToken cancel)
+    {
+        if (!IsHead || !Capability.IsInSeries)
+            return (await FinishAsync(null, cancel)).Record;
+
+        // The directory recognizes a mount by the ids of its opens.
+        var op = _ops.Next();
+        var next = new OpenId(op with { Client = MountIds.Mark(op.Client, MountIds.Of(Capability.Open.Op)) });
+        var (record, hasNext) = await FinishAsync(next, cancel);
+        if (hasNext)
+            FollowUp = SignedCapability.Sign(
+                CapabilityAfter(record, next) with
+                {
+                    IsFollowUp = true,
+                    Modified = null,
+                },
+                _dependencies.Keys().Current
+            );
+        return record;
+    }
+
+    private Capability CapabilityAfter(ReplicaRecord committed, OpenId next) =>
+        Capability with
+        {
+            Open = next,
+            Updates = committed.Open,
+            Generation = committed.Generation + 1,
+            Content = Capability.Content with { Size = committed.Size, Checksum = committed.Checksum },
+        };
+
+    /// <param name="next">The open with which the client continues, or null if it has no more changes.</param>
+    private async Task<(ReplicaRecord Record, bool HasNext)> FinishAsync(OpenId? next, CancellationToken cancel)
     {
         var record = await _changes!.CompleteAsync(await _appends!.CountAsync(cancel), cancel);
         if (_changes is LoggedChanges)
@@ -265,9 +296,12 @@ public sealed class FileUpdater : IAsyncDisposable
             await HoldAsync(record);
         _isFinished = true;
         await _changes.DisposeAsync();
-        if (IsHead)
-            await _commit.CommitAsync(new FilesystemProtocol.Finish(_transfer, record) { Next = next });
-        return record;
+        if (!IsHead)
+            return (record, false);
+
+        var unwritten = Capability.IsFollowUp ? Api.Holes.AcceptText(Unwritten) : null;
+        var finish = new FilesystemProtocol.Finish(_transfer, record) { Next = next, Unwritten = unwritten };
+        return (record, await _commit.CommitAsync(finish));
     }
 
     /// <summary>Hands the changes to the filesystem to await the head's commit, or discards them on failure.</summary>

@@ -35,6 +35,9 @@ internal sealed class UpdateBasis(Admission to, TransferSettings settings)
         }
         catch (DiskFault fault) when (fault.Why is Errno.NoEntry or Errno.InputOutput)
         {
+            // A service may have removed this copy. The mount's retry gets the current locations from a gateway.
+            if (capability.IsFollowUp && fault.Why == Errno.NoEntry)
+                throw new EosException(Errno.Busy, $"file {capability.File} was changed or moved since it was opened");
             using (
                 var newer = await to.Lane.RunAsync(
                     () => to.Gate.Disk.OpenNewer(capability.File, capability.Generation - 1),

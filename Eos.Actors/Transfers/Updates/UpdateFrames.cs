@@ -17,6 +17,12 @@ public static class UpdateFrames
     /// <summary>The media type of a request body that consists of update frames.</summary>
     public const string MediaType = "application/vnd.eos.changes";
 
+    /// <summary>
+    /// The max length of a small update's stream, in bytes. It is sent without waiting for the receiver's consent, and
+    /// may be part of a series.
+    /// </summary>
+    internal const int MaxSmallLength = 256 << 10;
+
     private const int HeaderSize = 12;
     private const int NewLength = -1;
 
@@ -35,6 +41,9 @@ public static class UpdateFrames
     /// <summary>Sends a frame that truncates or extends the file.</summary>
     public static ValueTask WriteLengthAsync(Stream to, long length, CancellationToken cancel) =>
         to.WriteAsync(LengthHeader(length), cancel);
+
+    /// <summary>Returns the length of a stream whose frames have this much data in all.</summary>
+    internal static long LengthOf(long frames, long bytes) => (frames * HeaderSize) + bytes;
 
     /// <summary>Applies all frames of a stream. Throws EINVAL if a frame is incomplete or invalid.</summary>
     internal static async Task ApplyAsync(

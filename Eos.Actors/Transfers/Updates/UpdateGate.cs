@@ -20,6 +20,8 @@ internal sealed class UpdateGate(IFilesystemGate gate, DataServerParts dependenc
 
     public Task CommitAsync(FilesystemProtocol.Finish upload) => gate.CommitAsync(upload);
 
+    Task<bool> IFilesystemGate.CommitWriteAsync(FilesystemProtocol.Finish upload) => gate.CommitWriteAsync(upload);
+
     public Task HoldAsync(TransferId transfer, ReplicaRecord record) => gate.HoldAsync(transfer, record);
 
     public void Settle(FileId file, OpenId open, Settlement settlement) => gate.Settle(file, open, settlement);

@@ -26,6 +26,7 @@ internal sealed class UploadEndpoint(HandleServer handles)
         {
             ChainPosition = to.Position,
             Modified = ModifiedOf(request),
+            Series = to.Capability.IsInSeries ? SeriesOf(request) : SeriesRequest.None,
             Checks = grant =>
                 grant.TakesStripe
                     ? new UploadChecks((ulong?)request.ContentLength, []) // The client's checks are for the whole file.
@@ -86,6 +87,8 @@ internal sealed class UploadEndpoint(HandleServer handles)
             FileHeaders.Write(response, stored.File, stored.Checksum, stored.Modified);
         if (file is WriteHandle draft)
             response.Headers[FstProtocol.HandleHeader] = draft.Writer.ReopenCapability;
+        if (file is UpdateHandle { FollowUp: { } next })
+            response.Headers[FstProtocol.HandleHeader] = next;
         if (file is UploadHandle upload && upload.Lost.Any())
             response.Headers[PeerPort.LostHeader] = string.Join(' ', upload.Lost.Select(fs => fs.Value));
         var size = file.Stored?.Size ?? (ulong)file.Length;
@@ -98,7 +101,13 @@ internal sealed class UploadEndpoint(HandleServer handles)
             response.ContentLength = 0;
     }
 
-    /// <summary>Returns the modification time chosen by the head, or null for a client request.</summary>
+    private static SeriesRequest SeriesOf(HttpRequest request) =>
+        new(
+            request.Query.ContainsKey(SeriesRequest.NextQuery) && request.ContentLength <= UpdateFrames.MaxSmallLength,
+            request.Query[SeriesRequest.UnwrittenQuery].ToString()
+        );
+
+    /// <summary>Returns the modification time chosen by the head or a mount, or null for any other request.</summary>
     private static Instant? ModifiedOf(HttpRequest request) =>
         long.TryParse(request.Query[FstProtocol.ModifiedQuery], CultureInfo.InvariantCulture, out var nanoseconds)
             ? new Instant(nanoseconds)

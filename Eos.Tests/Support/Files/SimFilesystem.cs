@@ -63,14 +63,16 @@ internal sealed class SimFilesystem : IFilesystemGate
             var other => throw Refused(((NotBegun)other).Refusal),
         };
 
-    public async Task CommitAsync(Finish upload)
+    public Task CommitAsync(Finish upload) => ((IFilesystemGate)this).CommitWriteAsync(upload);
+
+    async Task<bool> IFilesystemGate.CommitWriteAsync(Finish upload)
     {
         var answer = _waiting[upload.Transfer] = new TaskCompletionSource<object>();
         var unknown = new NotStored(upload.Transfer, new Refusal(Errno.TryAgain, "the outcome is not known"));
         _world.Loop.After(CommitTimeout, () => answer.TrySetResult(unknown));
         Handle(upload);
-        if (await answer.Task is NotStored refused)
-            throw Refused(refused.Refusal);
+        var result = await answer.Task;
+        return result is NotStored refused ? throw Refused(refused.Refusal) : result is Stored { HasNext: true };
     }
 
     public async Task HoldAsync(TransferId transfer, ReplicaRecord record)

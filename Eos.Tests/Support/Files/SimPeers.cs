@@ -101,6 +101,7 @@ internal sealed class SimPeers(SimServers world, Func<bool> isDead) : IPeers
 
     private async Task<(Link Link, Admission Admission)> ConnectAsync(ChainGrant to, CapabilityOperation operation)
     {
+        world.PeerRequests++;
         var link = new Link(world, world[to.Place.Fs].Process, isDead);
         await link.CrossAsync();
         return (link, link.ValueOf(link.Process.Server.Admit(to.Text, operation, to.Position)));

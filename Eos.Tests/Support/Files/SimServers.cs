@@ -94,6 +94,9 @@ internal sealed class SimServers
     /// <summary>The number of requests that gateways have received.</summary>
     public int Requests { get; set; }
 
+    /// <summary>The number of requests that data servers have received over <see cref="SimPeers"/>.</summary>
+    public int PeerRequests { get; set; }
+
     public SimNode this[FsId fs] => Nodes[(int)fs.Value - 1];
 
     public Guid NewSession() => new(++_sessions, 0, 0, new byte[8]);

@@ -204,6 +204,15 @@ public sealed class FakeFilesystemGate(IDisk disk, uint id = 1) : IFilesystemGat
         }
     }
 
+    internal ConcurrentQueue<FilesystemProtocol.Finish> Commits { get; } = new();
+
+    async Task<bool> IFilesystemGate.CommitWriteAsync(FilesystemProtocol.Finish upload)
+    {
+        Commits.Enqueue(upload);
+        await CommitAsync(upload);
+        return upload.Next is not null;
+    }
+
     public Task HoldAsync(TransferId transfer, ReplicaRecord record)
     {
         if (!Running.TryRemove(transfer, out _))

@@ -1,0 +1,70 @@
+using System.Collections.Immutable;
+using Eos.Fst;
+using Eos.Kernel;
+using static Eos.Namespace.DirectoryProtocol;
+
+namespace Eos.Namespace;
+
+/// <summary>
+/// Lets the commit of an update open the client's next one. A mount gets such a follow-up only with its delegation, so
+/// no other client competes with it, and only shortly after a gateway has checked rights, quota and disks.
+/// </summary>
+internal static class FollowUpRules
+{
+    /// <summary>How long after a gateway's open a mount gets follow-ups.</summary>
+    public static readonly TimeSpan SeriesTime = TimeSpan.FromSeconds(1);
+
+    /// <summary>The time in which a mount's follow-up must be committed or renewed.</summary>
+    private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(30);
+
+    /// <summary>Removes a mount's request for a follow-up from its commit, unless it is granted.</summary>
+    public static FstProtocol.CommitFile Restrict(DirectoryState s, FstProtocol.CommitFile c, Facts facts)
+    {
+        if (c.Next is null || s.Opens.GetValueOrDefault(c.Open) is not { Plan.SeriesEnd: { } end } open)
+            return c;
+
+        // A fill needs an open that knows it.
+        var isGranted =
+            facts.Now < end
+            && s.Entries.Find(open.Name) is FileEntry { File: { Content.Fills.IsEmpty: true, Opened: { } state } }
+            && state.IsDelegatedTo(MountIds.Of(c.Open.Op))
+            && open.Plan.LeftBehind(c.Locations).IsEmpty;
+        return isGranted ? c : c with { Next = null };
+    }
+
+    /// <summary>Returns the follow-up open. A mount's begins idle, so that no service waits for it.</summary>
+    public static OpenRecord Create(OpenRecord open, OpenId next, ImmutableArray<FsId> locations, Facts facts)
+    {
+        var isOfMount = open.Plan.SeriesEnd is not null;
+        var plan = open.Plan with
+        {
+            Updates = open.Id,
+            Locations = locations,
+            Preserves = null,
+            IsPreserved = false,
+            StartsFill = false,
+            Unwritten = "",
+        };
+        return open with
+        {
+            Id = next,
+            Plan = plan,
+            IsIdle = open.IsIdle || isOfMount,
+            Expires = facts.Now + (isOfMount ? Lifetime : facts.Settings.OpenExpiry),
+        };
+    }
+
+    /// <summary>Ends the follow-up of a mount that returns its delegation.</summary>
+    public static Decision EndWithDelegation(DirectoryState s, OpenStateProtocol.Hold c, Decision decision, Facts facts)
+    {
+        if (c.Kind is not (Api.HoldKind.Return or Api.HoldKind.Close))
+            return decision;
+
+        var unused = s.Opens.Values.FirstOrDefault(open =>
+            open is { IsIdle: true, Plan.SeriesEnd: not null }
+            && open.File == c.File
+            && MountIds.Of(open.Id.Op) == c.Mount
+        );
+        return unused is null ? decision : decision.And(new OpensEnded(c.StampAt(facts), [unused.Id]));
+    }
+}

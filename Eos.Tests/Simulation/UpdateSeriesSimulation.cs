@@ -1,0 +1,293 @@
+using System.Text;
+using Eos.Admin;
+using Eos.Api;
+using Eos.Fst;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Tests.Support;
+using Eos.Tests.Support.Files;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Simulation;
+
+/// <summary>A mount syncs a file in quick succession, beside crashes, other clients and services.</summary>
+public class UpdateSeriesSimulation
+{
+    private const string Path = $"{InlineWorld.Folder}/f";
+    private const string Begun = "old.123";
+
+    [Theory]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void After_a_crash_or_power_cut_at_any_step_each_write_is_stored_once(bool isAppend, bool cutsPower)
+    {
+        var hasCrashed = true;
+        for (var run = 0; hasCrashed || run % 2 == 1; run++)
+        {
+            var (node, call) = (run % 2, 1 + (run / 2));
+            hasCrashed &= node == 1;
+            Run(
+                async (world, mount) =>
+                {
+                    var victim = world.Servers.Nodes[node];
+                    victim.LosesPower = cutsPower;
+                    victim.Process.Volume.CallsUntilCrash = call;
+                    mount.Retrying = () => RestartDead(world);
+                    await WriteAsync(mount, isAppend, Begun.Length, "a");
+                    await world.PauseAsync(TimeSpan.FromMilliseconds(1));
+                    hasCrashed |= victim.Process.IsDead || mount.Errors.Count > 0;
+
+                    victim.Process.Volume.CallsUntilCrash = 0;
+                    await WriteAsync(mount, isAppend, Begun.Length + 1, "b");
+                    Kill(world);
+                    RestartDead(world);
+                    await world.PauseAsync(TimeSpan.FromSeconds(10));
+                    Assert.Equal($"{Begun}ab", Read(world));
+                    world.CheckDisks();
+                },
+                isAppend,
+                seed: (ulong)run + 1
+            );
+        }
+    }
+
+    [Theory]
+    [InlineData("commit")]
+    [InlineData("committed")]
+    [InlineData("peer")]
+    [InlineData("mount")]
+    public void An_append_whose_message_is_lost_is_stored_once_beside_a_second_mount(string lost) =>
+        Run(
+            async (world, mount) =>
+            {
+                var other = new SimMount(world.Servers, Path, id: 2);
+                Task? second = null;
+                world.Servers.Loses = message =>
+                    (lost, message) is ("commit", FstProtocol.CommitFile) or ("committed", FstProtocol.Committed)
+                    && Lose();
+                world.Servers.LosesResponse = _ => lost == "peer" && Lose();
+                mount.LosesResponse = () => lost == "mount" && Lose();
+
+                await WriteAsync(mount, isAppend: true, 0, "ab");
+                await mount.PauseAsync();
+                await second!;
+                await world.RecoverAsync();
+
+                Assert.Equal($"{Begun}ab", Read(world).Replace("X", "", StringComparison.Ordinal));
+                Assert.Single(Read(world), 'X');
+
+                bool Lose()
+                {
+                    if (second is not null)
+                        return false;
+                    second = Task.CompletedTask;
+                    second = other.SyncAsync(null, "X"u8.ToArray());
+                    return true;
+                }
+            }
+        );
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void After_a_power_cut_and_a_restore_a_salvage_finds_the_last_acknowledged_write(bool isAppend)
+    {
+        var pending = 0;
+        for (var seed = 1ul; seed <= 12; seed++)
+            Run(
+                async (world, mount) =>
+                {
+                    var restored = world.Servers.Find(Path)!;
+                    await WriteAsync(mount, isAppend, Begun.Length, "ab");
+                    var acknowledged = world.Servers.Find(Path)!;
+                    Kill(world);
+
+                    var found = world.Servers.Nodes.Select(node => (node.Id, List(node, listsPending: true))).ToList();
+                    var online = found.Select(copy => copy.Id).ToHashSet();
+                    var salvaged = SalvageRules.FindBetter(restored, found, online, world.Eos.Now)!;
+
+                    Assert.Equal((acknowledged.Open, $"{Begun}ab"), (salvaged.Open, Read(world, salvaged)));
+                    pending += world.Servers.Nodes.Count(node => List(node, false).Open != acknowledged.Open);
+                },
+                isAppend,
+                seed
+            );
+        Assert.True(pending > 0, "no power cut has made an update pending again");
+
+        static ReplicaRecord List(SimNode node, bool listsPending)
+        {
+            var order = new ReplicaOrder(node.Id, default, OrderKind.List, default, "")
+            {
+                Limit = 10,
+                ListsPending = listsPending,
+            };
+            var job = DiskJob.For(new FilesystemEffect.List(order, 0), node.Inspector, default!, null!);
+            return Assert.Single(((OrderResult)job.Run()).Listed);
+        }
+    }
+
+    [Fact]
+    public void A_recall_ends_the_series_with_its_next_commit() =>
+        Run(
+            async (world, mount) =>
+            {
+                Assert.IsType<Unknown>(world.Servers.Ask(h => new OpenRead(h, Path)));
+
+                await WriteAsync(mount, isAppend: true, 0, "a");
+
+                Assert.False(mount.HasFollowUp);
+                Assert.Equal(
+                    Begun.Length + 1,
+                    (int)Assert.IsType<Redirect>(world.Servers.Ask(h => new OpenRead(h, Path))).Size
+                );
+            }
+        );
+
+    [Fact]
+    public void A_gateway_checks_the_writer_again_after_a_second() =>
+        Run(
+            async (world, mount) =>
+            {
+                var began = world.Eos.Now;
+                while (mount.HasFollowUp)
+                {
+                    await WriteAsync(mount, isAppend: true, 0, "a");
+                    await world.PauseAsync(TimeSpan.FromMilliseconds(100));
+                }
+
+                Assert.InRange((world.Eos.Now - began) / FollowUpRules.SeriesTime, 1, 1.2);
+                Assert.Empty(world.Eos.State(world.Home().Id).Opens);
+                Assert.Null(world.Servers.Find(Path)!.Opened?.Delegation);
+            }
+        );
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_snapshot_refuses_a_follow_up_that_would_overwrite_its_data(bool isAppend) =>
+        FirstDay.Run(
+            async (world, snapshots) =>
+            {
+                var mount = await BeginAsync(world, isAppend);
+                snapshots.Create("second");
+
+                await WriteAsync(mount, isAppend, 0, "a");
+
+                Assert.Equal(isAppend ? [] : [Errno.Busy], mount.Errors);
+                Assert.Equal(isAppend ? 0 : 1, snapshots.StoredFiles.Count());
+                Assert.Equal((ulong)Begun.Length, snapshots.Read("/eos/dev/.snap/second/d/f"));
+            }
+        );
+
+    [Fact]
+    public void A_follow_up_records_the_holes_that_it_leaves() =>
+        Run(
+            async (world, mount) =>
+            {
+                await mount.SyncAsync(0x8000, "a"u8.ToArray());
+                Assert.Equal($"{Begun.Length:x}-8000", world.Servers.Find(Path)!.Holes);
+
+                await mount.SyncAsync(0x4000, "a"u8.ToArray());
+                Assert.Equal($"{Begun.Length:x}-4000,4001-8000", world.Servers.Find(Path)!.Holes);
+                Assert.True(mount.HasFollowUp);
+            },
+            isAppend: false
+        );
+
+    [Fact]
+    public void A_fill_does_not_wait_for_a_follow_up() =>
+        Run(
+            async (world, mount) =>
+            {
+                var file = world.Servers.Find(Path)!;
+                var target = world.Servers.Nodes.Select(node => node.Id).Except(file.Content.Locations).Single();
+                var call = new DirectoryProtocol.Call(world.Eos.Head().Op, 0, Caller.Root);
+                var fill = new Fill(call.Op, target, file.Content.Locations[0], null, FileVersion.Of(file));
+                var start = new SetFill(world.Home().Id, call, "f", file.Id, fill, file.Content.Locations, null);
+                Assert.IsType<DirectoryProtocol.Done>(world.Eos.Tell(start));
+
+                await WriteAsync(mount, isAppend: true, 0, "ab");
+
+                Assert.Equal([Errno.Busy], mount.Errors);
+                Assert.False(mount.HasFollowUp);
+                Assert.Equal(fill.Id, world.Servers.Find(Path)!.Content.ActiveFill?.Id);
+                Assert.Equal($"{Begun}ab", Read(world));
+            },
+            nodes: 3
+        );
+
+    [Fact]
+    public void In_format_7_every_update_is_opened_by_a_gateway_and_merged_at_once() =>
+        FirstDay.Run(async world =>
+        {
+            world.Eos.HasRoster = true;
+            world.Eos.Format = 7;
+            var mount = new SimMount(world.Servers, Path, id: 1);
+            await mount.CreateAsync("old."u8.ToArray());
+            await WriteAsync(mount, isAppend: false, 0, "1234");
+            await world.PauseAsync(TimeSpan.FromMilliseconds(1));
+
+            Assert.False(mount.HasFollowUp);
+            foreach (var node in world.Servers.Nodes)
+            {
+                var (bytes, _) = ((IDisk)node.Inspector).OpenBare(world.Servers.Find(Path)!.Id)!.Value;
+                var data = new byte[4];
+                bytes.Read(data, 0);
+                Assert.Equal("1234"u8.ToArray(), data);
+            }
+        });
+
+    private static void Run(
+        Func<InlineWorld, SimMount, Task> test,
+        bool isAppend = true,
+        ulong seed = 1,
+        int nodes = 2
+    ) => FirstDay.Run(async world => await test(world, await BeginAsync(world, isAppend)), nodes, seed);
+
+    private static async Task<SimMount> BeginAsync(InlineWorld world, bool isAppend)
+    {
+        var mount = new SimMount(world.Servers, Path, id: 1);
+        await mount.CreateAsync("old.xxx"u8[..(isAppend ? 4 : 7)].ToArray());
+        await WriteAsync(mount, isAppend, 4, "123");
+        Assert.True(mount.HasFollowUp);
+        return mount;
+    }
+
+    /// <summary>Writes and syncs one character at a time.</summary>
+    private static async Task WriteAsync(SimMount mount, bool isAppend, long at, string text)
+    {
+        foreach (var character in text)
+            await mount.SyncAsync(isAppend ? null : at++, [(byte)character]);
+    }
+
+    private static void RestartDead(InlineWorld world)
+    {
+        foreach (var node in world.Servers.Nodes.Where(node => node.Process.IsDead))
+            node.Restart();
+    }
+
+    private static void Kill(InlineWorld world)
+    {
+        foreach (var node in world.Servers.Nodes)
+        {
+            node.LosesPower = true;
+            node.Kill();
+        }
+    }
+
+    /// <summary>Returns the verified text that both replicas hold.</summary>
+    private static string Read(InlineWorld world, FileRecord? version = null)
+    {
+        var file = version ?? world.Servers.Find(Path)!;
+        Assert.Equal(2, file.Content.Locations.Length);
+        return Assert.Single(file.Content.Locations.Select(ReadReplica).Distinct());
+
+        string ReadReplica(FsId fs)
+        {
+            using var stored = world.Servers[fs].Inspector.Open(file.Id, file.Open);
+            return Encoding.ASCII.GetString(UpdatedReplica.ReadAll(stored));
+        }
+    }
+}
