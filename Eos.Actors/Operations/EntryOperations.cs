@@ -128,12 +128,8 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
     {
         var usable = new FileEntry(path.Name, file with { Mode = file.Mode | Modes.OwnerReadWrite });
         var rights = await FindLastingRightsAsync(request.Head, path, directory, usable, request.Opens);
-        var held = await new FileHolder(request.Head, Who, Facts, Context) { VolumeLeft = _volumeLeft }.DescribeAsync(
-            path,
-            file,
-            rights,
-            asksQuota: true
-        );
+        var holder = new FileHolder(request.Head, Who, Facts, Context) { VolumeLeft = _volumeLeft, IsNew = true };
+        var held = await holder.DescribeAsync(path, file, rights, asksQuota: true);
         return held with { TakesSettings = !Facts.IsAudited && RewriteRules.CanDeferSettings(directory, Caller, file) };
     }
 

@@ -172,6 +172,45 @@ public class InlineUploadSimulation
             });
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_ticket_of_a_create_does_not_let_a_second_upload_reuse_the_file_id(bool isInline) =>
+        InlineWorld.Run(async world =>
+        {
+            var request = await world.CreateByMountAsync("f", "data");
+            Assert.IsType<Status>(await world.Gateway.RunAsync(request));
+            var options = isInline ? NoOptions : NoOptions.Add("eos.checksumtype", "adler");
+
+            var answer = await world.Gateway.RunAsync(
+                request with
+                {
+                    Head = request.Head with { Op = world.Eos.Head().Op },
+                    Options = options,
+                }
+            );
+            await world.RecoverAsync();
+
+            Assert.True(answer is Refused { Why: Errno.Stale } || ((Redirect)answer!).File != request.Replaces);
+            Assert.Equal("data", world.Read("f"));
+            world.CheckDisks();
+        });
+
+    [Fact]
+    public void The_first_upload_of_a_mount_does_not_fill_another_file_that_has_taken_the_name() =>
+        InlineWorld.Run(async world =>
+        {
+            var request = await world.CreateByMountAsync("f", "data");
+            world.Eos.Must(h => new Rename(h, request.Path, $"{request.Path}2", false));
+            await world.CreateByMountAsync("f", "other");
+
+            Assert.Equal(Errno.Stale, Assert.IsType<Refused>(await world.Gateway.RunAsync(request)).Why);
+            await world.RecoverAsync();
+
+            Assert.Equal(0ul, world.Servers.Find(request.Path)!.Content.Size);
+            world.CheckDisks();
+        });
+
     [Fact]
     public void A_late_upload_of_a_mount_does_not_replace_newer_data() =>
         InlineWorld.Run(async world =>

@@ -71,10 +71,10 @@ public class StepCountTests
             RunAsync(world, new RemoveFile(world.Eos.Head(FirstDay.User), TreeRequests.PathOf(Key)))
         );
 
-    /// <remarks>The file is looked up for the ticket of its upload, whose grant replaces a quota query.</remarks>
+    /// <remarks>The ticket of the create replaces the lookup and the quota query of the upload.</remarks>
     [Fact]
     public void A_create_on_a_mount_commits_the_name_and_then_the_data() =>
-        Check(new(Messages: 12, RoundTrips: 5, Commits: 2, Syncs: 2), async world =>
+        Check(new(Messages: 10, RoundTrips: 4, Commits: 2, Syncs: 2), async world =>
             await RunAsync(world, await world.CreateByMountAsync("data/2024/new", "x", FirstDay.User))
         );
 

@@ -25,7 +25,7 @@ internal static class InlineCommitRules
             return c.Refuse(CachedBucket.StaleError);
         if (opening.Reply is not FileOpened opened)
             return opening;
-        if (inline.Epoch != facts.Epoch || (c.Plan.Continues && MayHaveNewerData(s, c.Name)))
+        if (inline.Epoch != facts.Epoch || (c.Plan.Continues && MayHaveNewerData(s, c)))
             return Decision.Answer(new OpenNeeded(c.Directory, c.Call.Op));
 
         var open = opened.Open;
@@ -65,6 +65,8 @@ internal static class InlineCommitRules
     }
 
     /// <summary>Checks whether a mount may have given up on a late upload, and written the file another way.</summary>
-    private static bool MayHaveNewerData(DirectoryState s, string name) =>
-        s.Current.ContainsKey(name) || s.Entries.Find(name) is FileEntry { File.Content.Size: > 0 };
+    private static bool MayHaveNewerData(DirectoryState s, OpenFile c) =>
+        s.Current.ContainsKey(c.Name)
+        || s.Entries.Find(c.Name) is FileEntry { File.Content.Size: > 0 }
+        || RewriteRules.ReusesId(c.Plan, s.Entries.Find(c.Name));
 }

@@ -24,6 +24,9 @@ internal sealed class FileHolder(Head head, VirtualIdentity holder, OperationFac
     /// <summary>The physical bytes left in the owner's quota, or null if this request has not read a limit.</summary>
     public ulong? VolumeLeft { get; init; }
 
+    /// <summary>Whether this request has just created the file.</summary>
+    public bool IsNew { get; init; }
+
     /// <summary>Recalls another mount's delegation. Every operation that reads a file's data starts here.</summary>
     /// <returns>The response to send while the recall is pending, or null if the file can be opened.</returns>
     public static IFinal? Recall(
@@ -84,6 +87,13 @@ internal sealed class FileHolder(Head head, VirtualIdentity holder, OperationFac
                 granted >= kept
                     ? new(granted.Value, file.Id, Facts.Now + OpenTicket.GrantLifetime)
                     : PreviousTicket?.Grant ?? default,
+            Created =
+                IsNew && isDelegated && Facts.Format >= Levels.LiveFilesFormat
+                    ? file with
+                    {
+                        Attributes = file.Attributes.Clear(),
+                    }
+                    : null,
         };
         var text = Facts.SigningKeys() is { } keys ? ticket.Sign(keys.Current) : "";
         return new FileHeld(

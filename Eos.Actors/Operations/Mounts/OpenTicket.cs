@@ -26,6 +26,13 @@ internal sealed partial record OpenTicket(
     [Field(5, 7, 6)]
     public QuotaGrant Grant { get; init; }
 
+    /// <summary>
+    /// In the ticket of a create, the new file. Its first upload needs no lookup, because the directory checks that the
+    /// file is still unfilled. Needs format 8.
+    /// </summary>
+    [Field(170)]
+    public Api.FileRecord? Created { get; init; }
+
     public ulong GrantedFor(FileId file, Instant now) => file == Grant.File && now < Grant.Until ? Grant.Size : 0;
 
     /// <returns>The ticket, or null if it is forged, has expired, or belongs to another user.</returns>

@@ -52,6 +52,9 @@ internal sealed class TicketOperation(
 
     protected override async Task<IFinal> RunAsync()
     {
+        if (request is OpenWrite first && IsFirstInlineUpload(first))
+            return await WriteAsync(first, ticket.Created!);
+
         var found = await FindAtPathAsync();
         found ??= await FindByIdAsync();
         if (found is null)
@@ -97,24 +100,24 @@ internal sealed class TicketOperation(
                     Granted = ticket.GrantedFor(found.File.Id, Facts.Now),
                 }.RunAsync(Context);
             case OpenWrite write when !found.IsRemoved && write.Replaces == found.File.Id:
-                var path = found.HasMoved ? $"{found.Real}" : write.Path;
-                return await new OpenWriteOperation(
-                    write with
-                    {
-                        Head = _head with { Open = request.Head.Open },
-                        Path = path,
-                    },
-                    holder,
-                    Facts
-                )
-                {
-                    Held = found.File,
-                    Granted = ticket.GrantedFor(found.File.Id, Facts.Now),
-                }.RunAsync(Context);
+                return await WriteAsync(found.HasMoved ? write with { Path = $"{found.Real}" } : write, found.File);
             default:
                 return Refuse(Errno.Stale, $"{request.Path}: the file was removed or replaced");
         }
     }
+
+    /// <summary>If the file has moved, such an upload fails, and the mount repeats it as a regular one.</summary>
+    private bool IsFirstInlineUpload(OpenWrite write) =>
+        write is { Head.Open.IsFirstUpload: true, Source.Bytes.IsEmpty: false, Path: ['/', ..] }
+        && ticket.Created is { } created
+        && write.Replaces == created.Id;
+
+    private Task<IFinal> WriteAsync(OpenWrite write, FileRecord file) =>
+        new OpenWriteOperation(write with { Head = _head with { Open = request.Head.Open } }, holder, Facts)
+        {
+            Held = file,
+            Granted = ticket.GrantedFor(file.Id, Facts.Now),
+        }.RunAsync(Context);
 
     /// <summary>
     /// Checks whether the file was missed because it is between its directory and the preserved files.
