@@ -165,7 +165,7 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
         var asksAgain = Exceeds(_quota.Granted) || Exceeds(_quota.MaxSize);
         if (Exceeds(_quota.Granted))
             await file.CommitAsync();
-        await RequestDelegationAsync(writer, asksAgain);
+        await RequestDelegationAsync(writer, asksAgain || (file.Changes is null && file.Series.IsOutdated));
         if (Exceeds(_quota.MaxSize) && _quota.RemainingLag is { } rest)
         {
             await Task.Delay(rest);

@@ -40,6 +40,9 @@ internal sealed class UpdateSeries(IClock clock)
     /// <summary>Whether a commit has just confirmed the delegation, and the next one is expected.</summary>
     public bool IsActive => _next is not null && Pause < MaxPause;
 
+    /// <summary>Whether a follow-up is too old, as after a suspension that may have cost the delegation.</summary>
+    public bool IsOutdated => _next is not null && Pause > MaxAge;
+
     private TimeSpan? Pause => clock.Now - _committedAt;
 
     /// <summary>Counts a commit that begins. Returns whether it should ask for a follow-up.</summary>
@@ -54,9 +57,9 @@ internal sealed class UpdateSeries(IClock clock)
     /// <param name="firstOffset">See <see cref="OpenUpdate.FirstOffset"/>.</param>
     public Redirect? Take(EosClient writer, bool isAppend, ulong firstOffset)
     {
-        var next = _next;
+        var next = IsOutdated ? null : _next;
         Drop();
-        if (next is null || next.Writer != writer || next.IsAppend != isAppend || Pause > MaxAge)
+        if (next is null || next.Writer != writer || next.IsAppend != isAppend)
             return null;
 
         // An open that has left the data of snapshots in place can only extend the file.

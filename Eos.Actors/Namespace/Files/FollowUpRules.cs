@@ -49,7 +49,7 @@ internal static class FollowUpRules
         {
             Id = next,
             Plan = plan,
-            IsIdle = open.IsIdle || isOfMount,
+            IsIdle = isOfMount,
             Expires = facts.Now + (isOfMount ? Lifetime : facts.Settings.OpenExpiry),
         };
     }

@@ -41,7 +41,7 @@ public sealed class UpdateSeriesTests
         _series.OnCommitted(new FollowUp(Open(keepsSnapshotData), null!, IsAppend: false));
         _clock.Advance(TimeSpan.FromMilliseconds(milliseconds));
 
-        Assert.Equal(milliseconds == 0, _series.IsActive);
+        Assert.Equal((milliseconds == 0, milliseconds > 0), (_series.IsActive, _series.IsOutdated));
         Assert.Equal(isUsed, _series.Take(null!, isAppend, firstOffset) is not null);
         Assert.Null(_series.Take(null!, isAppend: false, Size));
     }
