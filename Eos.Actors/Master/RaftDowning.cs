@@ -46,7 +46,6 @@ internal sealed class RaftDowning : ReceiveActor, IWithTimers
     {
         _cluster = Cluster.Get(Context.System);
         _group = KvGroup.Get(Context.System);
-        Context.ActorOf(GossipBooster.Props(Context.ActorSelection(GossipBooster.DaemonPath)), "gossip");
         _cluster.Subscribe(
             Self,
             ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents,

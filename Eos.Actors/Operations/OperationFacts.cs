@@ -54,7 +54,7 @@ public sealed record OperationFacts(
     /// <summary>The instance's format level. Every node supports the features that it enables.</summary>
     internal int Format => Roster()?.Format ?? Levels.Current.Formats.Highest;
 
-    /// <inheritdoc cref="Capability.FansOut"/>
+    /// <inheritdoc cref="Fst.Capability.FansOut"/>
     internal bool FansOut => !Transfers.UploadChain.IsNeeded(Format);
 
     internal TreeSnapshotTable Snapshots => TreeSnapshotTable.Of(Instance());

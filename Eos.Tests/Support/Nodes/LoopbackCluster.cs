@@ -80,8 +80,7 @@ public sealed class LoopbackCluster : IAsyncDisposable
     }
 
     /// <summary>Starts one more node and waits until it is Up.</summary>
-    /// <param name="started">Called before the node joins.</param>
-    public async Task<ActorSystem> Add(string more = "", Action<ActorSystem>? started = null)
+    public async Task<ActorSystem> Add(string more = "")
     {
         var system = ActorSystem.Create(
             "loopback",
@@ -93,7 +92,6 @@ public sealed class LoopbackCluster : IAsyncDisposable
                 .WithFallback(rest)
         );
         var cluster = AkkaCluster.Get(system);
-        started?.Invoke(system);
         await cluster
             .JoinAsync(nodes.Count == 0 ? cluster.SelfAddress : AkkaCluster.Get(nodes[0]).SelfAddress)
             .WaitAsync(Timeout);
