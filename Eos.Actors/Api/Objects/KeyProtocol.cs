@@ -319,7 +319,7 @@ internal sealed partial record KeyChange([Field(1)] KeyAction Action, [Field(2)]
 
     /// <summary>The open that must have written the source, if that is a part that becomes the object.</summary>
     [Field(151)]
-    public OpenId SourceOpen { get; init; }
+    public OpenId? SourceOpen { get; init; }
 
     private static void ExpectsField(FieldWriter w, int flag, int field, OpenId? value)
     {
