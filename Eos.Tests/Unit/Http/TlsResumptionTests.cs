@@ -66,7 +66,7 @@ public sealed class TlsResumptionTests : IDisposable
             TlsClientHelloBytesCallback = (connection, record) => connection.Features.Set(ClientHello.Parse(record)),
         };
         await using var server = await StartAsync(options);
-        var url = new Uri(server.Urls.Single().Replace("https", "http"));
+        var url = new Uri(server.Urls.Single().Replace("https", "http") + "/");
         var sameHint = key.Fingerprint[..8].PadRight(key.Fingerprint.Length, '0');
 
         Assert.Contains(" new ", await GetAsync(key.Fingerprint));
