@@ -14,7 +14,28 @@ internal sealed class SyncJobs(int jobs) : IDisposable
     /// <summary>The slots for directories. A directory that finds none is traversed by its parent's task.</summary>
     private readonly SemaphoreSlim _walks = new(Math.Max(1, jobs / 4));
 
-    public async Task RunAllAsync(IEnumerable<SyncPair> pairs, Func<SyncPair, Task> run, CancellationToken cancel)
+    /// <summary>
+    /// Runs the pairs of a directory. A bucket's folder waits for an object of the same name, because the object's
+    /// stored name changes when the folder is created or pruned.
+    /// </summary>
+    public async Task RunAllAsync(List<SyncPair> pairs, Func<SyncPair, Task> run, CancellationToken cancel)
+    {
+        var files = pairs.Where(pair => !IsFolder(pair)).Select(pair => pair.Name).ToHashSet();
+        var waiting = pairs.ToLookup(pair => IsFolder(pair) && files.Contains(pair.Name));
+        await RunTogetherAsync(waiting[false], run, cancel);
+        await RunTogetherAsync(waiting[true], run, cancel);
+
+        static bool IsFolder(SyncPair pair) => (pair.Entry ?? pair.Existing!).IsDirectory;
+    }
+
+    public void Dispose()
+    {
+        _large.Dispose();
+        _small.Dispose();
+        _walks.Dispose();
+    }
+
+    private async Task RunTogetherAsync(IEnumerable<SyncPair> pairs, Func<SyncPair, Task> run, CancellationToken cancel)
     {
         var running = new List<Task>();
         try
@@ -52,12 +73,5 @@ internal sealed class SyncJobs(int jobs) : IDisposable
                 slots.Release();
             }
         }
-    }
-
-    public void Dispose()
-    {
-        _large.Dispose();
-        _small.Dispose();
-        _walks.Dispose();
     }
 }

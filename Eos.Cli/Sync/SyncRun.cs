@@ -174,7 +174,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
         if ((current?.Mode & Modes.OwnerReadExecute) != Modes.OwnerReadExecute)
             await unlock.Value;
         var existing = pair.Existing is null ? [] : await target!.ListAsync(cancel);
-        var pairs = pair.PairEntries(source, entries, target, existing, unlock).Where(isChosen);
+        var pairs = pair.PairEntries(source, entries, target, existing, unlock).Where(isChosen).ToList();
         await _jobs.RunAllAsync(pairs, one => TryAsync(one, step, cancel), cancel);
         if (options.IsDryRun || target!.HoldsKeys)
             return;
