@@ -136,7 +136,8 @@ public class KeyStepCountTests
         FirstDay.Run(async world =>
         {
             SetQuota(world, volume, files);
-            var tree = await StoreAsync(world, ["c/0", "c/1"]);
+            var tree = await StoreAsync(world, ["c/0"]);
+            Assert.True(await tree.PutKeyAsync("c/1"));
             world.Eos.SentMessages.Clear();
 
             Assert.True(await tree.PutKeyAsync("c/2"));
@@ -148,7 +149,8 @@ public class KeyStepCountTests
     public void A_lowered_quota_applies_to_the_next_small_PUT() =>
         FirstDay.Run(async world =>
         {
-            var tree = await StoreAsync(world, ["c/0", "c/1"]);
+            var tree = await StoreAsync(world, ["c/0"]);
+            Assert.True(await tree.PutKeyAsync("c/1"));
             SetQuota(world, volume: 1, files: 0);
             Assert.Equal(
                 Errno.QuotaExceeded,

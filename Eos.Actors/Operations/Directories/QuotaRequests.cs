@@ -55,12 +55,13 @@ internal sealed class QuotaRequests(DirectorySession session)
         var left = default(ulong?);
         foreach (var charge in await FindChargesAsync(place, space, owner))
         {
-            if (isInline && Facts.Cache.HasAmpleQuota(charge.Node, owner, Facts.Now))
+            var now = Facts.Now;
+            if (isInline && Facts.Cache.HasAmpleQuota(charge.Node, owner, charge.AllowsUnlimited, now))
                 continue;
 
             var said = await AskAsync(charge, owner, volume, files, credit);
             if (said is { IsAmple: true } && credit == default)
-                Facts.Cache.RememberAmpleQuota(charge.Node, owner);
+                Facts.Cache.RememberAmpleQuota(charge.Node, owner, charge.AllowsUnlimited, now);
             if (said is { Refusal.Length: > 0 })
             {
                 var share = await session.AskAsync(

@@ -21,6 +21,9 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
     /// <summary>The size of attributes in memory, in bytes, that counts as one extra cached directory.</summary>
     private const int AttributeBytesPerRow = 8 << 10;
 
+    /// <summary>How long small uploads may miss a change of quota, however long directories are cached.</summary>
+    private static readonly TimeSpan AmpleQuotaLifetime = TimeSpan.FromSeconds(1);
+
     private volatile int _size = size;
     private int _longAttributes;
     private int _childCount;
@@ -42,8 +45,9 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
         /// <inheritdoc cref="Facts.Epoch"/>
         public ulong Epoch { get; init; }
 
-        /// <summary>The owners for whom this quota node has reported ample quota since it was cached.</summary>
-        public ImmutableHashSet<Owner> AmpleFor { get; init; } = [];
+        /// <summary>When this quota node has reported ample quota for an owner, since it was cached.</summary>
+        public ImmutableDictionary<(Owner, bool AllowsUnlimited), Instant> AmpleAt { get; init; } =
+            ImmutableDictionary<(Owner, bool), Instant>.Empty;
     }
 
     /// <param name="ParentChanged">The parent's ctime when cached, or null if the ctime cannot renew this row.</param>
@@ -106,15 +110,18 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
     /// <summary>Returns the last known <see cref="Facts.Epoch"/> of a directory, or 0.</summary>
     internal ulong EpochOf(DirectoryId directory) => _records.GetValueOrDefault(directory)?.Epoch ?? 0;
 
-    /// <summary>Notes that an owner is far from the limits of a quota node, until the node's row ends.</summary>
-    internal void RememberAmpleQuota(DirectoryId node, Owner owner)
+    /// <summary>Notes that an owner is far from the limits of a quota node, at most until its row ends.</summary>
+    internal void RememberAmpleQuota(DirectoryId node, Owner owner, bool allowsUnlimited, Instant asked)
     {
         if (_records.TryGetValue(node, out var row))
-            _records.TryUpdate(node, row with { AmpleFor = row.AmpleFor.Add(owner) }, row);
+            _records.TryUpdate(node, row with { AmpleAt = row.AmpleAt.SetItem((owner, allowsUnlimited), asked) }, row);
     }
 
-    internal bool HasAmpleQuota(DirectoryId node, Owner owner, Instant now) =>
-        _records.TryGetValue(node, out var row) && now < row.Seen + timeToLive && row.AmpleFor.Contains(owner);
+    internal bool HasAmpleQuota(DirectoryId node, Owner owner, bool allowsUnlimited, Instant now) =>
+        _records.TryGetValue(node, out var row)
+        && now < row.Seen + timeToLive
+        && row.AmpleAt.TryGetValue((owner, allowsUnlimited), out var asked)
+        && now < asked + AmpleQuotaLifetime;
 
     /// <summary>
     /// Extends the rows of an unresponsive directory by one TTL, so that not every request waits for it.

@@ -70,6 +70,21 @@ public class PathCacheTests
     }
 
     [Fact]
+    public void Ample_quota_lasts_a_second_and_only_for_the_same_query()
+    {
+        var cache = new PathCache(TimeSpan.FromMinutes(1), CacheTime, 16);
+        var (node, owner, now) = (DirectoryId.Root, new Api.Owner(7, 7), _eos.Now);
+        cache.Remember(_eos.State(node).Self!, now);
+
+        cache.RememberAmpleQuota(node, owner, allowsUnlimited: true, now);
+
+        Assert.True(cache.HasAmpleQuota(node, owner, allowsUnlimited: true, now + TimeSpan.FromSeconds(0.9)));
+        Assert.False(cache.HasAmpleQuota(node, owner, allowsUnlimited: true, now + TimeSpan.FromSeconds(1)));
+        Assert.False(cache.HasAmpleQuota(node, owner, allowsUnlimited: false, now));
+        Assert.False(cache.HasAmpleQuota(node, new(8, 7), allowsUnlimited: true, now));
+    }
+
+    [Fact]
     public void Renaming_a_file_takes_three_round_trips_and_does_not_overwrite_the_target()
     {
         _eos.Put("/eos/dev/a/taken");
