@@ -99,10 +99,11 @@ internal static class PreservationRules
             .GroupBy(one => one.Mark, one => one.File.Content.FirstEpoch)
             .Select(tree => UndoRows.RequireEpoch(tree.Key, tree.Min() - 1));
 
+    /// <summary>A removed snapshot counts too: the handover makes the worker delete any copy made for it.</summary>
     private static bool MayBeShown(FileRecord file, DirectoryId mark, ViewState view) =>
         PreservedName.Of(file).File != file.Id
         || view.Configuration.Snapshots[mark] is not { } tree
-        || tree.LatestEpoch >= file.Content.FirstEpoch;
+        || tree.LastEpoch >= file.Content.FirstEpoch;
 
     /// <summary>Returns the files whose data a decision deletes in a tree with snapshots.</summary>
     private static List<(FileRecord File, DirectoryId Mark)> MarkedDeletions(
