@@ -51,6 +51,7 @@ public class DeferredEventsSimulation
 
                 crashWith(world.Eos.CrashDirectories);
                 await tree.RunAsync(tree.DeleteKey("c/0/0"));
+                await world.PauseAsync(TimeSpan.FromMilliseconds(100)); // The folders ask for the outcome.
                 crashWith(null);
 
                 await RecoverAsync(world);

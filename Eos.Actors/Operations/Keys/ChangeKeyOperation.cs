@@ -63,7 +63,8 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
             KeyAction.Describe when link is not null => await DescribeTargetAsync(link),
             _ => await ApplyAsync(),
         };
-        if (Change.Action is KeyAction.Remove or KeyAction.Discard && request.At.Upload.Length == 0)
+        var hasAddedMarker = RetainsCurrentVersion && answer is KeyFound { File: { } file } && file.IsDeleteMarker();
+        if (Change.Action is KeyAction.Remove or KeyAction.Discard && request.At.Upload.Length == 0 && !hasAddedMarker)
             await PruneAsync();
         return answer;
     }

@@ -21,6 +21,9 @@ internal sealed class GrantOperation(
 {
     private readonly Head _head = head;
 
+    /// <inheritdoc cref="RemoveKeysOperation.CoversKey"/>
+    private Func<string, bool> _coversKey = _ => query.Policy is null;
+
     /// <summary>The request's own operation, or null if it has not started.</summary>
     public Operation? Inner { get; private set; }
 
@@ -55,9 +58,14 @@ internal sealed class GrantOperation(
         if (await AskAsync(Lookup(query.At.BucketId, "")) is not DirectoryProtocol.Found { Self: var bucket })
             return await RunAsAsync(Who);
         var found = await FindObjectAsync(bucket);
-        var (verdict, grant) = Authorization.FindGrant(Who.ToPolicyCaller(), query, bucket, found);
+        var caller = Who.ToPolicyCaller();
+        var (verdict, grant) = Authorization.FindGrant(caller, query, bucket, found);
         if (verdict.Denial is { } denied)
             return Refuse(denied);
+        if (query.Policy is { } policy)
+            _coversKey = key =>
+                Authorization.FindGrant(caller, query with { Policy = policy with { Key = key } }, bucket, found)
+                == (verdict, grant);
         if (
             grant is null
             || Who.IsRoot
@@ -89,5 +97,11 @@ internal sealed class GrantOperation(
             }.RunAsync(Context) as KeyFound
             : null;
 
-    private Task<IFinal> RunAsAsync(VirtualIdentity identity) => (Inner = create(identity)).RunAsync(Context);
+    private Task<IFinal> RunAsAsync(VirtualIdentity identity)
+    {
+        Inner = create(identity);
+        if (Inner is RemoveKeysOperation removal)
+            removal.CoversKey = _coversKey;
+        return Inner.RunAsync(Context);
+    }
 }

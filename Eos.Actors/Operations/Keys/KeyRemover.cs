@@ -24,6 +24,7 @@ internal sealed class KeyRemover(
     private readonly Dictionary<string, Folder> _folders = [];
     private readonly HashSet<DirectoryId> _visited = [];
     private readonly List<string> _removed = [];
+    private readonly List<SealedFolder> _sealed = [];
 
     /// <summary>What is to be removed from a folder.</summary>
     private sealed record Folder(EosPath Path, List<KeyAddress> Keys, List<SealedFolder> Subfolders);
@@ -59,6 +60,9 @@ internal sealed class KeyRemover(
             foreach (var some in level.Chunk(Facts.Settings.WalkWidth))
                 await Task.WhenAll(some.Select(VisitAsync));
         }
+
+        foreach (var folder in _sealed)
+            Context.TellDirectory(new DirectoryProtocol.ResolveSeal(folder.Id, new(folder.Removal, 0, Caller.Root)));
     }
 
     private async Task VisitAsync(Folder folder)
@@ -79,7 +83,7 @@ internal sealed class KeyRemover(
             if (place is not null)
                 Facts.Cache.Forget(place.Directory, sub.Name);
             Facts.Cache.Forget(sub.Id);
-            Context.TellDirectory(new DirectoryProtocol.ResolveSeal(sub.Id, new(sub.Removal, 0, Caller.Root)));
+            _sealed.Add(sub);
         }
     }
 

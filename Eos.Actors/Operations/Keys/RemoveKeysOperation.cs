@@ -12,6 +12,9 @@ internal sealed class RemoveKeysOperation(RemoveKeys request, VirtualIdentity wh
     /// <summary>The keys that no longer exist, for the audit log.</summary>
     public IReadOnlyList<string> Removed { get; private set; } = [];
 
+    /// <summary>Checks whether the policy treats a key like the one that the request was authorized for.</summary>
+    public Func<string, bool> CoversKey { private get; set; } = _ => true;
+
     protected override async Task<IFinal> RunInBucketAsync()
     {
         if (
@@ -23,7 +26,10 @@ internal sealed class RemoveKeysOperation(RemoveKeys request, VirtualIdentity wh
         // A rate limit counts requests, so each key then needs one of its own.
         if (Facts.Format >= Levels.FewerStepsFormat && !Facts.Access.HasLimits)
         {
-            var keys = request.Keys.Select(key => request.At with { Key = key }).Where(at => Validate(at) is null);
+            var keys = request
+                .Keys.Where(CoversKey)
+                .Select(key => request.At with { Key = key })
+                .Where(at => Validate(at) is null);
             Removed = await new KeyRemover(request.Head, Bucket, Who, Facts, Context).RemoveAsync(keys);
         }
 

@@ -52,7 +52,8 @@ public sealed class KeyRemovalTests
         Eos.Must(h => new MountProtocol.MakeHardLink(h, $"{B}/a/1", $"{B}/link"), Owner);
 
         Assert.Equal(["a/b/3", "c/4"], Remove("a/1", "a/2", "a/b/3", "c/4"));
-        Assert.Equal(["1", "2"], Eos.Ls($"{B}/a"));
+        Assert.Equal(["a/1", "a/2", "link"], Keys);
+        Assert.DoesNotContain("b", Eos.Ls($"{B}/a"));
     }
 
     [Theory]
@@ -89,6 +90,19 @@ public sealed class KeyRemovalTests
         var answer = Eos.Do(h => new RemoveKeys(h, _bucket.At(""), ["a/1", "missing"]), uid: 8);
         Assert.Empty(Assert.IsType<KeysRemoved>(answer).Keys);
         Assert.Equal(["a/1"], Keys);
+    }
+
+    [Fact]
+    public void A_new_delete_marker_takes_no_step_to_prune_its_folder()
+    {
+        _bucket.Configure(ObjectAttributes.Versioning, "Enabled");
+        _bucket.Versioning = BucketVersioning.Enabled;
+        Put("a/1");
+        Eos.SentMessages.Clear();
+
+        Assert.True(Assert.IsType<KeyFound>(_bucket.Remove("a/1")).File!.IsDeleteMarker());
+
+        Assert.Empty(Eos.SentMessages.OfType<KeyCommands.RemoveEntries>());
     }
 
     [Fact]

@@ -124,7 +124,7 @@ public sealed class ShareOwnerTests
         var at = new Address(_world, cem, $"{versions}/{names[0]}", versions, names[0]);
 
         Assert.All(DenialRequests.All.Where(row => (row.Effect & Destructive) != 0), row =>
-            Assert.IsType<Refused>(Eos.Do(row.Create(at)))
+            Assert.True(Eos.Do(row.Create(at)) is Refused or KeyProtocol.KeysRemoved { Keys.IsEmpty: true })
         );
         Assert.All([Doc, versions], path => Assert.IsType<Refused>(_lab.Try(Cem, $"file purge {path} 0")));
         Assert.IsType<Refused>(Eos.Do(h => new RemoveTree(h, versions), Cem));

@@ -46,10 +46,10 @@ internal static class ObjectRemovals
 
     private static bool HasOnlyKey(XElement wanted) => wanted.Elements().Count() == 1;
 
-    /// <summary>Returns the keys that need no request of their own. A policy is evaluated for each key.</summary>
+    /// <summary>Returns the keys that need no request of their own.</summary>
     private static async Task<HashSet<string>> RemoveTogetherAsync(S3Call call, List<XElement> wanted)
     {
-        if (call.Bucket is not { Versioning: BucketVersioning.Off, HasPolicy: false } bucket)
+        if (call.Bucket is not { Versioning: BucketVersioning.Off } bucket)
             return [];
 
         var scope = call.Signer?.Key.Scope ?? KeyScope.Unlimited;
@@ -57,10 +57,16 @@ internal static class ObjectRemovals
             .Where(HasOnlyKey)
             .Select(one => one.Text("Key")!)
             .Where(key => key.Length <= ObjectNames.MaxKeyLength)
-            .Where(key => S3Action.OnObject("Delete", key, "").IsWithin(scope, call));
+            .Where(key => S3Action.OnObject("Delete", key, "").IsWithin(scope, call))
+            .ToList();
+        if (keys.Count == 0)
+            return [];
+
         try
         {
-            return await call.ClientFor(S3Right.WRITE).RemoveKeysAsync(bucket.At(""), keys, call.Cancel);
+            // The gateway leaves the keys for which the policy decides otherwise than for the first.
+            var client = call.For(S3Action.OnObject("Delete", keys[0], "")).ClientFor(S3Right.WRITE);
+            return await client.RemoveKeysAsync(bucket.At(""), keys, call.Cancel);
         }
         catch (EosException error) when (error.Why is not (Errno.NoNetwork or Errno.TimedOut))
         {
