@@ -51,6 +51,8 @@ public sealed class RemoveDirectoryOperation(RemoveDirectory request, VirtualIde
     private async Task<IFinal> UnlinkAsync(EosPath path, DirectoryRecord parent, ChildEntry child)
     {
         var error = await RemoveDirectoryAsync($"{path}", parent, child, Call);
+        if (error is { Why: Errno.NotEmpty } && await new UploadMover(Facts, Context).VacateAsync(path, child.Id))
+            error = await RemoveDirectoryAsync($"{path}", parent, child, Call);
         if (error is { Why: Errno.NotEmpty } && await RemoveFolderMarkerAsync(child.Id))
             error = await RemoveDirectoryAsync($"{path}", parent, child, Call);
         return error is null ? new Done(Op) : Refuse(error);

@@ -61,6 +61,40 @@ public class MultipartSimulation
         Assert.InRange(calls, 3, 500);
     }
 
+    [Fact]
+    public void A_repeated_rmdir_brings_all_parts_to_the_parent_after_a_crash_at_any_step()
+    {
+        foreach (var victim in Enum.GetValues<Victim>())
+        {
+            for (var (step, left) = (0, -1); left < 0; step++)
+                FirstDay.Run(async world =>
+                {
+                    var upload = new SimMultipartUpload(world, Key);
+                    Assert.True(await upload.BeginAsync());
+                    Assert.True(await upload.PutPartAsync(1, "one"));
+                    Assert.True(await upload.PutPartAsync(2, "two"));
+                    await world.PauseAsync(TimeSpan.FromSeconds(2));
+                    left = step;
+                    world.Gateway.Stepping = () =>
+                    {
+                        if (left-- == 0)
+                            Crash(world, victim);
+                    };
+
+                    var tree = new TreeRequests(world);
+                    await world.Gateway.RunAsync(tree.RemoveDirectory("data"));
+                    await world.PauseAsync(TimeSpan.FromSeconds(1));
+                    await world.RecoverAsync();
+                    upload.Gateway = new SimGateway(world.Servers);
+                    await upload.Gateway.RunAsync(tree.RemoveDirectory("data"));
+
+                    string[] parts = [UploadNames.PartOf(upload.Id, 1), UploadNames.PartOf(upload.Id, 2)];
+                    Assert.Equal([.. parts, UploadNames.RecordOf(upload.Id)], world.Eos.Ls(InlineWorld.Folder));
+                    Assert.Equal(["one", "two"], parts.Select(part => world.Read(part)));
+                });
+        }
+    }
+
     private static void Run(Course course, int seed, string fault, Action<InlineWorld> arm)
     {
         var failure = Record.Exception(() => FirstDay.Run(RunAsync, seed: (ulong)seed));

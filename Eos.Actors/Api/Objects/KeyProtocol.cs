@@ -65,7 +65,7 @@ internal static partial class KeyProtocol
     {
         bool IKeyRequest.IsForUpload =>
             Change is { Action: KeyAction.Publish or KeyAction.Discard, Ends: "" }
-            && At.Part > 0
+            && At is { Part: > 0 and <= UploadNames.MaxParts, Upload.Length: > 0 }
             && UploadNames.IsPart(Change.Source);
 
         string IRequest.Command =>

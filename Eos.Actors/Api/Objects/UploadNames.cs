@@ -31,8 +31,8 @@ internal static class UploadNames
 
     public static string PartOf(string upload, int number) => PartsOf(upload) + FormatNumber(number);
 
-    /// <summary>Returns a new name for a part whose attributes are not known yet. It sorts after the numbers.</summary>
-    public static string NewStagedPart(string upload) => $"{PartsOf(upload)}a{Guid.NewGuid():n}";
+    /// <summary>Returns the name of a part whose attributes are not known yet. It sorts after the numbers.</summary>
+    public static string StagedPartOf(string upload, Guid unique) => $"{PartsOf(upload)}a{unique:n}";
 
     public static string FormatNumber(int part) => part.ToString("d5", CultureInfo.InvariantCulture);
 

@@ -44,6 +44,12 @@ internal static partial class UploadProtocol
         /// <summary>Whether the object must be a new file, even if it has only one of these parts.</summary>
         [Field(6)]
         public bool MustJoin { get; init; }
+
+        /// <summary>
+        /// The address of an upload that its key no longer leads to, or null. Its directory stands for the bucket.
+        /// </summary>
+        [Field(7)]
+        public KeyAddress? MovedTo { get; init; }
     }
 }
 

@@ -27,6 +27,9 @@ internal record MultipartUpload(EosClient Client, KeyAddress At, string Folder, 
     /// <inheritdoc cref="UploadFound.MustJoin"/>
     private bool MustJoin { get; init; }
 
+    /// <inheritdoc cref="UploadFound.MovedTo"/>
+    private KeyAddress? MovedTo { get; init; }
+
     /// <summary>Returns an upload with some of its parts, or null if the key has no upload with that id.</summary>
     public static async Task<MultipartUpload?> FindAsync(
         EosClient client,
@@ -50,12 +53,17 @@ internal record MultipartUpload(EosClient Client, KeyAddress At, string Folder, 
             foreach (var (number, file) in page.Parts)
                 parts.Add((number, new(client, $"{page.Folder}/{UploadNames.PartOf(at.Upload, number)}", file)));
             if (!page.More || parts.Count >= range.Max)
-                return new(client, at, page.Folder, record) { Parts = parts, MustJoin = mustJoin };
+                return new(client, at, page.Folder, record)
+                {
+                    Parts = parts,
+                    MustJoin = mustJoin,
+                    MovedTo = page.MovedTo,
+                };
         }
     }
 
     public virtual KeyUpload PartTarget(int number) =>
-        new(Client, At with { Part = number }, BucketVersioning.Off) { Folder = Folder };
+        new(Client, (MovedTo ?? At) with { Part = number }, BucketVersioning.Off) { Folder = Folder };
 
     /// <summary>Checks whether the upload was unfinished when a part was stored. Its directory ensures that.</summary>
     public virtual Task<bool> HasKeptPartAsync(CancellationToken cancel) => Task.FromResult(true);
@@ -68,15 +76,16 @@ internal record MultipartUpload(EosClient Client, KeyAddress At, string Folder, 
         CancellationToken cancel
     )
     {
-        target = target with { Folder = Folder, Ends = At.Upload };
+        if (MovedTo is null)
+            target = target with { Folder = Folder, Ends = At.Upload };
         var options = new PutOptions { Parts = $"{Folder}/{UploadNames.RecordOf(At.Upload)}" };
         var stored = await (
-            parts is [var only] && !MustJoin
+            parts is [var only] && !MustJoin && MovedTo is null
                 ? PublishAsync(target, only, attributes, cancel)
                 : target.JoinAsync(parts, attributes, options, cancel)
         );
-        if (Parts.Count >= UploadRules.MaxRemovedParts)
-            await Client.TryDropUploadAsync(At);
+        if (MovedTo is not null || Parts.Count >= UploadRules.MaxRemovedParts)
+            await Client.TryDropUploadAsync(MovedTo ?? At);
         return stored;
     }
 

@@ -22,7 +22,9 @@ internal sealed class KeyTarget(KeyUpload key, ImmutableSortedDictionary<string,
 
     public string HiddenName =>
         field ??=
-            key.At.Part > 0 ? UploadNames.NewStagedPart(key.At.Upload) : $"{ObjectNames.Unpublished}{Guid.NewGuid():n}";
+            key.At.Part > 0
+                ? UploadNames.StagedPartOf(key.At.Upload, Guid.NewGuid())
+                : $"{ObjectNames.Unpublished}{Guid.NewGuid():n}";
 
     private bool HasFolders => key.At.Upload.Length == 0 && key.At.Key.Contains('/');
 

@@ -126,7 +126,7 @@ public static class IndexRules
                 if (UploadIndex.RowOf(directory, file) is var (bucket, upload))
                     yield return (
                         UploadIndex.Name,
-                        UploadIndex.Key(bucket, upload.Id),
+                        UploadIndex.Key(bucket, upload.Id, directory),
                         Api.UploadRow.Codec.Encode(upload)
                     );
                 break;

@@ -21,7 +21,7 @@ namespace Eos.Namespace;
 ///   crowded   file               directory          too many copies on one node; see <see cref="CrowdedIndex"/>
 ///   homes     hidden name, /     directory, name    a file with hard links in other directories
 ///   inodes    first id           file               a file that got a new id when a mount rewrote it
-///   uploads   bucket, upload     its description    a multipart upload; see <see cref="UploadIndex"/>
+///   uploads   bucket, id, folder its description    a multipart upload; see <see cref="UploadIndex"/>
 ///   due       directory          nothing            the parent may not know its totals, or its outbox is not empty
 ///   quota     directory          nothing            a quota node
 /// </code>

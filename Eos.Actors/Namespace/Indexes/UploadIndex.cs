@@ -9,9 +9,13 @@ internal static class UploadIndex
 {
     public const string Name = "uploads";
 
-    /// <summary>Returns the key of an upload or, with an empty id, the prefix of all keys of the bucket.</summary>
-    public static byte[] Key(DirectoryId bucket, string upload) =>
+    /// <summary>Returns the prefix of the keys of an upload or, with an empty id, of the whole bucket.</summary>
+    public static byte[] Prefix(DirectoryId bucket, string upload) =>
         [.. NamespaceIndex.Key(bucket), .. Encoding.UTF8.GetBytes(upload)];
+
+    /// <summary>Includes the directory, because a client can reuse an id in another one.</summary>
+    public static byte[] Key(DirectoryId bucket, string upload, DirectoryId directory) =>
+        [.. Prefix(bucket, upload), .. NamespaceIndex.Key(directory)];
 
     /// <summary>Returns the bucket and the row of an upload's record, or null for any other file.</summary>
     public static (DirectoryId Bucket, UploadRow Row)? RowOf(DirectoryId directory, FileEntry entry) =>

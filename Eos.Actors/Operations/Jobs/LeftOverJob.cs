@@ -51,7 +51,8 @@ internal sealed class LeftOverJob(SourceItem item, Instant oldest, JobStart star
             return DeletionPause.Refusal;
 
         // Only an abort by the key removes the directories that were created for it, but they may have moved.
-        if (await FindAddressAsync(record) is { } byKey && await AbortAsync(byKey with { Upload = id }) is null)
+        var byKey = await FindAddressAsync(record);
+        if (byKey is not null && await AbortAsync(byKey with { Upload = id }) is null)
             return null;
         var failure = await AbortAsync(new KeyAddress($"{folder}", item.Directory, "") { Upload = id });
         return failure?.Why is Errno.NoEntry or Errno.Stale ? null : failure;

@@ -23,12 +23,18 @@ internal sealed class DropUploadOperation(DropUpload request, VirtualIdentity wh
     /// <summary>Each discard also removes the directories that S3 no longer needs.</summary>
     private async Task<IFinal> AbortAsync()
     {
-        var answer = await DiscardAsync(request.Head);
+        var at = request.At;
+        if (at.Upload.Length == 0)
+            return Refuse(UploadRules.EndedError);
+
+        var answer = await DiscardAsync(request.Head, at);
+        if (answer is Refused { Why: Errno.NoEntry } && await Uploads.FindAsync(at) is { } moved)
+            answer = await DiscardAsync(request.Head, at = moved);
         if (answer is not KeyFound)
             return answer;
 
         for (var count = 0; count < MaxDecisions && answer is KeyFound; count++)
-            answer = await WithOwnIdAsync(call => DiscardAsync(HeadOf(call)));
+            answer = await WithOwnIdAsync(call => DiscardAsync(HeadOf(call), at));
         return answer switch
         {
             Refused { Why: not Errno.NoEntry } refused => refused with { Op = Op },
@@ -37,10 +43,10 @@ internal sealed class DropUploadOperation(DropUpload request, VirtualIdentity wh
         };
     }
 
-    private Task<IFinal> DiscardAsync(Head head)
+    private Task<IFinal> DiscardAsync(Head head, KeyAddress at)
     {
-        var change = new KeyChange(KeyAction.Discard, BucketVersioning.Off) { Ends = request.At.Upload };
-        return new ChangeKeyOperation(new(head, request.At with { Upload = "" }, change), Who, Facts).RunAsync(Context);
+        var change = new KeyChange(KeyAction.Discard, BucketVersioning.Off) { Ends = at.Upload };
+        return new ChangeKeyOperation(new(head, at with { Upload = "" }, change), Who, Facts).RunAsync(Context);
     }
 
     private async Task<IFinal> RemoveFolderAsync()

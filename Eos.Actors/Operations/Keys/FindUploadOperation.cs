@@ -28,21 +28,34 @@ internal sealed class FindUploadOperation(FindUpload request, VirtualIdentity wh
         var page = reply as UploadCommands.UploadPage;
         if (request.Bucket is { } cached && !await IsCurrentAsync(cached, parent?.Self ?? page?.Self))
             return Refuse(CachedBucket.StaleError);
+        if (page?.Record is null && await Uploads.FindAsync(at) is { } moved)
+        {
+            var folder = EosPath.ParseUnchecked(moved.Bucket);
+            (reply, end) = await AskFolderAsync(folder, CreateQuery);
+            return end ?? await AnswerAsync(reply as UploadCommands.UploadPage, folder, moved);
+        }
+
+        return await AnswerAsync(page, Folder, movedTo: null);
+    }
+
+    private async Task<IFinal> AnswerAsync(UploadCommands.UploadPage? page, EosPath folder, KeyAddress? movedTo)
+    {
         if (page is null)
             return Missing;
 
         await LearnLinkAsync(page.Self);
-        if (page.Record is not { } record || UploadAttributes.KeyOf(record) != at.Key)
-            return Authorize(EntryAction.Enter, Folder, page.Self) is { } closed ? Refuse(closed, Folder) : Missing;
+        if (page.Record is not { } record || UploadAttributes.KeyOf(record) != request.At.Key)
+            return Authorize(EntryAction.Enter, folder, page.Self) is { } closed ? Refuse(closed, Folder) : Missing;
 
-        var entry = new FileEntry(UploadNames.RecordOf(at.Upload), record);
-        if (Authorize(EntryAction.Inspect, Folder.Child(entry.Name), page.Self, entry) is { } denied)
+        var entry = new FileEntry(UploadNames.RecordOf(request.At.Upload), record);
+        if (Authorize(EntryAction.Inspect, folder.Child(entry.Name), page.Self, entry) is { } denied)
             return Refuse(denied, Folder.Child(Name));
 
         // The object belongs to the user who completes it, and a policy converts a file only when it is closed.
         var owner = OwnershipRules.OwnerOfNew(Caller, page.Self);
-        return new UploadFound(Op, $"{Folder}", record, page.Parts, page.More)
+        return new UploadFound(Op, $"{folder}", record, page.Parts, page.More)
         {
+            MovedTo = movedTo,
             MustJoin = page.Parts.Any(part =>
                 part.File.Owner != owner
                 || PolicyConversions.Find(Facts, Scheduling.ConversionPolicy.Creation, part.File.Content) is not null

@@ -24,6 +24,8 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
     /// <summary>The path of the key's directory or of the upload's parts directory, which may not exist.</summary>
     protected EosPath Folder { get; private set; } = EosPath.Root;
 
+    protected BucketUploads Uploads => new(request.Head, request.At.BucketId, Bucket, Who, Facts, Context);
+
     /// <inheritdoc cref="Folder"/>
     public static EosPath FolderOf(EosPath bucket, KeyAddress at) =>
         at.HasPartsFolder
@@ -44,7 +46,7 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
         var at = request.At;
         if (Validate(at) is { } invalid)
             return Refuse(invalid);
-        if (at is { Upload.Length: > 0, HasPartsFolder: false } && !request.IsForUpload)
+        if (at is { HasPartsFolder: false } and ({ Upload.Length: > 0 } or { Part: not 0 }) && !request.IsForUpload)
             return Refuse(Errno.Invalid, "this request can't address a multipart upload");
         var (path, refused) = await ParseAsync(at.Bucket);
         if (refused is not null)

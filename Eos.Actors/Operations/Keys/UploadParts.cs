@@ -39,7 +39,11 @@ internal sealed class UploadParts(Head head, VirtualIdentity who, OperationFacts
         var owner = OwnershipRules.OwnerOfNew(Caller, directory.Record);
         if (!path.IsRoot && UploadNames.IdOfRecord(path.Name) is { } id)
         {
-            var files = await ReadAsync(directory.Directory, id) ?? [];
+            var (home, _) = await GetCachedDirectoryAsync(path.Parent);
+            if (home is null || home.DeepestQuotaNode != directory.DeepestQuotaNode)
+                return default;
+
+            var files = await ReadAsync(home.Directory, id) ?? [];
             return files
                 .Where(file => file.Owner == owner)
                 .Aggregate(default(Usage), (sum, file) => sum + Usage.Measure(file));

@@ -46,6 +46,8 @@ public sealed class EmbeddedMultipartTests : IDisposable
         await CopyWithChecksumAsync(s3);
         await ListAndAbortAsync(s3, node.Client);
         await CompleteEarlierUploadAsync(s3, node.Client);
+        await OutliveFolderAsync(s3, node.Client, $"mv {Folder}/m/n {Folder}/renamed");
+        await OutliveFolderAsync(s3, node.Client, $"rmdir {Folder}/m/n");
         await CompleteVersionsAsync(s3);
 
         Assert.DoesNotContain(".sys.a#", await Application.RunAsync(node.Client, $"find {Folder}"));
@@ -163,6 +165,36 @@ public sealed class EmbeddedMultipartTests : IDisposable
         Assert.Equal(done.ETag, (await s3.CompleteMultipartUploadAsync(completion)).ETag);
         Assert.Equal("text/csv", (await s3.GetObjectMetadataAsync(B, at.Key)).Headers.ContentType);
         Assert.True((await s3.ReadBytesAsync(B, at.Key)).AsSpan().SequenceEqual(bytes));
+    }
+
+    private static async Task OutliveFolderAsync(S3User s3, EosClient client, string command)
+    {
+        var bytes = HttpFiles.Bytes(3, 7 << 20);
+        var tiny = await s3.PutPartsAsync(B, "m/n/tiny", [1]);
+        var large = await s3.PutPartsAsync(B, "m/n/large", bytes[..(5 << 20)]);
+        var aborted = await s3.PutPartsAsync(B, "m/n/aborted", [2]);
+        var listing = await s3.ListObjectsV2Async(
+            new()
+            {
+                BucketName = B,
+                Prefix = "m",
+                Delimiter = "/",
+            }
+        );
+        Assert.Empty(listing.CommonPrefixes ?? []);
+
+        await Application.RunAsync(client, command);
+
+        Assert.Equal(3, (await s3.ListMultipartUploadsAsync(B)).MultipartUploads.Count);
+        large.AddPartETags(await s3.UploadPartAsync(PartOf(large.Key, large.UploadId, 2, bytes[(5 << 20)..])));
+        await s3.AbortMultipartUploadAsync(B, aborted.Key, aborted.UploadId);
+        await s3.CompleteMultipartUploadAsync(tiny);
+        await s3.CompleteMultipartUploadAsync(large);
+        Assert.Equal([1], await s3.ReadBytesAsync(B, tiny.Key));
+        Assert.True((await s3.ReadBytesAsync(B, large.Key)).AsSpan().SequenceEqual(bytes));
+        Assert.Empty((await s3.ListMultipartUploadsAsync(B)).MultipartUploads ?? []);
+        await s3.DeleteObjectAsync(B, tiny.Key);
+        await s3.DeleteObjectAsync(B, large.Key);
     }
 
     private static async Task CompleteVersionsAsync(S3User s3)

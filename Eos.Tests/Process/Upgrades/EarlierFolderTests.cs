@@ -152,9 +152,14 @@ public sealed class EarlierFolderTests
         Assert.True(block.PublicAccessBlockConfiguration.BlockPublicPolicy);
         Assert.DoesNotContain("converted the instance", node.Log);
 
+        var begun = await owner.PutPartsAsync("site", "begun/f", [1, 2, 3]);
+
         Assert.Equal("7\n", FormatOf(node));
         Assert.Contains("success: the instance has format 8", await MustAsync(node, "upgrade finish"));
         Assert.Equal("8\n", FormatOf(node));
+
+        await owner.CompleteMultipartUploadAsync(begun);
+        Assert.Equal([1, 2, 3], await owner.ReadBytesAsync("site", "begun/f"));
     }
 
     [Fact]

@@ -159,7 +159,7 @@ public sealed class MultipartUploadTests
     }
 
     [Fact]
-    public void A_listing_has_the_uploads_of_both_formats_but_none_whose_directory_was_renamed()
+    public void A_listing_has_the_uploads_of_both_formats_but_none_whose_directory_has_left_the_bucket()
     {
         (Eos.HasRoster, Eos.Format) = (true, Levels.UploadRecordsFormat - 1);
         var earlier = new PrepareKey(Eos.Head(Owner), _bucket.At("old") with { Upload = "1" })
@@ -174,23 +174,78 @@ public sealed class MultipartUploadTests
             Begin(key);
         Assert.Equal(["old", .. keys], ListUploads());
 
-        Eos.Must(h => new Rename(h, $"{B}/moved", $"{B}/elsewhere", false));
+        Eos.Must(h => new Rename(h, $"{B}/moved", $"{B}/renamed", false));
+        Assert.Equal(["old", .. keys], ListUploads());
+        Eos.Must(h => new Rename(h, $"{B}/renamed", "/eos/dev/elsewhere", false));
 
         Assert.Equal(["old", .. keys[..11], .. keys[590..]], ListUploads());
     }
 
     [Fact]
-    public void An_upload_does_not_follow_a_cached_directory_that_was_renamed()
+    public void A_new_upload_does_not_follow_a_cached_directory_that_was_renamed()
     {
-        var abandoned = Begin("a/f");
+        var moved = Begin("a/f");
         Eos.AtAnotherGateway(() => Eos.Must(h => new Rename(h, $"{B}/a", $"{B}/b", false)));
-        Assert.Null(Find(abandoned).Record);
+        Assert.Equal($"{B}/b", Find(moved).MovedTo?.Bucket);
 
         var upload = Begin("a/f");
 
         Assert.IsType<KeyFound>(Complete(upload, PutPart(upload, 1)));
         Eos.ClearPathCache();
         Assert.Equal(["a/f"], _bucket.List().Select(row => row.Key));
+    }
+
+    [Fact]
+    public void A_moved_upload_is_found_only_by_its_key_and_with_access_to_its_directory()
+    {
+        var upload = Begin("a/f");
+        Eos.Must(h => new MakeDirectory(h, $"{B}/closed", false, Modes.Parse("700")));
+        Eos.Must(h => new Rename(h, $"{B}/a", $"{B}/closed/a", false));
+
+        Assert.Equal(Errno.AccessDenied, Eos.Refusal(h => new FindUpload(h, upload, 1, 1), Owner));
+        Assert.Equal(Errno.AccessDenied, Eos.Refusal(h => new DropUpload(h, upload), Owner));
+        Assert.Equal(Errno.NoEntry, Eos.Refusal(h => new DropUpload(h, upload with { Key = "a/g" })));
+        Eos.Must(h => new DropUpload(h, upload));
+        Assert.Empty(Eos.Ls($"{B}/closed/a"));
+    }
+
+    [Fact]
+    public void An_id_that_is_reused_in_another_directory_does_not_hide_the_first_upload()
+    {
+        Begin("a/f");
+        _ids--;
+        var second = Begin("b/f");
+        Eos.Must(h => new DropUpload(h, second), Owner);
+        Assert.Equal(["a/f"], ListUploads());
+    }
+
+    [Fact]
+    public void Rmdir_moves_uploads_up_as_far_as_the_bucket()
+    {
+        _bucket.Put("a/");
+        var upload = Begin("a/b/f");
+        var part = PutPart(upload, 1);
+
+        Eos.Must(h => new RemoveDirectory(h, $"{B}/a/b"), Owner);
+        Eos.Must(h => new RemoveDirectory(h, $"{B}/a"), Owner);
+
+        Assert.Equal(Errno.NotEmpty, Eos.Refusal(h => new RemoveDirectory(h, B)));
+        Assert.Equal((B, part.File.Id), (Find(upload).Folder, Find(upload).Parts[0].File.Id));
+        Eos.MustBeOneTree();
+    }
+
+    [Fact]
+    public void Rmdir_moves_no_upload_for_a_stranger_from_among_files_or_to_more_readers()
+    {
+        var upload = Begin("a/f");
+        Assert.Equal(Errno.NotPermitted, Eos.Refusal(h => new RemoveDirectory(h, $"{B}/a"), Other));
+        Eos.Put($"{B}/a/z", Owner);
+        Assert.Equal(Errno.NotEmpty, Eos.Refusal(h => new RemoveDirectory(h, $"{B}/a"), Owner));
+        Eos.Must(h => new RemoveFile(h, $"{B}/a/z"), Owner);
+        Eos.Must(h => new ChangeMode(h, $"{B}/a", Modes.Parse("700")), Owner);
+        Assert.Equal(Errno.NotEmpty, Eos.Refusal(h => new RemoveDirectory(h, $"{B}/a"), Owner));
+
+        Assert.Equal($"{B}/a", Find(upload).Folder);
     }
 
     [Fact]
@@ -220,7 +275,7 @@ public sealed class MultipartUploadTests
         var upload = Begin("a/f");
         PutPart(upload, 1);
         var oldest = Eos.Now;
-        Eos.Now += TimeSpan.FromDays(1);
+        Eos.Now += TimeSpan.FromSeconds(1);
         PutPart(upload, 2);
         if (folder != "a")
             Eos.Must(h => new Rename(h, $"{B}/a", $"{B}/{folder}", false));
@@ -279,7 +334,7 @@ public sealed class MultipartUploadTests
     {
         var change = new KeyChange(KeyAction.Publish, default)
         {
-            Source = UploadNames.NewStagedPart(upload.Upload),
+            Source = UploadNames.StagedPartOf(upload.Upload, Guid.NewGuid()),
             Attributes = NoOptions.Add(ObjectAttributes.ETag, "00").Add(ObjectAttributes.Checksum, "of the part"),
         };
         Eos.Put($"{Find(upload, uid).Folder}/{change.Source}", uid, size);

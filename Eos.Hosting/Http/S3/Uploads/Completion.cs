@@ -93,14 +93,14 @@ internal static class Completion
             // A concurrent request may have completed the upload and removed the parts.
             if (await FindCompletedAsync(target) is { } file)
                 return file;
-            if (failure is EosException { Why: Errno.NoEntry or Errno.Stale } && await HasEndedAsync(call))
-                throw S3Error.NoSuchUpload();
+            if (failure is EosException { Why: Errno.NoEntry or Errno.Stale })
+                OpenUpload.RequireSameFolder(
+                    upload,
+                    await OpenUpload.FindAsync(call, PartRange.None) ?? throw S3Error.NoSuchUpload()
+                );
             throw;
         }
     }
-
-    private static async Task<bool> HasEndedAsync(S3Call call) =>
-        await OpenUpload.FindAsync(call, PartRange.None) is null;
 
     /// <summary>Validates and returns the listed parts. If a number is repeated, its last entry wins.</summary>
     private static List<FileSnapshot> SelectParts(MultipartUpload upload, List<XElement> named)

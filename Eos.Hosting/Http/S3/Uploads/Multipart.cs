@@ -131,8 +131,11 @@ internal static class Multipart
         }
         catch (EosException gone) when (gone.Why == Errno.NoEntry)
         {
-            if (await OpenUpload.FindAsync(call, PartRange.None) is not null)
+            if (await OpenUpload.FindAsync(call, PartRange.None) is { } current)
+            {
+                OpenUpload.RequireSameFolder(upload, current);
                 throw;
+            }
         }
 
         await upload.Client.TryDropUploadAsync(upload.At);

@@ -31,6 +31,13 @@ internal static class OpenUpload
         }
     }
 
+    /// <summary>Makes the client repeat a request that failed because the upload was moved meanwhile.</summary>
+    public static void RequireSameFolder(MultipartUpload before, MultipartUpload now)
+    {
+        if (before.Folder != now.Folder)
+            throw new S3Error(503, "ServiceUnavailable", "the upload's directory was renamed or removed; try again");
+    }
+
     /// <summary>Returns the upload's address, or null if the upload id is missing or malformed.</summary>
     public static KeyAddress? AddressOf(S3Call call) =>
         call.Request.Query("uploadId") is { } id && (UploadNames.IsId(id) || FolderMultipartUpload.IsId(id))
