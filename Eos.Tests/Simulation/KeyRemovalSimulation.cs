@@ -29,6 +29,7 @@ public class KeyRemovalSimulation
 
                 crashWith(() => CrashPoints.Crash(world, killsGateway, cutsPower));
                 var answer = await world.Gateway.RunAsync(request);
+                await world.PauseAsync(TimeSpan.FromMilliseconds(100)); // The folders ask for the outcome.
                 crashWith(null);
                 world.Eos.CrashDirectories();
                 await world.RecoverAsync();
