@@ -26,14 +26,6 @@ public interface IPeers : IDisposable
         CancellationToken cancel
     );
 
-    /// <summary>Sends a complete small upload, which may be batched with others.</summary>
-    internal Task<PeerReplica> StoreSmallAsync(
-        ChainGrant to,
-        ReadOnlyMemory<byte> bytes,
-        Instant modified,
-        CancellationToken cancel
-    ) => StoreAsync(to, (ulong)bytes.Length, (stream, end) => stream.WriteAsync(bytes, end).AsTask(), modified, cancel);
-
     /// <summary>Sends an upload's outcome to a location that holds its data.</summary>
     Task SettleAsync(ChainGrant to, Settlement settlement, CancellationToken cancel);
 

@@ -20,13 +20,6 @@ internal sealed class RenewingPeers(IPeers peers, Func<CapabilityKeys> keys, ICl
         CancellationToken cancel
     ) => peers.StoreAsync(Renew(to), size, write, modified, cancel);
 
-    Task<PeerReplica> IPeers.StoreSmallAsync(
-        ChainGrant to,
-        ReadOnlyMemory<byte> bytes,
-        Instant modified,
-        CancellationToken cancel
-    ) => peers.StoreSmallAsync(Renew(to), bytes, modified, cancel);
-
     public Task SettleAsync(ChainGrant to, Settlement settlement, CancellationToken cancel) =>
         peers.SettleAsync(Renew(to), settlement, cancel);
 

@@ -66,7 +66,7 @@ public sealed class UploadStructureTests
         );
         Assert.Equal(
             ["RenewingPeers.StoreSmallAsync", "ReplicaLink.FinishAsync"],
-            CallersOf(typeof(IPeers), nameof(IPeers.StoreSmallAsync)).Select(WithoutInterface).Order()
+            CallersOf(typeof(IPeers), nameof(IPeers.StoreAsync)).Select(WithoutInterface).Order()
         );
 
         static string WithoutInterface(string caller) => caller.Replace($"{typeof(IPeers).FullName}.", "");

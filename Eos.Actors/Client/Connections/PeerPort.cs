@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Globalization;
 using System.Net;
@@ -39,10 +37,14 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
     /// <summary>The header that lists <see cref="PeerReplica.Lost"/>, separated by spaces.</summary>
     internal const string LostHeader = "X-Eos-Lost";
 
+    /// <summary>The header with the location index and the capability of an earlier replica to keep.</summary>
+    internal const string KeepHeader = "X-Eos-Keep";
+
     private readonly HttpClient _http = DirectHttp.Client(patience);
-    private readonly ConcurrentDictionary<ReplicaPlace, BatchSender> _batches = new();
 
     public TimeSpan Patience => patience;
+
+    internal WaitingKeeps Keeps { get; init; } = new();
 
     /// <summary>The keys that TLS data ports present, or null if this node has none.</summary>
     internal KeyRing? Ring { get; init; }
@@ -68,8 +70,12 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         if (to.Capability.Updates is not null)
             request.Content.Headers.ContentType = new MediaTypeHeaderValue(UpdateFrames.MediaType);
         // Get a rejection before a long body is sent.
-        var isSmallUpdate = to.Capability.Updates is not null && size <= UpdateFrames.MaxSmallLength;
-        request.Headers.ExpectContinue = to.Capability.Attempt is null && !isSmallUpdate;
+        var isSmall = to.Capability.Updates is null
+            ? to.Capability.IsSmall && size <= Capability.SmallBytes
+            : size <= UpdateFrames.MaxSmallLength;
+        request.Headers.ExpectContinue = to.Capability.Attempt is null && !isSmall;
+        if (isSmall && Keeps.Take(to.Place.Fs) is { } keep)
+            request.Headers.Add(KeepHeader, FormattableString.Invariant($"{keep.Position} {keep.Text}"));
         using var response = await SendAsync(to, request, cancel);
         var sums = response.Headers.TryGetValues("Digest", out var values) ? DigestHeader.Read(values.First()) : null;
         var stored =
@@ -84,20 +90,12 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         };
     }
 
-    Task<PeerReplica> IPeers.StoreSmallAsync(
-        ChainGrant to,
-        ReadOnlyMemory<byte> bytes,
-        Instant modified,
-        CancellationToken cancel
-    ) => GetBatchSender(to).SendAsync(to, new(to.Text, to.Position, null, modified, bytes), cancel);
-
     public async Task SettleAsync(ChainGrant to, Settlement settlement, CancellationToken cancel)
     {
-        if (to.Capability.IsSmall)
-        {
-            await GetBatchSender(to).SendAsync(to, new(to.Text, to.Position, settlement, default, default), cancel);
+        var mayWait = settlement == Settlement.Keep && WaitingKeeps.Accepts(to);
+        if (mayWait && await Keeps.OfferAsync(to))
             return;
-        }
+
         using var request = RequestFor(
             HttpMethod.Post,
             to,
@@ -145,37 +143,6 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
     }
 
     public void Dispose() => _http.Dispose();
-
-    private BatchSender GetBatchSender(ChainGrant to) =>
-        _batches.GetOrAdd(to.Place, static (_, port) => new BatchSender(port.SendBatchAsync), this);
-
-    /// <summary>Sends a batch of replica operations, authorized by the capability of the first entry.</summary>
-    private async Task<ImmutableArray<ReplicaBatch.Outcome>> SendBatchAsync(
-        ChainGrant to,
-        ImmutableArray<ReplicaBatch.Entry> entries
-    )
-    {
-        using var request = RequestFor(HttpMethod.Post, to, "");
-        request.Content = new ByteArrayContent(ReplicaBatch.Entries.Encode(entries));
-        request.Content.Headers.ContentType = new MediaTypeHeaderValue(ReplicaBatch.MediaType);
-        using var limit = new CancellationTokenSource(patience);
-        try
-        {
-            using var response = await SendAsync(to, request, limit.Token);
-            var outcomes = ReplicaBatch.Outcomes.Decode(await response.Content.ReadAsByteArrayAsync(limit.Token));
-            return outcomes.Length == entries.Length
-                ? outcomes
-                : throw new IOException("the batch response is incomplete");
-        }
-        catch (OperationCanceledException) when (limit.IsCancellationRequested)
-        {
-            throw TimeoutFault(to);
-        }
-        catch (Exception broken) when (broken is not PeerFault)
-        {
-            throw ConnectionFault(to, broken); // All waiters of the batch expect a PeerFault.
-        }
-    }
 
     private PeerFault TimeoutFault(ChainGrant place) =>
         new(

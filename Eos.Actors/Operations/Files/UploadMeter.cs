@@ -6,8 +6,10 @@ namespace Eos.Operations;
 /// <summary>Counts the plans of uploads in the meter <c>Eos.Gateway</c>.</summary>
 internal static class UploadMeter
 {
-    private static readonly string[] Ways = LabelsOf<UploadWay>(),
-        Reasons = LabelsOf<UploadReason>();
+    private static readonly string[] Reasons = Array.ConvertAll(
+        Enum.GetNames<UploadReason>(),
+        name => name.ToLowerInvariant()
+    );
 
     private static readonly Counter<long> Uploads = new Meter("Eos.Gateway").CreateCounter<long>(
         "eos_uploads",
@@ -15,8 +17,15 @@ internal static class UploadMeter
     );
 
     public static void Count(UploadPlan plan) =>
-        Uploads.Add(1, new("way", Ways[(int)plan.Way]), new("reason", Reasons[(int)plan.Reason]));
+        Uploads.Add(1, new("way", LabelOf(plan)), new("reason", Reasons[(int)plan.Reason]));
 
-    private static string[] LabelsOf<T>()
-        where T : struct, Enum => Array.ConvertAll(Enum.GetNames<T>(), name => name.ToLowerInvariant());
+    /// <summary>Returns the label <c>way</c>, which has two more values for direct uploads that a head commits.</summary>
+    public static string LabelOf(UploadPlan plan) =>
+        plan switch
+        {
+            { Way: UploadWay.Inline } => "inline",
+            { IsHeld: true } => "direct",
+            { IsSmall: true } => "batch",
+            _ => "chain",
+        };
 }

@@ -9,13 +9,13 @@ namespace Eos.Transfers;
 /// Sends data to one location as it arrives, straight from the caller's buffers. The slower of disk and network sets
 /// the pace. Failures of the location throw <see cref="PeerFault"/>.
 /// </summary>
-/// <remarks>A small upload is collected and sent whole, so that it can share a request with others.</remarks>
+/// <remarks>A small upload is collected and sent whole, in one round trip.</remarks>
 internal sealed class ReplicaLink : IAsyncDisposable
 {
     private readonly Channel<Piece> _pieces = Channel.CreateUnbounded<Piece>();
     private readonly CancellationTokenSource _abort = new();
     private readonly TaskCompletionSource _ready = new();
-    private readonly TimeSpan _responseTimeout;
+    private TimeSpan _responseTimeout;
     private Task<PeerReplica>? _response;
     private Task _lastSent = Task.CompletedTask;
 
@@ -100,15 +100,21 @@ internal sealed class ReplicaLink : IAsyncDisposable
     }
 
     /// <summary>Ends the data without waiting for the response.</summary>
-    public void End() => _pieces.Writer.TryComplete();
+    public void End()
+    {
+        if (_small is var (peers, to, modified, bytes) && !_isClosed)
+        {
+            (_small, _responseTimeout) = (null, peers.Patience);
+            Write(bytes.WrittenMemory);
+            _response = StreamAsync(peers, to, (ulong)bytes.WrittenCount, modified);
+        }
+        _pieces.Writer.TryComplete();
+    }
 
     /// <summary>Ends the data, and waits until the location has stored it durably.</summary>
     public async Task<PeerReplica> FinishAsync()
     {
         End();
-        if (_small is var (peers, to, modified, bytes))
-            return await (_response = peers.StoreSmallAsync(to, bytes.WrittenMemory, modified, _abort.Token));
-
         try
         {
             return await _response!.WaitAsync(_responseTimeout);

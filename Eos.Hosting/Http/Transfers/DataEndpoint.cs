@@ -82,6 +82,7 @@ internal sealed class DataEndpoint(
             "GET" or "HEAD" => CapabilityOperation.Read,
             _ => throw new EosException(Errno.NotSupported, $"the data port does not support {request.Method}"),
         };
+        KeepEarlierReplica(request);
         var place = GetChainPosition(request);
         var admitted = server.Admit(request.Query[FstProtocol.CapabilityQuery].ToString(), operation, place);
         if (admitted.Value is not { } admission)
@@ -90,9 +91,10 @@ internal sealed class DataEndpoint(
             return await UploadEndpoint.ReceiveStripeAsync(http, admission);
         if (admission.Grant.Capability.Attempt is not null)
             return await BulkReplica.ReceiveAsync(admission, request.Body, http.RequestAborted);
-        if (BatchEndpoint.Serves(request))
+        if (HttpMethods.IsPost(request.Method) && request.ContentType == ReplicaBatch.MediaType)
         {
-            await BatchEndpoint.RunAsync(http, server);
+            var outcomes = await ReplicaBatch.RunAsync(server, request.Body, request.ContentLength, http.RequestAborted);
+            await http.Response.Body.WriteAsync(outcomes, http.RequestAborted);
             return null;
         }
         if (request.Query.ContainsKey(FstProtocol.SettleQuery) && operation == CapabilityOperation.Write)
@@ -128,6 +130,17 @@ internal sealed class DataEndpoint(
         // If the disk hangs, the connection is closed, so that the client retries on another disk.
         await using var watch = admission.Gate.Meter.Hang.Token.Register(http.Abort);
         return await _uploads.RunAsync(http, admission.Grant);
+    }
+
+    /// <remarks>An invalid order is ignored. The filesystem then asks the directory for the outcome.</remarks>
+    private void KeepEarlierReplica(HttpRequest request)
+    {
+        if (
+            request.Headers[PeerPort.KeepHeader] is [{ } order]
+            && order.Split(' ') is [var index, var capability]
+            && server.Admit(capability, CapabilityOperation.Write, Digits.Parse<int>(index) ?? -1).Value is { } at
+        )
+            DataServer.Settle(at, Settlement.Keep);
     }
 
     /// <summary>Pins a stripe until the reading server closes the connection or this server stops.</summary>

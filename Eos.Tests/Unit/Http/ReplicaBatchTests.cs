@@ -7,7 +7,7 @@ using Eos.Transfers;
 
 namespace Eos.Tests.Unit.Http;
 
-/// <summary>Tests that the head sends completed small uploads to all other locations in batches.</summary>
+/// <summary>Tests how small uploads reach the other locations: whole, or in a batch from a head of format 7.</summary>
 public sealed class ReplicaBatchTests : IAsyncLifetime
 {
     private DataPorts _all = null!;
@@ -34,52 +34,47 @@ public sealed class ReplicaBatchTests : IAsyncLifetime
             Assert.Equal(HttpFiles.Bytes((int)file.Value, size), await File.ReadAllBytesAsync(_all.PathOf(port, file)));
     }
 
-    /// <remarks>Without batches, each replica and each instruction to keep one would be a request.</remarks>
     [Fact]
-    public async Task Replicas_and_keeps_that_wait_for_a_request_share_the_next_one()
+    public async Task The_order_to_keep_a_small_replica_travels_with_the_next_one()
     {
-        var sizes = new List<int>();
-        var firstResponse = new TaskCompletionSource();
-        var stored = new ReplicaBatch.Outcome(Errno.None, "", new PeerReplica(0, null));
-        var sender = new BatchSender(
-            async (_, entries) =>
-            {
-                sizes.Add(entries.Length);
-                await firstResponse.Task;
-                return [.. Enumerable.Repeat(stored, entries.Length)];
-            }
-        );
-        var to = new ChainGrant(Small(1), "", 1);
+        var delay = new TaskCompletionSource();
+        using var peers = new PeerPort(TimeSpan.FromSeconds(60)) { Keeps = new(() => delay.Task) };
+        var (first, second, gate) = (Second(Small(1)), Second(Small(2)), _all.Ports[1].Gate);
 
-        var sent = new List<Task>();
-        for (var upload = 0; upload < 16; upload++)
-        {
-            sent.Add(sender.SendAsync(to, new("", 1, null, default, new byte[4096]), default));
-            sent.Add(sender.SendAsync(to, new("", 1, Settlement.Keep, default, default), default));
-        }
-        firstResponse.SetResult();
-        await Task.WhenAll(sent);
+        await StoreAsync(first);
+        var keeping = peers.SettleAsync(first, Settlement.Keep, default);
+        Assert.Empty(gate.Settled);
+        await StoreAsync(second);
+        Assert.Single(gate.Settled);
+        delay.SetResult();
+        await keeping;
+        Assert.Single(gate.Settled);
 
-        Assert.Equal([1, 31], sizes);
+        await peers.SettleAsync(second, Settlement.Keep, default);
+        Assert.Equal(2, gate.Settled.Count);
+        Assert.Empty(gate.Held);
+
+        Task StoreAsync(ChainGrant to) =>
+            peers.StoreAsync(to, 1, (body, end) => body.WriteAsync(new byte[1], end).AsTask(), default, default);
+
+        static ChainGrant Second(Capability file) => new(file, DataPort.Signed(file), 1);
     }
 
     [Fact]
-    public async Task An_unexpected_exception_fails_its_batch_and_later_batches_are_sent()
+    public async Task An_order_to_keep_needs_the_capability_of_its_replica()
     {
-        var batches = 0;
-        var stored = new ReplicaBatch.Outcome(Errno.None, "", new PeerReplica(0, null));
-        var sender = new BatchSender(
-            (_, _) =>
-                ++batches == 1
-                    ? throw new NotSupportedException()
-                    : Task.FromResult(System.Collections.Immutable.ImmutableArray.Create(stored))
-        );
-        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        Task Send() =>
-            sender.SendAsync(new ChainGrant(Small(1), "", 1), new("", 1, null, default, new byte[1]), limit.Token);
+        var good = DataPort.Signed(Small(1));
+        string[] orders = ["", "1", $"x {good}", $"2 {good}", $"1 {good[..^2]}", $"1 {good}"];
+        foreach (var (index, order) in orders.Index())
+        {
+            Assert.Empty(_all.Ports[1].Gate.Settled);
+            var url = index == 0 ? $"/eos/dev/x?cap={good}" : DataPort.Url(Small(1 + (ulong)index));
+            using var body = new ByteArrayContent([1]) { Headers = { { PeerPort.KeepHeader, order } } };
+            using var answer = await _all.Ports[1].Client.PutAsync($"{url}&{FstProtocol.ChainQuery}=1", body);
+            Assert.Equal(HttpStatusCode.Created, answer.StatusCode);
+        }
 
-        await Assert.ThrowsAsync<NotSupportedException>(Send);
-        await Send();
+        Assert.Single(_all.Ports[1].Gate.Settled);
     }
 
     [Fact]
@@ -98,7 +93,7 @@ public sealed class ReplicaBatchTests : IAsyncLifetime
     [InlineData(4097)]
     [InlineData(64 << 10)]
     [InlineData(300_000)] // announced by the client as small
-    public async Task Batched_stripes_are_identical_to_streamed_stripes(int size)
+    public async Task Whole_stripes_are_identical_to_streamed_stripes(int size)
     {
         var bytes = HttpFiles.Bytes(1, size);
         Capability[] files = [Coded(1), Coded(2) with { IsSmall = false }];

@@ -6,16 +6,13 @@ using Eos.Wire;
 
 namespace Eos.Transfers;
 
-/// <summary>A batch of small uploads that one node forwards to a filesystem on another node.</summary>
+/// <summary>Receives the small replicas that a head of format 7 sends together. This release sends no batches.</summary>
 internal static partial class ReplicaBatch
 {
     public const string MediaType = "application/x-eos-replicas";
 
-    /// <summary>The size in bytes at which a batch accepts no more entries.</summary>
-    public const int FullBytes = 512 << 10;
-
     /// <summary>The size in bytes above which a batch is rejected.</summary>
-    public const int MaxBytes = 2 * FullBytes;
+    public const int MaxBytes = 1 << 20;
 
     /// <summary>More than a full batch can hold, since each entry includes a capability.</summary>
     private const int MaxEntries = 8192;
@@ -33,8 +30,19 @@ internal static partial class ReplicaBatch
         r => r.Parts(1, Outcome.Codec)
     );
 
+    /// <summary>Runs all entries concurrently, so that they share a sync. Each needs its own capability.</summary>
+    /// <returns>The body of the response.</returns>
     /// <exception cref="EosException">EINVAL if the batch is malformed.</exception>
-    public static ImmutableArray<Entry> Read(byte[] bytes)
+    public static async Task<byte[]> RunAsync(DataServer server, Stream body, long? length, CancellationToken cancel)
+    {
+        if (length is not (> 0 and <= MaxBytes))
+            throw new EosException(Errno.Invalid, $"a batch needs a Content-Length of 1 to {MaxBytes} bytes");
+        var bytes = new byte[length.Value];
+        await body.ReadExactlyAsync(bytes, cancel);
+        return Outcomes.Encode([.. await Task.WhenAll(Read(bytes).Select(entry => RunAsync(server, entry, cancel)))]);
+    }
+
+    private static ImmutableArray<Entry> Read(byte[] bytes)
     {
         try
         {
@@ -47,13 +55,6 @@ internal static partial class ReplicaBatch
             throw new EosException(Errno.Invalid, $"malformed batch of replicas: {ErrorText.Of(malformed)}");
         }
     }
-
-    /// <summary>Runs all entries concurrently, so that they share a sync. Each needs its own capability.</summary>
-    public static async Task<ImmutableArray<Outcome>> RunAsync(
-        DataServer server,
-        ImmutableArray<Entry> entries,
-        CancellationToken cancel
-    ) => [.. await Task.WhenAll(entries.Select(entry => RunAsync(server, entry, cancel)))];
 
     private static async Task<Outcome> RunAsync(DataServer server, Entry entry, CancellationToken cancel)
     {
