@@ -17,8 +17,6 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     : IAsyncDisposable,
         IDisposable
 {
-    internal const int MaxOpens = 3;
-
     private readonly Lazy<Transfer> _transfer = new(() => new(link.Transfer, link as GatewayLink));
     private readonly Lazy<SuspectFilesystems> _suspects = new(() =>
         new SuspectFilesystems(link.Transfer.Avoid, SystemClock.Instance)
@@ -201,18 +199,8 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         return await OpenWriteAsync(head => options.ToConcurrentRequest(head, path, excluded ?? []), cancel);
     }
 
-    internal async Task<Redirect> OpenWriteAsync(Func<Head, OpenWrite> request, CancellationToken cancel) =>
-        (Redirect)await OpenOrStoreAsync(request, cancel);
-
-    /// <summary>Returns a redirect, unless the gateway has stored <see cref="UploadSource.Bytes"/>.</summary>
-    internal async Task<IFinal> OpenOrStoreAsync(Func<Head, OpenWrite> request, CancellationToken cancel)
-    {
-        // The gateway cannot retry placement itself: a directory returns the same locations for the same operation.
-        var response = await AskAsync<IFinal>(request, cancel);
-        for (var opens = 1; response is Redirect { IsOutdated: true } old && opens < MaxOpens; opens++)
-            response = await AskAsync<IFinal>(head => request(head).Abandoning(old.Capability), cancel);
-        return response;
-    }
+    internal Task<Redirect> OpenWriteAsync(Func<Head, OpenWrite> request, CancellationToken cancel) =>
+        Upload.OpenAsync(this, request, cancel);
 
     /// <summary>Opens an update of an existing file and returns the location to write to.</summary>
     public Task<Redirect> OpenUpdateAsync(string path, CancellationToken cancel = default) =>
@@ -249,10 +237,8 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         CallerContext.Leave();
         ArgumentNullException.ThrowIfNull(path);
         ArgumentNullException.ThrowIfNull(source);
-        return await NewUpload().RunAsync(new UploadTarget(path), source, options ?? new(), progress, cancel);
+        return await new Upload(new(this, path)).RunAsync(source, options ?? new(), progress, cancel);
     }
-
-    internal Upload NewUpload() => new(this, _transfer.Value, _suspects.Value, link.Transfer);
 
     /// <summary>
     /// Downloads <paramref name="path"/> to <paramref name="target"/> and returns the number of bytes written. If a

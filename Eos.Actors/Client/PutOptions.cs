@@ -52,6 +52,9 @@ public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, Check
     /// <inheritdoc cref="UploadSender.Publisher"/>
     internal bool Publishes { get; init; }
 
+    /// <summary>Reserves the memory for a small source, which then goes with the open. False to stream it.</summary>
+    internal Func<long, bool> MayBuffer { get; init; } = static _ => false;
+
     /// <summary>A copy of a small source to send with the first open, or empty.</summary>
     internal ReadOnlyMemory<byte> Bytes { get; init; }
 
@@ -68,11 +71,16 @@ public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, Check
     public FileId? Replaces { get; init; }
 
     /// <summary>Returns a request that leaves the running uploads of the path open.</summary>
-    internal OpenWrite ToConcurrentRequest(Head head, string path, ImmutableArray<FsId> excluded) =>
+    internal OpenWrite ToConcurrentRequest(
+        Head head,
+        string path,
+        ImmutableArray<FsId> excluded,
+        FileId resends = default
+    ) =>
         ToRequest(head, path) with
         {
             Excluded = excluded,
-            Earlier = new() { IsConcurrent = true },
+            Earlier = new() { IsConcurrent = true, Resends = resends },
         };
 
     internal OpenWrite ToRequest(Head head, string path) =>

@@ -15,7 +15,17 @@ public sealed record ReplicaState(FsId Fs, ulong Size, Checksum Checksum, Refusa
 }
 
 /// <summary>Reports the file id, size and checksum of a committed upload.</summary>
-public sealed record Stored(FileId File, ulong Size, Checksum Checksum);
+public sealed record Stored(FileId File, ulong Size, Checksum Checksum)
+{
+    /// <summary>The modification time, or null if unknown. It is exact at least if there is no checksum.</summary>
+    internal Instant? Modified { get; init; }
+
+    /// <inheritdoc/>
+    public bool Equals(Stored? other) => (File, Size, Checksum) == (other?.File, other?.Size, other?.Checksum);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => HashCode.Combine(File, Size, Checksum);
+}
 
 /// <summary>An inclusive range of byte offsets. A null <paramref name="Last"/> means the end of the file.</summary>
 public readonly record struct ByteRange(long First, long? Last);

@@ -161,19 +161,13 @@ public sealed partial class FileWriter : IAsyncDisposable
                 _gate.Disk.Keep(capability.File, earlier);
             OverwriteGuard.Check(_gate, capability);
         });
+        var peers = _dependencies.Peers;
         if (IsHead && _grant.Stripe is not null)
-            _stripes = await StripeSender.OpenAsync(
-                _dependencies.Peers,
-                _gate,
-                _grant,
-                _checks.Size,
-                _began,
-                _settings
-            );
+            _stripes = await StripeSender.OpenAsync(peers, _gate, _grant, _checks.Size, _began, _settings);
         var size = capability.IsJoin ? null : _checks.Size;
         var targets = UploadChain.TargetsOf(_grant) ?? (Commits && _stripes is null ? _grant.Others : []);
         _others = await ReplicaLinks.OpenAsync(
-            targets.Select(to => ReplicaLink.OpenAsync(_dependencies.Peers, to, size, _began, _settings))
+            targets.Select(to => ReplicaLink.OpenAsync(peers, to, size, _began, _settings))
         );
         var type = LocalChecksumType;
         if (!ChecksumStream.Knows(type))
@@ -269,7 +263,7 @@ public sealed partial class FileWriter : IAsyncDisposable
         var values = _sums.Select(other => other.FinishValue()).ToDictionary(value => value.Type);
         if (_upload is not null)
             values[LocalChecksumType] = await Lane.Express.RunAsync(_upload.Sum, CancellationToken.None);
-        _checks.Compare((ulong)_size, wanted => values[wanted], capability);
+        _checks.Compare((ulong)_size, wanted => values[wanted], capability.Content.MinSize);
         var answers = _others.FinishAsync(); // The other servers sync in parallel with this one.
         var isAlone = _others.IsEmpty && _stripes is null && Commits;
         var record = new ReplicaRecord(

@@ -76,6 +76,9 @@ public sealed record PeerReplica(ulong Size, Checksum? Checksum)
 {
     /// <inheritdoc cref="HeadCommit.Lost"/>
     internal ImmutableArray<FsId> Lost { get; init; } = [];
+
+    /// <summary>The modification time, if the location is in this process.</summary>
+    internal Instant? Modified { get; init; }
 }
 
 /// <summary>A failure of a filesystem on another node, with its fsid, errno and message.</summary>

@@ -49,29 +49,25 @@ public sealed record UploadChecks(ulong? Size, IReadOnlyList<Checksum> Sums)
         if (ExpectedChecksum(capability.Content.Checksum) is { } promised)
             all.Add(promised);
 
-        var size = capability.Content.Size;
-        foreach (var announced in new[] { TargetSize(option("eos.targetsize")), length })
-        {
-            if (announced is null)
-                continue;
-            if (size is not null && size != announced)
-                throw Invalid($"conflicting sizes: both {size} and {announced} bytes were announced");
-            size = announced;
-        }
-
-        return new UploadChecks(size, all);
+        return new UploadChecks(
+            Agree(Agree(capability.Content.Size, TargetSize(option("eos.targetsize"))), length),
+            all
+        );
     }
 
-    /// <summary>
-    /// Throws EINVAL if the size or a checksum differs from the announced one, or the size is below the capability's
-    /// min size.
-    /// </summary>
-    internal void Compare(ulong size, Func<ChecksumType, Checksum> computed, Capability capability)
+    /// <summary>Returns the size that is known, if any. Throws EINVAL if both are known and differ.</summary>
+    internal static ulong? Agree(ulong? one, ulong? other) =>
+        one is null || other is null || one == other
+            ? one ?? other
+            : throw Invalid($"conflicting sizes: both {one} and {other} bytes were announced");
+
+    /// <summary>Throws EINVAL if the size or a checksum is not as announced, or the file is too small.</summary>
+    internal void Compare(ulong size, Func<ChecksumType, Checksum> computed, ulong minSize)
     {
         if (Size is { } announced && announced != size)
             throw Invalid($"{announced} bytes were announced, but {size} were received");
-        if (size < capability.Content.MinSize)
-            throw Invalid($"{size} bytes were received, but the min file size is {capability.Content.MinSize} bytes");
+        if (size < minSize)
+            throw Invalid($"{size} bytes were received, but the min file size is {minSize} bytes");
         foreach (var sum in Sums)
         {
             var real = computed(sum.Type);

@@ -112,23 +112,15 @@ internal sealed class BucketDirectory(
     public async Task WriteAsync(SyncEntry file, Stream bytes, CancellationToken cancel)
     {
         var (at, versioning) = await LocateAsync(file.Name, cancel);
-        var upload = new KeyUpload(tree.Client, at, versioning) { Folder = folder.PathOf("") };
-        var options = folder.OptionsFor(file with { ObjectMetadata = NoOptions });
         await using var summing = new ChecksummingStream(bytes, ChecksumType.Md5);
-        if (UploadPlan.WantsData((long)file.Size, options.Sender))
+        string? tag = null;
+        var upload = new KeyUpload(tree.Client, at, versioning)
         {
-            var all = new byte[file.Size];
-            await summing.ReadExactlyAsync(all, cancel);
-            await upload.StoreAsync(all, WithETag(), options, cancel);
-            return;
-        }
-
-        await using var pending = new PendingObject(upload);
-        await pending.SendAsync(summing, options, cancel);
-        await pending.PublishAsync(WithETag(), cancel);
-
-        ImmutableSortedDictionary<string, string> WithETag() =>
-            NoOptions.Add(ObjectAttributes.ETag, summing.Finish().Hex).SetItems(file.ObjectMetadata);
+            Folder = folder.PathOf(""),
+            Attributes = () =>
+                NoOptions.Add(ObjectAttributes.ETag, tag ??= summing.Finish().Hex).SetItems(file.ObjectMetadata),
+        };
+        await upload.StoreAsync(summing, folder.OptionsFor(file with { ObjectMetadata = NoOptions }), cancel);
     }
 
     public async Task CreateAsync(SyncEntry entry, CancellationToken cancel) =>

@@ -125,6 +125,7 @@ internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = 
     public PutOptions OptionsFor(SyncEntry file) =>
         new(file.Size)
         {
+            MayBuffer = _ => true,
             Import = new FileImport(
                 Creator is null ? file.Owner : null,
                 file.Mode,
@@ -135,19 +136,8 @@ internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = 
             ),
         };
 
-    public async Task WriteAsync(SyncEntry file, Stream bytes, CancellationToken cancel)
-    {
-        var (at, options) = (PathOfNew(file), OptionsFor(file));
-        if (!UploadPlan.WantsData((long)file.Size, options.Sender))
-        {
-            await _client.PutAsync(at, bytes, options, cancel: cancel);
-            return;
-        }
-
-        var all = new byte[file.Size];
-        await bytes.ReadExactlyAsync(all, cancel);
-        await _client.PutAsync(at, new MemoryStream(all), options with { Bytes = all }, cancel: cancel);
-    }
+    public Task WriteAsync(SyncEntry file, Stream bytes, CancellationToken cancel) =>
+        _client.PutAsync(PathOfNew(file), bytes, OptionsFor(file), cancel: cancel);
 
     public async Task CreateAsync(SyncEntry entry, CancellationToken cancel)
     {

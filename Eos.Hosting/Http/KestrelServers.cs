@@ -100,7 +100,7 @@ internal sealed class KestrelServers(
 
     private static bool MayBeShort(HttpRequest request) =>
         request.ContentLength is > 0 and <= Fst.Capability.SmallBytes
-            ? request.Method == "PUT" || BatchEndpoint.Serves(request)
+            ? request.Method == "PUT"
             : request is { Method: "GET" or "HEAD", Headers.Upgrade.Count: 0 };
 
     private void ApplyLimits(KestrelServerOptions kestrel)

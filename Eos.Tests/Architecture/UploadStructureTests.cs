@@ -1,12 +1,22 @@
 using Eos.Client;
+using Eos.Host.Http;
+using Eos.Kernel;
 using Eos.Operations;
+using Eos.Scheduling;
 using Eos.Transfers;
+using static Eos.Gateway.GatewayProtocol;
 using static Eos.Tests.Architecture.OperationStructureTests;
 
 namespace Eos.Tests.Architecture;
 
 public sealed class UploadStructureTests
 {
+    private static readonly CallGraph Endpoints = new(
+        typeof(Upload).Assembly,
+        typeof(RelayedPut).Assembly,
+        typeof(Eos.Cli.Sync.EosDirectory).Assembly
+    );
+
     [Theory]
     [InlineData(typeof(UploadPlan), ".ctor", "UploadPlan.For")]
     [InlineData(typeof(UploadPlan), "For", "OpenWriteOperation.ChooseWayAsync")]
@@ -15,7 +25,10 @@ public sealed class UploadStructureTests
     [InlineData(typeof(Fst.Capability), "set_IsHeld", "UploadRedirect.Create")]
     [InlineData(typeof(Namespace.DirectoryProtocol.OpenFile), "set_IsSmall", "OpenWriteOperation.AskToOpenAsync")]
     public void Only_the_plan_chooses_the_way(Type type, string method, string caller) =>
-        Assert.Equal([caller], CallersOf(type, method).Where(name => name != $"{type.Name}.ReadFields"));
+        Assert.Equal(
+            [caller],
+            CallersOf(type, method).Where(name => name != $"{type.Name}.ReadFields" && name != $"{type.Name}.Clone")
+        );
 
     [Fact]
     public void The_plan_reads_nothing_but_its_arguments() =>
@@ -33,9 +46,13 @@ public sealed class UploadStructureTests
                 .Order()
         );
 
-    /// <remarks>The two callbacks are a notification and a predicate. Neither can transfer or store anything.</remarks>
     [Fact]
-    public void An_upload_does_not_call_back_into_its_endpoint()
+    public void No_endpoint_decides_whether_data_goes_with_the_request() =>
+        Assert.Equal(["Upload.RunAsync", "UploadPlan.HasData"], AllCallersOf(typeof(UploadPlan), "WantsData"));
+
+    /// <remarks>The callbacks describe, check or notify. None of them gets data or a capability.</remarks>
+    [Fact]
+    public void An_upload_does_not_call_back_into_its_endpoint_to_store()
     {
         Type[] types =
         [
@@ -43,14 +60,15 @@ public sealed class UploadStructureTests
             typeof(PutOptions),
             typeof(Upload),
             typeof(KeyTarget),
-            typeof(PendingObject),
             typeof(ReplicaSender),
         ];
         Assert.Equal(
-            ["<Condition>k__BackingField", "<OnOpened>k__BackingField"],
+            ["Attributes", "Condition", "MayBuffer", "OnOpened", "Refresh"],
             from field in types.SelectMany(type => type.GetFields(CallGraph.Declared))
             where field.FieldType.IsSubclassOf(typeof(Delegate)) || field.FieldType.IsInterface
-            select field.Name
+            let name = field.Name.TrimStart('<').Split('>')[0]
+            orderby name
+            select name
         );
     }
 
@@ -64,12 +82,50 @@ public sealed class UploadStructureTests
             ["FileWriter.BeginAsync", "ReplicaSender.StoreAsync"],
             CallersOf(typeof(ReplicaLinks), nameof(ReplicaLinks.OpenAsync)).Order()
         );
-        Assert.Equal(
-            ["RenewingPeers.StoreSmallAsync", "ReplicaLink.FinishAsync"],
-            CallersOf(typeof(IPeers), nameof(IPeers.StoreAsync)).Select(WithoutInterface).Order()
-        );
 
-        static string WithoutInterface(string caller) => caller.Replace($"{typeof(IPeers).FullName}.", "");
+        // The others send an inline replica, a draft to its head, and an update.
+        Assert.Equal(
+            ["BulkReplica", "DraftCommit", "RenewingPeers", "ReplicaChanges", "ReplicaLink"],
+            AllCallersOf(typeof(IPeers), nameof(IPeers.StoreAsync)).Select(caller => caller.Split('.')[0])
+        );
+    }
+
+    [Fact]
+    public void Batches_are_only_received()
+    {
+        Assert.Equal(["Entry.ReadFields"], AllCallersOf(typeof(ReplicaBatch.Entry), ".ctor").Except(["Entry.Clone"]));
+        Assert.Equal(["DataEndpoint.DispatchAsync"], AllCallersOf(typeof(ReplicaBatch), "RunAsync"));
+    }
+
+    [Fact]
+    public void The_metric_keeps_its_released_labels()
+    {
+        var open = new OpenWrite(null!, "/f", 1, true, null);
+        OpenWrite[] requests =
+        [
+            open with
+            {
+                Source = new() { Bytes = new byte[1] },
+            },
+            open with
+            {
+                Size = null,
+                Source = new() { Sender = UploadSender.Publisher },
+            },
+            open,
+            open with
+            {
+                Size = null,
+            },
+        ];
+        var (options, layout) = (
+            RequestOptions.Parse(NoOptions).Options,
+            LayoutId.Create(LayoutType.Replica, 2, ChecksumType.Adler32)
+        );
+        Assert.Equal(
+            ["inline", "direct", "batch", "chain"],
+            requests.Select(request => UploadMeter.LabelOf(UploadPlan.For(new(request, options, layout))))
+        );
     }
 
     [Fact]
@@ -99,17 +155,38 @@ public sealed class UploadStructureTests
         });
     }
 
-    /// <remarks>The S3 endpoint starts again once if its cached bucket is stale, to authorize the request.</remarks>
-    [Fact]
-    public void The_client_repeats_an_upload_in_one_loop()
-    {
-        Assert.Equal(["Upload.RunAsync"], CallersOf(typeof(ReplayStream), nameof(ReplayStream.Rewind)));
-        Assert.Equal(["Upload.RunAsync"], CallersOf(typeof(UploadTarget), nameof(UploadTarget.TryRecover)));
-        Assert.DoesNotContain("UploadOpen.OpenAsync", CallersOf(typeof(EosClient), nameof(EosClient.OpenOrStoreAsync)));
+    [Theory]
+    [InlineData(typeof(Upload), "RepeatAsync", "Upload.OpenAsync Upload.RunAsync")]
+    [InlineData(typeof(UploadOpen), "TryOpenAsync", "Upload.AttemptAsync Upload.OpenAsync")]
+    [InlineData(typeof(Redirect), "get_IsOutdated", "Redirect.WriteFields UploadOpen.TryOpenAsync")]
+    [InlineData(typeof(ReplayStream), "Rewind", "Upload.RunAsync")]
+    [InlineData(typeof(UploadTarget), "TryRecover", "Upload.RunAsync")]
+    [InlineData(typeof(KeyUpload), "get_Refresh", "KeyTarget.ResolveAsync KeyUpload.PrintMembers")]
+    [InlineData(typeof(ReplicaSender), "SendAsync", "Upload.SendAsync")]
+    [InlineData(typeof(ContentsRelay), "RunAsync", "ContentsRequests.TransferAsync")]
+    [InlineData(typeof(RelayedPut), "RunAsync", "ContentsRequests.PutAsync")]
+    public void Every_retry_passes_through_one_loop(Type type, string method, string callers) =>
+        Assert.Equal(callers.Split(' '), AllCallersOf(type, method));
 
-        var senders = CallersOf(typeof(Upload), "RunAsync")
-            .Concat(CallersOf(typeof(PendingObject), "SendAsync"))
-            .Concat(CallersOf(typeof(FileJoin), nameof(FileJoin.StoreAsync)));
-        Assert.Empty(senders.Intersect(CallersOf(typeof(Conflicts), nameof(Conflicts.RetryAsync))));
+    [Fact]
+    public void No_other_loop_surrounds_an_upload()
+    {
+        Type[] senders =
+        [
+            typeof(Upload),
+            typeof(KeyUpload),
+            typeof(FileJoin),
+            typeof(NewObject),
+            typeof(ObjectWrites),
+            typeof(RelayedPut),
+        ];
+        var retries = Endpoints
+            .CallersOf(new(typeof(Conflicts), nameof(Conflicts.RetryAsync)))
+            .Concat(Endpoints.CallersOf(new(typeof(StaleBucketException), ".ctor")));
+        Assert.Contains(retries, caller => caller.Type == typeof(BucketCache));
+        Assert.DoesNotContain(retries, caller => senders.Contains(caller.Type));
     }
+
+    private static IEnumerable<string> AllCallersOf(Type type, string method) =>
+        Endpoints.CallersOf(new(type, method)).Select(caller => $"{caller}").Distinct().Order(StringComparer.Ordinal);
 }

@@ -25,7 +25,7 @@ public class UploadStepCountTests
             var put = new SimObjectPut(world, "f", new('x', size));
             var count = await world.CountAsync(async () => Assert.True(await put.StoreInlineAsync()));
 
-            Assert.Equal(new(Requests: 1, Messages: 8, RoundTrips: 2, Commits: 1, Syncs: 2, count.Bytes), count);
+            Assert.Equal(new(Requests: 1, Messages: 6, RoundTrips: 2, Commits: 1, Syncs: 2, count.Bytes), count);
             Assert.InRange(count.Bytes, 2 * size, 2 * (size + 8192));
         });
 
@@ -49,7 +49,7 @@ public class UploadStepCountTests
     [InlineData("replica", 2, false)]
     [InlineData("replica", 2, true)]
     [InlineData("replica", 3, true)]
-    [InlineData("raid5", 3, true)]
+    [InlineData("rs:2+1", 3, true)]
     public void A_bulk_upload_writes_a_block_or_more_with_each_call(string layout, int locations, bool isRedirected) =>
         Run(async world =>
         {

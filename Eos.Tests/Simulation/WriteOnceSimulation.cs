@@ -31,7 +31,7 @@ public class WriteOnceSimulation
 
         async Task<WriteOnceClient> UploadAsync(InlineWorld world, Action arm)
         {
-            world.Set(InlineWorld.Folder, "sys.forced.layout", kind == "coded" ? "raid5" : "replica");
+            world.Set(InlineWorld.Folder, "sys.forced.layout", kind == "coded" ? "rs:2+1" : "replica");
             world.Set(InlineWorld.Folder, "sys.forced.nstripes", "3");
             world.Eos.Format -= kind == "chain" ? 1 : 0;
             var client = new WriteOnceClient(world);

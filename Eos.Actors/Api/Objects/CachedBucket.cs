@@ -13,6 +13,9 @@ internal sealed partial record CachedBucket([Field(1)] string Path, [Field(2)] D
 {
     public static readonly Refusal StaleError = new(Errno.NoEntry, "the bucket has changed");
 
+    /// <summary>Checks whether an error may be due to stale settings.</summary>
+    public static bool MayExplain(EosException error) => error.Why is not (Errno.NoNetwork or Errno.TimedOut);
+
     /// <summary>Hashes the owner and the attributes, which hold all settings of a bucket.</summary>
     public static ulong DigestOf(DirectoryRecord bucket)
     {

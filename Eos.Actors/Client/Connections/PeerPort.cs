@@ -71,7 +71,7 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
             request.Content.Headers.ContentType = new MediaTypeHeaderValue(UpdateFrames.MediaType);
         // Get a rejection before a long body is sent.
         var isSmall = to.Capability.Updates is null
-            ? to.Capability.IsSmall && size <= Capability.SmallBytes
+            ? to is { Position: > 0, Capability.IsSmall: true } && size <= Capability.SmallBytes
             : size <= UpdateFrames.MaxSmallLength;
         request.Headers.ExpectContinue = to.Capability.Attempt is null && !isSmall;
         if (isSmall && Keeps.Take(to.Place.Fs) is { } keep)

@@ -7,7 +7,6 @@ internal static class BytePipe
 {
     /// <summary>Stores a producer's output as a file, or nothing if it fails, even after its last byte.</summary>
     public static Task<Stored> StoreAsync(
-        EosClient client,
         UploadTarget target,
         PutOptions options,
         Func<PipeWriter, CancellationToken, Task> give,
@@ -19,7 +18,7 @@ internal static class BytePipe
         var unsized = options with { Size = null, Query = room };
         return PassAsync(
             give,
-            bytes => client.NewUpload().RunAsync(target, bytes.AsStream(leaveOpen: true), unsized, null, cancel),
+            bytes => new Upload(target).RunAsync(bytes.AsStream(leaveOpen: true), unsized, null, cancel),
             cancel
         );
     }

@@ -15,7 +15,6 @@ internal static class FileJoin
     /// pass through this node only if that fails, or if the options require checking the contents.
     /// </summary>
     public static async Task<Stored> StoreAsync(
-        EosClient client,
         UploadTarget target,
         List<FileSnapshot> parts,
         PutOptions options,
@@ -33,7 +32,7 @@ internal static class FileJoin
             {
                 var join = options with { Opening = Opening.Join, Beside = [.. shared] };
                 var list = await OpenAllAsync(parts, cancel);
-                return await client.NewUpload().RunAsync(target, list, join, null, cancel) with { Size = size };
+                return await new Upload(target).RunAsync(list, join, null, cancel) with { Size = size };
             }
             catch (EosException elsewhere)
                 when (elsewhere.Why is not (Errno.NoEntry or Errno.NotPermitted or Errno.QuotaExceeded))
@@ -43,7 +42,6 @@ internal static class FileJoin
         }
 
         return await BytePipe.StoreAsync(
-            client,
             target,
             options with
             {

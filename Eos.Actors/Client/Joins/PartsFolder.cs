@@ -31,7 +31,7 @@ internal record PartsFolder(EosClient Client, KeyAddress At, string Folder)
         List<FileSnapshot> parts,
         PutOptions options,
         CancellationToken cancel
-    ) => FileJoin.StoreAsync(Client, new(path), parts, options with { Parts = Folder }, cancel);
+    ) => FileJoin.StoreAsync(new(Client, path), parts, options with { Parts = Folder }, cancel);
 
     /// <inheritdoc cref="KeyRequests.TryDropUploadAsync"/>
     public Task DropAsync() => Client.TryDropUploadAsync(At);

@@ -5,11 +5,7 @@ using Eos.Kernel;
 namespace Eos.Client;
 
 /// <summary>The result of an object upload, and the attributes to set on its key.</summary>
-internal sealed record StoredObject(Stored Bytes, ImmutableSortedDictionary<string, string> Attributes)
-{
-    /// <inheritdoc cref="PendingObject.MayStillReadBytes"/>
-    public bool MayStillReadBytes { get; init; }
-}
+internal sealed record StoredObject(Stored Bytes, ImmutableSortedDictionary<string, string> Attributes);
 
 /// <summary>
 /// Describes the key that an object is uploaded to. It gets its data and attributes atomically, so concurrent writers
@@ -26,27 +22,26 @@ internal sealed record KeyUpload(EosClient Client, KeyAddress At, BucketVersioni
     /// <summary>The bucket to verify with the upload, or null if it was just looked up.</summary>
     public CachedBucket? Cached { get; init; }
 
+    /// <summary>Describes the key again after a lookup of its bucket. Required with <see cref="Cached"/>.</summary>
+    public Func<CancellationToken, Task<KeyUpload>>? Refresh { get; init; }
+
+    /// <summary>Returns the object's attributes. It is called only after all data has been read.</summary>
+    public Func<ImmutableSortedDictionary<string, string>> Attributes { get; init; } =
+        () => Gateway.GatewayProtocol.NoOptions;
+
     /// <inheritdoc cref="KeyChange.Ends"/>
     public string Ends { get; init; } = "";
 
     public string Name => At.Name;
 
-    /// <summary>Stores an object that is in memory, with a single request if possible.</summary>
-    public async Task<StoredObject> StoreAsync(
-        ArraySegment<byte> bytes,
-        ImmutableSortedDictionary<string, string> attributes,
-        PutOptions options,
-        CancellationToken cancel
-    )
+    public async Task<StoredObject> StoreAsync(Stream data, PutOptions options, CancellationToken cancel)
     {
-        await using var pending = new PendingObject(this, attributes);
-        using var data = new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count);
-        var stored = await pending.SendAsync(data, options with { Bytes = bytes }, cancel);
-        await pending.PublishAsync(attributes, cancel);
-        return new(stored, attributes) { MayStillReadBytes = pending.MayStillReadBytes };
+        await CheckAsync(cancel);
+        await using var target = new KeyTarget(this);
+        return await target.PublishAsync(await target.Upload.RunAsync(data, options, null, cancel), cancel);
     }
 
-    /// <inheritdoc cref="PendingObject.JoinAsync"/>
+    /// <summary>Has the data servers copy or join other files, instead of sending data. The head commits.</summary>
     public async Task<StoredObject> JoinAsync(
         List<FileSnapshot> sources,
         ImmutableSortedDictionary<string, string> attributes,
@@ -54,10 +49,10 @@ internal sealed record KeyUpload(EosClient Client, KeyAddress At, BucketVersioni
         CancellationToken cancel
     )
     {
-        await using var pending = new PendingObject(this);
-        var stored = await pending.JoinAsync(sources, options, cancel);
-        await pending.PublishAsync(attributes, cancel);
-        return new(stored, attributes);
+        await CheckAsync(cancel);
+        await using var target = new KeyTarget(this with { Attributes = () => attributes });
+        var stored = await FileJoin.StoreAsync(target, sources, options with { Server = null }, cancel);
+        return await target.PublishAsync(stored, cancel);
     }
 
     /// <summary>Checks the precondition. Returns the version the key must still have, or null for any.</summary>

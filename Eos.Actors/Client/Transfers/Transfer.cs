@@ -48,7 +48,7 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
             size <= Capability.SmallBytes && source is ReplayStream { IsSeekable: true }
         );
         using var response = await SendAsync(redirect, request, () => content.SourceFailure, limit.Token, cancel);
-        return new Stored(redirect.File, (ulong)content.Sent, DigestOf(response));
+        return new Stored(redirect.File, (ulong)content.Sent, DigestOf(response)) { Modified = ModifiedOf(response) };
     }
 
     /// <summary>Sends in-place changes to a file; see <see cref="Transfers.UpdateFrames"/>.</summary>
@@ -184,6 +184,15 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
             throw new TransferFault(Server(redirect), Errno.TimedOut, text);
         }
     }
+
+    /// <remarks>The ETag of a file without a checksum has the exact time.</remarks>
+    private static Instant? ModifiedOf(HttpResponseMessage response) =>
+        response.Headers.ETag?.Tag.Split(':', '.', '"') is [_, _, var whole, var part, _]
+        && long.TryParse(whole, CultureInfo.InvariantCulture, out var seconds)
+        && Digits.TryParse(part, out long nanoseconds)
+            ? new Instant((seconds * 1_000_000_000) + nanoseconds)
+        : response.Content.Headers.LastModified is { } time ? Instant.From(time)
+        : null;
 
     private static FsId Server(GatewayProtocol.Redirect redirect) => redirect.Locations.FirstOrDefault();
 

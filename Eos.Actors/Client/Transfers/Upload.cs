@@ -1,3 +1,4 @@
+using System.Buffers;
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Transfers;
@@ -6,24 +7,19 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Client;
 
 /// <summary>
-/// Uploads one file, with the only retry loop of a client's upload. It retries on other filesystems up to the
-/// configured limit, and whenever the target can recover, as long as the source can be rewound.
+/// Uploads one file, for every protocol. It retries on other filesystems up to the configured limit, and whenever the
+/// target can recover, as long as the source can be rewound.
 /// </summary>
-internal sealed class Upload(
-    EosClient client,
-    Transfer transfer,
-    SuspectFilesystems suspects,
-    TransferSettings settings
-)
+internal sealed class Upload(UploadTarget target)
 {
     private readonly List<FileId> _tried = [];
-    private readonly UploadOpen _open = new(client);
-    private readonly TransferBackoff _pause = new(settings);
+    private readonly UploadOpen _open = new();
+    private readonly TransferSettings _settings = target.Client.Link.Transfer;
+    private readonly TransferBackoff _pause = new(target.Client.Link.Transfer);
     private readonly DiskBusyRetries _busy = new();
-    private readonly long _resendsAtStart = ResendsOf(client);
+    private readonly long _resendsAtStart = ResendsOf(target.Client);
     private int _attempts;
-    private int _retriesLeft = settings.Tries - 1;
-    private int _outdatedOpens;
+    private int _retriesLeft = target.Client.Link.Transfer.Tries - 1;
     private string _path = "";
 
     /// <summary>The upload that the caller must still commit, or null if it is committed.</summary>
@@ -33,48 +29,102 @@ internal sealed class Upload(
     /// Whether a request that was given up may still read <see cref="PutOptions.Bytes"/> after the upload has
     /// succeeded: an earlier attempt, a replica that timed out before a redirect, or a copy that the link has resent.
     /// </summary>
-    public bool MayStillReadBytes => _attempts > 1 || _tried.Count > 0 || ResendsOf(client) != _resendsAtStart;
+    public bool MayStillReadBytes => _attempts > 1 || _tried.Count > 0 || ResendsOf(target.Client) != _resendsAtStart;
+
+    private SuspectFilesystems Suspects => target.Client.Suspects;
+
+    /// <summary>Opens an upload whose data another party sends.</summary>
+    public static async Task<Redirect> OpenAsync(
+        EosClient client,
+        Func<Head, OpenWrite> request,
+        CancellationToken cancel
+    )
+    {
+        var open = new UploadOpen();
+        return (Redirect)await RepeatAsync(open, () => open.TryOpenAsync(client, request, cancel), _ => false);
+    }
 
     public async Task<Stored> RunAsync(
-        UploadTarget target,
         Stream data,
         PutOptions options,
         IProgress<long>? progress,
         CancellationToken cancel
     )
     {
-        var source = new ReplayStream(data, options.Replay ?? settings.Replay, cancel);
+        byte[]? buffer = null;
+        if ((long?)options.Size is { } size && UploadPlan.WantsData(size, options.Sender) && options.MayBuffer(size))
+        {
+            buffer = ArrayPool<byte>.Shared.Rent((int)size);
+            var exact = new ReplayStream(data, 0, cancel);
+            await exact.ExpectAsync(options.Size);
+            await exact.ReadExactlyAsync(buffer.AsMemory(0, (int)size), cancel);
+            (data, options) = (
+                new MemoryStream(buffer, 0, (int)size),
+                options with
+                {
+                    Bytes = buffer.AsMemory(0, (int)size),
+                }
+            );
+        }
+
+        var source = new ReplayStream(data, options.Replay ?? _settings.Replay, cancel);
         // A join sends the names of its parts, so the stream length differs from the file size.
         if (options.Opening != Opening.Join)
             options = options with { Size = await source.ExpectAsync(options.Size) };
 
-        while (true)
-        {
-            try
-            {
-                _attempts++;
-                (_path, var wanted) = await target.ResolveAsync(options, cancel);
-                if (await AttemptAsync(source, wanted, progress, cancel) is { } stored)
-                    return stored;
-                options = options with { Bytes = default };
-            }
-            catch (Exception failure)
-            {
-                await AbandonAsync();
-                if (failure is not EosException error || !source.CanRewind || !target.TryRecover(error))
-                    throw;
-                source.ThrowIfFailed();
-                _tried.Clear();
-            }
+        var result = await RepeatAsync(_open, NextAsync, TryRecover);
+        if (buffer is not null && !MayStillReadBytes)
+            ArrayPool<byte>.Shared.Return(buffer);
+        return result;
 
-            source.Rewind();
+        async Task<Stored?> NextAsync()
+        {
+            if (_attempts++ > 0)
+                source.Rewind();
+            (_path, var wanted) = await target.ResolveAsync(options, cancel);
+            var stored = await AttemptAsync(source, wanted, progress, cancel);
+            options = options with { Bytes = default };
+            return stored;
+        }
+
+        bool TryRecover(EosException error)
+        {
+            if (!source.CanRewind || !target.TryRecover(error))
+                return false;
+            source.ThrowIfFailed();
+            _tried.Clear();
+            return true;
         }
     }
 
     /// <inheritdoc cref="UploadOpen.AbandonAsync"/>
-    public Task AbandonAsync() => _open.AbandonAsync(_path);
+    public Task AbandonAsync() => _open.AbandonAsync();
 
     private static long ResendsOf(EosClient sender) => sender.Link is GatewayLink link ? link.Resends : 0;
+
+    /// <summary>The only loop that retries an upload. Each cause of a retry has its own limit.</summary>
+    private static async Task<T> RepeatAsync<T>(
+        UploadOpen open,
+        Func<Task<T?>> attempt,
+        Func<EosException, bool> tryRecover
+    )
+        where T : class
+    {
+        while (true)
+        {
+            try
+            {
+                if (await attempt() is { } result)
+                    return result;
+            }
+            catch (Exception failure)
+            {
+                await open.AbandonAsync();
+                if (failure is not EosException error || !tryRecover(error))
+                    throw;
+            }
+        }
+    }
 
     /// <returns>The file, or null if another attempt should follow.</returns>
     private async Task<Stored?> AttemptAsync(
@@ -84,13 +134,13 @@ internal sealed class Upload(
         CancellationToken cancel
     )
     {
-        var avoided = suspects.Current;
-        IFinal answer;
+        var avoided = Suspects.Current;
+        IFinal? answer;
         try
         {
-            answer = await _open.OpenAsync(
-                head => wanted.ToRequest(head, _path) with { Excluded = avoided },
-                _tried.LastOrDefault(),
+            answer = await _open.TryOpenAsync(
+                target.Client,
+                head => wanted.ToConcurrentRequest(head, _path, avoided, _tried.LastOrDefault()),
                 cancel
             );
         }
@@ -101,7 +151,7 @@ internal sealed class Upload(
             )
         {
             _retriesLeft--;
-            suspects.Clear();
+            Suspects.Clear();
             await _pause.WaitAsync(cancel);
             return null;
         }
@@ -116,9 +166,12 @@ internal sealed class Upload(
 
         return answer switch
         {
-            Redirect { IsOutdated: true } when ++_outdatedOpens < EosClient.MaxOpens => null,
+            null => null,
             Redirect redirect => await SendAsync(redirect, source, wanted, progress, cancel),
-            Status { Entry: var file } => new(new FileId(file.Id), file.Size, file.Checksum),
+            Status { Entry: var file } => new(new FileId(file.Id), file.Size, file.Checksum)
+            {
+                Modified = file.Attributes.Times.Modified,
+            },
             Done => new(default, (ulong)wanted.Bytes.Length, Checksum.None), // The file was replaced since.
             _ => throw new EosException(Errno.BadMessage, $"unexpected response {answer.GetType().Name}"),
         };
@@ -141,11 +194,11 @@ internal sealed class Upload(
             if (wanted.Server is not { } server || !server.Serves(SignedCapability.Peek(to.Capability)!))
             {
                 var length = wanted.Opening == Opening.Join ? null : wanted.Size; // A join sends only a list of parts.
-                return await transfer.PutAsync(to, source, length, progress, cancel);
+                return await target.Client.DataPorts.PutAsync(to, source, length, progress, cancel);
             }
 
             (var sent, Held) = await server.SendAsync(to.Capability, source, cancel);
-            return new(to.File, sent.Size, sent.Checksum!);
+            return new(to.File, sent.Size, sent.Checksum!) { Modified = sent.Modified };
         }
         catch (PeerFault failed)
         {
@@ -178,7 +231,7 @@ internal sealed class Upload(
             return stored; // Only the response was lost.
 
         // Servers time out a client that sends no data.
-        var hasStalled = fault.IsServerFault && source.LongestWait > settings.Patience;
+        var hasStalled = fault.IsServerFault && source.LongestWait > _settings.Patience;
         if (hasStalled && (_retriesLeft == 0 || !source.CanRewind))
             throw new EosException(
                 Errno.TimedOut,
@@ -192,7 +245,7 @@ internal sealed class Upload(
 
         _retriesLeft--;
         if (!hasStalled)
-            suspects.Add(fault.Fs);
+            Suspects.Add(fault.Fs);
         await _pause.WaitAsync(cancel);
         return null;
     }
@@ -203,8 +256,9 @@ internal sealed class Upload(
         try
         {
             return
-                await client.InfoAsync(_path, cancel) is FileInformation { File: var file } && _tried.Contains(file.Id)
-                ? new Stored(file.Id, file.Content.Size, file.Content.Checksum)
+                await target.Client.InfoAsync(_path, cancel) is FileInformation { File: var file }
+                && _tried.Contains(file.Id)
+                ? new Stored(file.Id, file.Content.Size, file.Content.Checksum) { Modified = file.Times.Modified }
                 : null;
         }
         catch (EosException missing) when (missing.Why == Errno.NoEntry)
@@ -215,8 +269,10 @@ internal sealed class Upload(
 }
 
 /// <summary>The path that an upload writes to. This one never changes.</summary>
-internal class UploadTarget(string path)
+internal class UploadTarget(EosClient client, string path)
 {
+    public virtual EosClient Client => client;
+
     /// <summary>Returns the path and the options for the next attempt.</summary>
     public virtual ValueTask<(string Path, PutOptions Options)> ResolveAsync(
         PutOptions options,

@@ -175,12 +175,12 @@ internal sealed class FolderUpload : IResumableUpload
     /// <summary>Reserves the space for a write. Returns false if the file has the bytes already.</summary>
     private bool PrepareWrite(long offset, long length)
     {
+        if (offset + length > _reserved)
+            ReserveAhead(offset + length);
         if (offset != _written)
             throw new InvalidOperationException(
                 $"writes must be sequential: expected offset {_written}, but got {offset}"
             );
-        if (offset + length > _reserved)
-            ReserveAhead(offset + length);
         return offset + length > _shared;
     }
 

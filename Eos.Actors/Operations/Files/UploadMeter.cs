@@ -6,9 +6,8 @@ namespace Eos.Operations;
 /// <summary>Counts the plans of uploads in the meter <c>Eos.Gateway</c>.</summary>
 internal static class UploadMeter
 {
-    private static readonly string[] Reasons = Array.ConvertAll(
-        Enum.GetNames<UploadReason>(),
-        name => name.ToLowerInvariant()
+    private static readonly string[] Reasons = Array.ConvertAll(Enum.GetNames<UploadReason>(), name =>
+        name.ToLowerInvariant()
     );
 
     private static readonly Counter<long> Uploads = new Meter("Eos.Gateway").CreateCounter<long>(
@@ -19,7 +18,7 @@ internal static class UploadMeter
     public static void Count(UploadPlan plan) =>
         Uploads.Add(1, new("way", LabelOf(plan)), new("reason", Reasons[(int)plan.Reason]));
 
-    /// <summary>Returns the label <c>way</c>, which has two more values for direct uploads that a head commits.</summary>
+    /// <summary>Returns the label <c>way</c>, which splits off the direct uploads that a head commits.</summary>
     public static string LabelOf(UploadPlan plan) =>
         plan switch
         {

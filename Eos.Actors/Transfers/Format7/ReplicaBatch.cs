@@ -6,7 +6,7 @@ using Eos.Wire;
 
 namespace Eos.Transfers;
 
-/// <summary>Receives the small replicas that a head of format 7 sends together. This release sends no batches.</summary>
+/// <summary>Receives the small replicas that a head of format 7 sends together.</summary>
 internal static partial class ReplicaBatch
 {
     public const string MediaType = "application/x-eos-replicas";
@@ -71,7 +71,7 @@ internal static partial class ReplicaBatch
         if (entry.Settlement is { } settlement)
         {
             DataServer.Settle(to, settlement);
-            return new Outcome(Errno.None, "", new PeerReplica(0, null));
+            return new Outcome(Errno.None, "", 0, null, []);
         }
 
         var checks = new UploadChecks((ulong)entry.Bytes.Length, []);
@@ -85,7 +85,7 @@ internal static partial class ReplicaBatch
             (var record, refusal) = await writer.CloseAsync(cancel);
             return record is null
                 ? Outcome.Of(refusal!)
-                : new Outcome(Errno.None, "", new PeerReplica(record.Size, record.Checksum));
+                : new Outcome(Errno.None, "", record.Size, record.Checksum, []);
         }
     }
 
@@ -105,9 +105,11 @@ internal static partial class ReplicaBatch
     public sealed partial record Outcome(
         [Field(1)] Errno Why,
         [Field(2)] string Text,
-        [Field(3, 4, 5)] PeerReplica Stored
+        [Field(3)] ulong Size,
+        [Field(4)] Checksum? Checksum,
+        [Field(5)] ImmutableArray<FsId> Lost
     )
     {
-        public static Outcome Of(TransferRefusal refusal) => new(refusal.Why, refusal.Text, new PeerReplica(0, null));
+        public static Outcome Of(TransferRefusal refusal) => new(refusal.Why, refusal.Text, 0, null, []);
     }
 }

@@ -148,7 +148,11 @@ internal sealed class ReplicaSender(DataServer server, HandleServer handles)
         {
             await drain(WriteAsync, CancellationToken.None);
             Check(await file.CloseAsync(cancel), to);
-            return new(file.Stored!.Size, file.Stored.Checksum) { Lost = [.. file.Lost] };
+            return new(file.Stored!.Size, file.Stored.Checksum)
+            {
+                Lost = [.. file.Lost],
+                Modified = file.Stored.Modified,
+            };
         }
         finally
         {

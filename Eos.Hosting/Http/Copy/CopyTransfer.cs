@@ -41,8 +41,7 @@ internal sealed class CopyTransfer(
             Query = ContentsRequests.QueryOf(call.Request),
         };
         await BytePipe.StoreAsync(
-            call.Client,
-            new(call.Path),
+            new(call.Client, call.Path),
             options,
             (to, ended) => ReceiveAsync(source.Content, [.. copyRequest.Checksums.Union(told)], to, ended),
             cancel

@@ -270,8 +270,7 @@ internal static class DavTrees
 
         if (source.Kind == EntryKind.File)
             await BytePipe.StoreAsync(
-                call.Client,
-                new(to),
+                new(call.Client, to),
                 new PutOptions(source.Size, DavHeaders.Overwrites(call.Request))
                 {
                     Query = NoOptions.Add(CopyOptions.Source, from),

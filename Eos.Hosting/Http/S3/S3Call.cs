@@ -27,6 +27,8 @@ internal sealed record S3Dependencies(
 
     public OwnerNames Names { get; init; } = new();
 
+    public BucketCache Buckets => field ??= new(this);
+
     /// <summary>A client with root rights, for reads before the caller is authenticated.</summary>
     public EosClient RootClient => CallerResolver.RootClient(NodeClient(), "s3");
 

@@ -13,7 +13,6 @@ internal sealed class S3Endpoint(S3Dependencies dependencies, HttpMeter meter, I
     private const string RequestId = "x-amz-request-id";
 
     private readonly AccessKeys _keys = new(dependencies);
-    private readonly BucketCache _buckets = new(dependencies);
 
     public async Task RunAsync(HttpContext http)
     {
@@ -70,7 +69,7 @@ internal sealed class S3Endpoint(S3Dependencies dependencies, HttpMeter meter, I
 
         // Probes are unsigned, and must not depend on a bucket that any user can create.
         var isProbe = IsHealthCheck(request) && request.Header("authorization") is null && !HasSignedUrl(request);
-        if (!isProbe && _buckets.GetCached(request) is { } guess)
+        if (!isProbe && dependencies.Buckets.GetCached(request) is { } guess)
         {
             try
             {
@@ -86,7 +85,7 @@ internal sealed class S3Endpoint(S3Dependencies dependencies, HttpMeter meter, I
         var bucket =
             isProbe || request.Bucket.Length == 0
                 ? null
-                : await _buckets.FindAsync(request.Bucket, http.RequestAborted);
+                : await dependencies.Buckets.FindAsync(request.Bucket, http.RequestAborted);
         if (bucket is null && IsHealthCheck(request))
             await dependencies.RootClient.StatAsync("/eos", http.RequestAborted);
         else

@@ -74,29 +74,15 @@ internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls, TimeS
         {
             Query = ContentTypes.AddToOptions(query, call),
             Replaces = isAllSaid ? null : await Preconditions.CheckAsync(call),
-            Server = call.IsRelayed && AnnouncedSize(request) != 0 ? relay.Sender : null,
         };
-        GatewayProtocol.Redirect? opened = null;
-        if (call.IsRelayed && InlinePut.Accepts(request, options.Sender))
+        if (!call.IsRelayed)
         {
-            RequireTls(request);
-            var inline = options with { Bytes = await InlinePut.PeekAsync(call.Http, clientTimeout) };
-            var answer = await call.Client.OpenOrStoreAsync(
-                head => inline.ToConcurrentRequest(head, call.Path, []),
-                call.Cancel
-            );
-            if ((opened = answer as GatewayProtocol.Redirect) is null)
-            {
-                InlinePut.Answer(call.Response, answer);
-                return;
-            }
+            await TransferAsync(call, _ => call.Client.OpenWriteAsync(call.Path, options, cancel: call.Cancel));
+            return;
         }
 
-        await TransferAsync(call, excluded =>
-            opened is not null && excluded.IsEmpty
-                ? Task.FromResult(opened)
-                : call.Client.OpenWriteAsync(call.Path, options, excluded, call.Cancel)
-        );
+        RequireTls(request);
+        await RelayedPut.RunAsync(call, options with { Server = relay.Sender }, clientTimeout);
     }
 
     public Task PatchAsync(NamespaceCall call)

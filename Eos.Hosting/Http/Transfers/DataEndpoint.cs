@@ -93,7 +93,12 @@ internal sealed class DataEndpoint(
             return await BulkReplica.ReceiveAsync(admission, request.Body, http.RequestAborted);
         if (HttpMethods.IsPost(request.Method) && request.ContentType == ReplicaBatch.MediaType)
         {
-            var outcomes = await ReplicaBatch.RunAsync(server, request.Body, request.ContentLength, http.RequestAborted);
+            var outcomes = await ReplicaBatch.RunAsync(
+                server,
+                request.Body,
+                request.ContentLength,
+                http.RequestAborted
+            );
             await http.Response.Body.WriteAsync(outcomes, http.RequestAborted);
             return null;
         }

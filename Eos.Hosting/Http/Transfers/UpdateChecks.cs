@@ -9,7 +9,6 @@ namespace Eos.Host.Http;
 /// <summary>Verifies the sizes and checksums that an update declares for its body and the resulting file.</summary>
 internal sealed class UpdateChecks : IDisposable
 {
-    private readonly Capability _capability;
     private readonly long? _total;
     private readonly UploadChecks _bodyChecks;
     private readonly UploadChecks _fileChecks;
@@ -21,13 +20,13 @@ internal sealed class UpdateChecks : IDisposable
     {
         // The capability's size and checksum describe the file before the update.
         var content = capability.Content;
-        _capability = capability with
+        var updated = capability with
         {
-            Content = content with { Size = null, MinSize = 0, Checksum = new Checksum(content.Checksum.Type, "") },
+            Content = content with { Size = null, Checksum = new Checksum(content.Checksum.Type, "") },
         };
         _total = UpdateRange.Find(request)?.Total;
         _bodyChecks = new UploadChecks(null, UploadHeaders.BodySums(request));
-        _fileChecks = UploadChecks.Read(_capability, key => request.Query[key].ToString(), [], null);
+        _fileChecks = UploadChecks.Read(updated, key => request.Query[key].ToString(), [], null);
         _bodyOrFileSums = UploadHeaders.FileSums(request);
         _bodySums = new ChecksumSet([.. _bodyChecks.Sums, .. _bodyOrFileSums]);
         Body = new SummingReader(request.BodyReader, _bodySums);
@@ -42,7 +41,7 @@ internal sealed class UpdateChecks : IDisposable
     public async Task<TransferRefusal?> CompareAsync(FileHandle file, CancellationToken cancel)
     {
         var body = _bodySums.Finish();
-        _bodyChecks.Compare(0, type => body[type], _capability);
+        _bodyChecks.Compare(0, type => body[type], minSize: 0);
         if (file.Length < _total)
             return null;
 
@@ -54,7 +53,7 @@ internal sealed class UpdateChecks : IDisposable
         if (ofFile.Sums.Count > 0 && await ReadAllAsync(file, sums, cancel) is { } refusal)
             return refusal;
         var whole = sums.Finish();
-        ofFile.Compare((ulong)file.Length, type => whole[type], _capability);
+        ofFile.Compare((ulong)file.Length, type => whole[type], minSize: 0);
         return null;
     }
 

@@ -81,6 +81,17 @@ internal sealed class UploadEndpoint(HandleServer handles)
         http.Response.ContentLength = 0;
     }
 
+    /// <summary>Responds to an upload. Its file has the id 0 if it was replaced at once.</summary>
+    public static void Answer(HttpResponse response, Stored stored)
+    {
+        if (stored.Modified is { } modified)
+            FileHeaders.Write(response, stored.File, stored.Checksum, modified);
+        if (stored.File != default)
+            Describe(response, stored.File, stored.Size);
+        UploadHeaders.Acknowledge(response);
+        (response.StatusCode, response.ContentLength) = (StatusCodes.Status201Created, 0);
+    }
+
     private static void Answer(HttpResponse response, FileHandle file, int status)
     {
         if (file.Stored is { } stored)
@@ -91,14 +102,18 @@ internal sealed class UploadEndpoint(HandleServer handles)
             response.Headers[FstProtocol.HandleHeader] = next;
         if (file is UploadHandle upload && upload.Lost.Any())
             response.Headers[PeerPort.LostHeader] = string.Join(' ', upload.Lost.Select(fs => fs.Value));
-        var size = file.Stored?.Size ?? (ulong)file.Length;
-        response.Headers[FileIdHeader] = file.File.Value.ToString(CultureInfo.InvariantCulture);
-        response.Headers[FstProtocol.SizeHeader] = size.ToString(CultureInfo.InvariantCulture);
+        Describe(response, file.File, file.Stored?.Size ?? (ulong)file.Length);
         response.StatusCode = status;
         if (status == StatusCodes.Status201Created)
             UploadHeaders.Acknowledge(response);
         if (status != StatusCodes.Status204NoContent)
             response.ContentLength = 0;
+    }
+
+    private static void Describe(HttpResponse response, FileId file, ulong size)
+    {
+        response.Headers[FileIdHeader] = file.Value.ToString(CultureInfo.InvariantCulture);
+        response.Headers[FstProtocol.SizeHeader] = size.ToString(CultureInfo.InvariantCulture);
     }
 
     private static SeriesRequest SeriesOf(HttpRequest request) =>

@@ -34,6 +34,14 @@ internal static class UploadHeaders
     /// <exception cref="EosException">EINVAL: a value is malformed or inconsistent with the others.</exception>
     public static UploadChecks Read(HttpRequest request, Capability capability)
     {
+        var (length, sums) = ReadDeclared(request, null);
+        var isPart = (long?)length < UpdateRange.Find(request)?.Total;
+        return UploadChecks.Read(capability, key => isPart ? "" : request.Query[key].ToString(), sums, length);
+    }
+
+    /// <summary>Reads only the headers, and checks them against a size that is known otherwise.</summary>
+    public static UploadChecks ReadDeclared(HttpRequest request, ulong? size)
+    {
         var length = request.ContentLength;
         var range = UpdateRange.Find(request);
         if (range?.Last + 1 is { } announced)
@@ -42,14 +50,10 @@ internal static class UploadHeaders
                 throw Invalid($"the range has {announced} bytes, but the body has {length}");
             length = announced;
         }
-        return length < range?.Total
-            ? UploadChecks.Read(capability, _ => "", BodySums(request), (ulong?)length)
-            : UploadChecks.Read(
-                capability,
-                key => request.Query[key].ToString(),
-                [.. FileSums(request), .. BodySums(request)],
-                (ulong?)length
-            );
+        return new(
+            UploadChecks.Agree(size, (ulong?)length),
+            length < range?.Total ? BodySums(request) : [.. FileSums(request), .. BodySums(request)]
+        );
     }
 
     /// <summary>Returns the digests that cover only the request body.</summary>

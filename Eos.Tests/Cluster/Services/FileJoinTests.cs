@@ -24,8 +24,7 @@ public sealed class FileJoinTests(ServiceInstance instance) : ServiceTest(instan
                 await using var recorded = new EosClient(link, client.Claim);
 
                 var copy = await FileJoin.StoreAsync(
-                    recorded,
-                    new(to.PathOf("copy")),
+                    new(recorded, to.PathOf("copy")),
                     [source],
                     new PutOptions(),
                     default

@@ -29,11 +29,11 @@ public sealed class UploadBufferTests
         Assert.False((await StoreAsync(client)).MayStillReadBytes);
     }
 
-    private static Task<StoredObject> StoreAsync(EosClient client)
+    private static async Task<Upload> StoreAsync(EosClient client)
     {
-        var at = new KeyAddress("/eos/dev", default, "x");
-        var key = new KeyUpload(client, at, BucketVersioning.Off) { Folder = at.Bucket };
-        return key.StoreAsync(new byte[100], NoOptions, new PutOptions(), CancellationToken.None);
+        var upload = new Upload(new(client, "/eos/dev/x"));
+        await upload.RunAsync(new MemoryStream(new byte[100]), new(100) { MayBuffer = _ => true }, null, default);
+        return upload;
     }
 
     /// <summary>A gateway that gives up its first upload request, and stores all others inline.</summary>

@@ -37,8 +37,8 @@ internal sealed record FolderMultipartUpload(EosClient Client, KeyAddress At, st
         try
         {
             var plan = UploadAttributes.ForObject(directory.At.Key, attributes);
-            await TargetOf(directory, PlanName)
-                .StoreAsync(ArraySegment<byte>.Empty, plan, options with { Size = 0 }, cancel);
+            var target = TargetOf(directory, PlanName) with { Attributes = () => plan };
+            await target.StoreAsync(Stream.Null, options with { Size = 0 }, cancel);
         }
         catch (EosException)
         {

@@ -1,4 +1,3 @@
-using System.Buffers;
 using Eos.Kernel;
 
 namespace Eos.Host.Http;
@@ -73,30 +72,11 @@ internal sealed class Payload(Stream source, PayloadOptions options) : ForwardSt
 
     public long? DeclaredLength => options.Length;
 
-    /// <summary>Whether any bytes have been read; they cannot be read again.</summary>
-    public bool HasBegun => _count > 0 || Md5 is not null;
-
     /// <summary>The MD5 of the body in hexadecimal, or null until the body has ended.</summary>
     public string? Md5 { get; private set; }
 
     /// <summary>The computed checksum, available after the body has ended.</summary>
     public ObjectChecksum? Checksum { get; private set; }
-
-    /// <summary>The verified body in an array of the shared pool, or null unless it was buffered.</summary>
-    public ArraySegment<byte>? Buffered { get; private set; }
-
-    /// <summary>Whether <see cref="Buffered"/> has been handed to a gateway.</summary>
-    public bool WasSent { get; set; }
-
-    /// <summary>Reads and verifies a body of a declared length.</summary>
-    public async Task BufferAsync(CancellationToken cancel)
-    {
-        var length = (int)DeclaredLength!.Value;
-        var bytes = new ArraySegment<byte>(ArrayPool<byte>.Shared.Rent(length), 0, length);
-        await ReadExactlyAsync(bytes, cancel);
-        await FinishAsync(cancel);
-        Buffered = bytes;
-    }
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
@@ -111,13 +91,6 @@ internal sealed class Payload(Stream source, PayloadOptions options) : ForwardSt
             _failure = failure;
             throw;
         }
-    }
-
-    /// <summary>Forces the final verification, which would otherwise not run for an empty body.</summary>
-    public async Task FinishAsync(CancellationToken cancel)
-    {
-        if (await ReadAsync(new byte[1], cancel) > 0)
-            throw S3Error.Incomplete("the body is longer than declared");
     }
 
     protected override void Dispose(bool disposing)

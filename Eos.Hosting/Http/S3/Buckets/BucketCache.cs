@@ -7,12 +7,12 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
-/// <summary>Signals that the cached bucket is out of date and the request must be restarted.</summary>
+/// <summary>Signals that the cached bucket is out of date, before the request has transferred anything.</summary>
 internal sealed class StaleBucketException : Exception
 {
     /// <summary>Checks whether an error may be due to stale settings in the cached bucket.</summary>
     public static bool MayExplain(EosException error, Bucket bucket) =>
-        bucket.IsCached && error.Why is not (Errno.NoNetwork or Errno.TimedOut);
+        bucket.IsCached && CachedBucket.MayExplain(error);
 }
 
 /// <summary>

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Client;
@@ -53,7 +52,7 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
     }
 
     /// <returns>A partial file record with only the fields that the response needs.</returns>
-    public async Task<FileRecord> StoreAsync(Payload bytes, ImmutableSortedDictionary<string, string> attributes)
+    public Task<FileRecord> StoreAsync(Payload bytes, ImmutableSortedDictionary<string, string> attributes)
     {
         var options = new PutOptions((ulong?)bytes.DeclaredLength)
         {
@@ -61,11 +60,17 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
             Replay = ReplayBytes,
             Query = CopyOf is null ? NoOptions : NoOptions.Add(CopyOptions.Source, CopyOf),
             Server = Call.Dependencies.Local()?.Sender,
+            MayBuffer = TryReserveBuffer,
         };
-        if (!bytes.HasBegun && TryReserveBuffer(bytes.DeclaredLength, options.Sender))
-            await bytes.BufferAsync(Call.Cancel);
-        return await RecordOfAsync(SendAsync(bytes, WithVersion(attributes), options), bytes);
+        return RecordOfAsync(KeyFor(bytes, attributes).StoreAsync(bytes, options, Call.Cancel));
     }
+
+    /// <summary>Returns the upload, with the given attributes and the checksums of a body.</summary>
+    public KeyUpload KeyFor(Payload bytes, ImmutableSortedDictionary<string, string> attributes) =>
+        Upload with
+        {
+            Attributes = () => WithSums(WithVersion(attributes), bytes),
+        };
 
     /// <summary>Copies an object on the data servers. The copy keeps the source's ETag and checksums.</summary>
     public Task<FileRecord> StoreCopyAsync(FileSnapshot source, ImmutableSortedDictionary<string, string> attributes)
@@ -107,43 +112,12 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
             ? attributes.SetItem(ObjectAttributes.Versioned, VersionId ?? ObjectAttributes.OwnId)
             : attributes;
 
-    private bool TryReserveBuffer(long? length, UploadSender sender)
-    {
-        if (length == 0)
-            return true;
+    /// <remarks>An anonymous client that waits is likely to be rejected before it sends its body.</remarks>
+    private bool TryReserveBuffer(long length) =>
+        (Call.Signer is not null || Call.Http.Request.Headers.Expect.Count == 0)
+        && BufferedBody.TryReserveUpload(Call.Http, Call.UidOrNobody, length);
 
-        var mayBeRejectedEarly = Call.Signer is null && Call.Http.Request.Headers.Expect.Count > 0;
-        return !mayBeRejectedEarly
-            && UploadPlan.WantsData(length, sender)
-            && BufferedBody.TryReserveUpload(Call.Http, Call.UidOrNobody, length!.Value);
-    }
-
-    private async Task<StoredObject> SendAsync(
-        Payload body,
-        ImmutableSortedDictionary<string, string> attributes,
-        PutOptions options
-    )
-    {
-        if (body.Buffered is { } bytes)
-        {
-            var isFirst = !body.WasSent;
-            body.WasSent = true;
-            var whole = await Upload.StoreAsync(bytes, WithSums(attributes, body), options, Call.Cancel);
-            if (isFirst && !whole.MayStillReadBytes)
-                ArrayPool<byte>.Shared.Return(bytes.Array!);
-            return whole;
-        }
-
-        await using var pending = new PendingObject(Upload);
-        var stored = await pending.SendAsync(body, options, Call.Cancel);
-        await body.FinishAsync(Call.Cancel);
-        var all = WithSums(attributes, body);
-        await pending.PublishAsync(all, Call.Cancel);
-        return new(stored, all);
-    }
-
-    /// <param name="body">The request's body, if it has one. Once it is streamed, the request cannot restart.</param>
-    private async Task<FileRecord> RecordOfAsync(Task<StoredObject> storing, Payload? body = null)
+    private async Task<FileRecord> RecordOfAsync(Task<StoredObject> storing)
     {
         try
         {
@@ -157,13 +131,6 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
                 new Content(stored.Size, stored.Checksum, default, []),
                 attributes
             );
-        }
-        catch (EosException refused)
-            when (body is not { HasBegun: true, Buffered: null }
-                && StaleBucketException.MayExplain(refused, Call.Bucket)
-            )
-        {
-            throw new StaleBucketException();
         }
         catch (EosException gone) when (gone.Why is Errno.NoEntry or Errno.NotADirectory)
         {

@@ -12,21 +12,23 @@ internal static class ObjectWrites
 {
     public static async Task PutAsync(S3Call call)
     {
-        var target = NewObject.Of(call, call.Request.Key);
-        var attributes = ObjectHeaders.Read(call, call.Request.Headers);
-
-        // A request that starts again with a fresh bucket continues with the body of its first attempt.
-        if (call.Http.Features.Get<Payload>() is not { } body)
-        {
-            body = OpenBody(call, null);
-            call.Http.Features.Set(body);
-            call.Response.RegisterForDispose(body);
-        }
-
-        var file = await target.StoreAsync(body, attributes);
+        var (target, attributes) = Describe(call);
+        await using var body = OpenBody(call, null);
+        var upload = target.Upload with { Refresh = RefreshAsync };
+        var file = await (target with { Upload = upload }).StoreAsync(body, attributes);
         target.SetResponseHeaders(file);
         call.SetHeader("ETag", ObjectHeaders.QuotedTag(file));
         body.Checksum?.AddTo(call);
+
+        async Task<KeyUpload> RefreshAsync(CancellationToken cancel)
+        {
+            var bucket = await call.Dependencies.Buckets.FindAsync(call.Request.Bucket, cancel);
+            (target, attributes) = Describe((call with { RequestedBucket = bucket }).For(call.Action));
+            return target.KeyFor(body, attributes);
+        }
+
+        static (NewObject, ImmutableSortedDictionary<string, string>) Describe(S3Call call) =>
+            (NewObject.Of(call, call.Request.Key), ObjectHeaders.Read(call, call.Request.Headers));
     }
 
     public static Task CopyAsync(S3Call call) => ObjectReads.RetryIfReplacedAsync(call, CopyOnceAsync);
