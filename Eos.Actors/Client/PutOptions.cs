@@ -17,7 +17,7 @@ public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, Check
 
     internal Opening Opening { get; init; }
 
-    /// <inheritdoc cref="UploadSource.Beside"/>
+    /// <inheritdoc cref="UploadIntent.Beside"/>
     internal ImmutableArray<FsId> Beside { get; init; } = [];
 
     /// <inheritdoc cref="Publication.Supersedes"/>
@@ -29,13 +29,13 @@ public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, Check
     /// <summary>The max number of bytes to buffer for a retry, or null for the configured value.</summary>
     internal long? Replay { get; init; }
 
-    /// <inheritdoc cref="Publication.OfNewKey"/>
+    /// <inheritdoc cref="UploadMetadata.OfNewKey"/>
     internal ImmutableSortedDictionary<string, string> OfNewKey { get; init; } = NoOptions;
 
     /// <inheritdoc cref="Api.FileImport"/>
     internal Api.FileImport? Import { get; init; }
 
-    /// <inheritdoc cref="OpenWrite.Continues"/>
+    /// <inheritdoc cref="UploadMetadata.Continues"/>
     internal bool Continues { get; init; }
 
     /// <summary>The data server of the caller's own process, or null if it has none.</summary>
@@ -88,19 +88,21 @@ public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, Check
         {
             Options = Query,
             Replaces = Replaces,
-            Mode = Mode,
-            Opening = Opening,
-            Import = Import,
-            Continues = Continues,
-            Source = new()
+            Intent = new()
             {
-                Bytes = Bytes,
-                Sender = Sender,
+                Mode = Mode,
+                Opening = Opening,
                 Beside = Beside,
             },
+            Metadata = new()
+            {
+                Continues = Continues,
+                OfNewKey = OfNewKey,
+                Import = Import,
+            },
+            Source = new() { Bytes = Bytes, Sender = Sender },
             Publication = new()
             {
-                OfNewKey = OfNewKey,
                 Supersedes = Supersedes,
                 Parts = Parts,
                 Bucket = Bucket,

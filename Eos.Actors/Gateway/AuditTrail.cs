@@ -106,7 +106,7 @@ internal sealed class AuditTrail(IActorRef? log)
         var isTree = request is RemoveTree or IOwnershipRequest { Recursive: true };
         return request switch
         {
-            OpenWrite { IsTrial: true } or Rename { IsTrial: true } or RemoveTree { IsTrial: true } => null,
+            OpenWrite { Intent.IsTrial: true } or Rename { IsTrial: true } or RemoveTree { IsTrial: true } => null,
             KeyProtocol.IKeyRequest { At.Upload.Length: > 0 } => null,
             MakeDirectory => Of("MKDIR"),
             RemoveDirectory or RemoveTree => Of("RMDIR"),

@@ -91,6 +91,34 @@ public sealed class UploadStructureTests
     }
 
     [Fact]
+    public void The_code_for_format_7_is_in_one_folder()
+    {
+        var files = SourceTree.Of(SourceTree.Product).Select(file => file.Path).ToList();
+        Assert.Equal(
+            ["Eos.Actors/Format7"],
+            files
+                .Select(FolderGraph.FolderOf)
+                .Where(folder => folder.Contains("Format7", StringComparison.Ordinal))
+                .Distinct()
+        );
+        Assert.All([nameof(UploadChain), nameof(ReplicaBatch), nameof(FolderMultipartUpload)], name =>
+            Assert.Contains($"Eos.Actors/Format7/{name}.cs", files)
+        );
+    }
+
+    [Fact]
+    public void An_open_has_its_public_options_and_five_groups() =>
+        Assert.Equal(
+            ["Earlier", "Excluded", "Intent", "Metadata", "Options", "Publication", "Replaces", "Source"],
+            typeof(OpenWrite)
+                .GetProperties(CallGraph.Declared)
+                .Where(property => property.CanWrite)
+                .Select(property => property.Name)
+                .Except(["Head", "Path", "Size", "Overwrite", "Checksum"])
+                .Order()
+        );
+
+    [Fact]
     public void Batches_are_only_received()
     {
         Assert.Equal(["Entry.ReadFields"], AllCallersOf(typeof(ReplicaBatch.Entry), ".ctor").Except(["Entry.Clone"]));

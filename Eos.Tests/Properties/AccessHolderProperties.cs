@@ -204,7 +204,7 @@ public sealed class AccessHolderProperties
     }
 
     private static OpenWrite Writing(Head head, string path) =>
-        new(head, IsFile(path) ? path : $"{path}/new", 1, true, null) { IsTrial = true };
+        new(head, IsFile(path) ? path : $"{path}/new", 1, true, null) { Intent = new() { IsTrial = true } };
 
     private static IRequest Reading(Head head, string path) =>
         IsFile(path) ? new OpenRead(head, path) : new List(head, path, "", true);

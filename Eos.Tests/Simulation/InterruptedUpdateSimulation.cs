@@ -235,7 +235,7 @@ public class InterruptedUpdateSimulation
         {
             IRequest Open(Head h) =>
                 replaces
-                    ? new OpenWrite(h, Path, null, true, null) { Opening = opening }
+                    ? new OpenWrite(h, Path, null, true, null) { Intent = new() { Opening = opening } }
                     : new OpenUpdate(h, Path) { Opening = opening };
             var redirect = Assert.IsType<Redirect>(_world.Ask(Open));
             _capability = redirect.Capability;

@@ -344,7 +344,10 @@ public sealed class OpenHandleTests : IDisposable
 
     private async Task<WriteHandle> CreateAsync(string text, Opening opening = Opening.Handle)
     {
-        var file = await OpenAsync(h => new OpenWrite(h, Path, null, true, null) { Opening = opening, Mode = 0x180 });
+        var file = await OpenAsync(h => new OpenWrite(h, Path, null, true, null)
+        {
+            Intent = new() { Opening = opening, Mode = 0x180 },
+        });
         await WriteAsync(file, 0, text);
         return file;
     }

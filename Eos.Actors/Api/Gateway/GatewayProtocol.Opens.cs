@@ -35,32 +35,19 @@ public static partial class GatewayProtocol
         [Field(7)]
         public ImmutableSortedDictionary<string, string> Options { get; init; } = NoOptions;
 
-        /// <summary>The permission bits of the file, or null for the default.</summary>
-        [Field(9)]
-        internal uint? Mode { get; init; }
+        [Field(9, 10, 21, 20, After = 8)]
+        internal UploadIntent Intent { get; init; } = new();
 
-        [Field(10)]
-        internal Opening Opening { get; init; }
+        [Field(30, 22, 34, After = 20)]
+        internal UploadMetadata Metadata { get; init; } = new();
 
-        /// <summary>Whether to only check permissions and return <see cref="Done"/> without opening.</summary>
-        [Field(20, After = 21)]
-        internal bool IsTrial { get; init; }
-
-        /// <summary>Whether the new file keeps the owner, mode, attributes and inode of the replaced one.</summary>
-        [Field(30, After = 20)]
-        internal bool Continues { get; init; }
-
-        /// <inheritdoc cref="FileImport"/>
-        [Field(34, After = 22)]
-        internal FileImport? Import { get; init; }
-
-        [Field(31, 80, 21)]
+        [Field(31, 80)]
         internal UploadSource Source { get; init; } = new();
 
         [Field(35, 36, 140)]
         internal EarlierUploads Earlier { get; init; } = new();
 
-        [Field(22, 32, 33, 37, 120)]
+        [Field(32, 33, 37, 120)]
         internal Publication Publication { get; init; } = new();
 
         internal static Refusal ResentError { get; } = new(Errno.Exists, "an earlier attempt has stored the file");
@@ -69,12 +56,45 @@ public static partial class GatewayProtocol
 
         internal static bool IsResentError(string text) => text.EndsWith(ResentError.Text, StringComparison.Ordinal);
 
+        internal OpenWrite AsTrial() => this with { Intent = Intent with { IsTrial = true } };
+
         /// <summary>Returns a request that first ends the unfinished upload with the given capability.</summary>
         internal OpenWrite Abandoning(string capability)
         {
             var earlier = Earlier with { Abandons = capability };
             return this with { Earlier = earlier };
         }
+    }
+
+    /// <summary>Says how and where an upload is opened.</summary>
+    internal sealed record UploadIntent
+    {
+        /// <summary>The permission bits to create the file with, or null for the default.</summary>
+        public uint? Mode { get; init; }
+
+        public Opening Opening { get; init; }
+
+        /// <summary>The filesystems that have the data already, and are preferred.</summary>
+        public ImmutableArray<FsId> Beside { get; init; } = [];
+
+        /// <summary>Whether to only check permissions and return <see cref="Done"/> without opening.</summary>
+        public bool IsTrial { get; init; }
+    }
+
+    /// <summary>Says where an upload's file gets its metadata from, instead of the defaults.</summary>
+    internal sealed record UploadMetadata
+    {
+        /// <summary>Whether the new file keeps the owner, mode, attributes and inode of the replaced one.</summary>
+        public bool Continues { get; init; }
+
+        /// <summary>
+        /// The attributes of an S3 object that is published at commit, or empty for a plain file. After EEXIST,
+        /// ESTALE or ENOTSUP at open or at commit, the object must be published in a separate step.
+        /// </summary>
+        public ImmutableSortedDictionary<string, string> OfNewKey { get; init; } = NoOptions;
+
+        /// <inheritdoc cref="FileImport"/>
+        public FileImport? Import { get; init; }
     }
 
     /// <summary>Says where the data of an upload is.</summary>
@@ -87,9 +107,6 @@ public static partial class GatewayProtocol
         public ReadOnlyMemory<byte> Bytes { get; init; }
 
         public UploadSender Sender { get; init; }
-
-        /// <summary>The filesystems that have the data already, and are preferred.</summary>
-        public ImmutableArray<FsId> Beside { get; init; } = [];
     }
 
     /// <summary>Says what an open does about the earlier uploads of its name.</summary>
@@ -114,12 +131,6 @@ public static partial class GatewayProtocol
     /// <summary>Says how an upload becomes an S3 object, or takes the place of other files after its commit.</summary>
     internal sealed record Publication
     {
-        /// <summary>
-        /// The attributes of an S3 object that is published at commit, or empty for a plain file. After EEXIST,
-        /// ESTALE or ENOTSUP at open or at commit, the object must be published in a separate step.
-        /// </summary>
-        public ImmutableSortedDictionary<string, string> OfNewKey { get; init; } = NoOptions;
-
         /// <summary>The name of the file that a staged upload will replace and whose quota it may use.</summary>
         public string Supersedes { get; init; } = "";
 

@@ -52,9 +52,7 @@ public static class EosStreams
         CallerContext.Leave();
         ArgumentNullException.ThrowIfNull(client);
         options ??= new PutOptions();
-        await client
-            .NotNull(path)
-            .AskAsync<Done>(head => options.ToRequest(head, path) with { IsTrial = true }, cancellationToken);
+        await client.NotNull(path).AskAsync<Done>(head => options.ToRequest(head, path).AsTrial(), cancellationToken);
         return new UploadStream(client, path, options);
     }
 }

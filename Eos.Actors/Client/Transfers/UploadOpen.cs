@@ -47,7 +47,7 @@ internal sealed class UploadOpen
         // A trial changes nothing else, and its lookup makes it wait for the directory.
         using var limit = new CancellationTokenSource(client.CleanupTimeout);
         Task trial = client.AskAsync<Done>(
-            head => new OpenWrite(head, path, null, Overwrite: true, null) { IsTrial = true }.Abandoning(capability),
+            head => new OpenWrite(head, path, null, Overwrite: true, null).AsTrial().Abandoning(capability),
             limit.Token
         );
         await trial.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -83,11 +83,11 @@ internal readonly record struct UploadPlan(UploadReason Reason)
         if (reason == UploadReason.None)
             return new(reason);
 
-        var fitsReceipt = UnstoredOpens.FitsReceipt(request.Publication.OfNewKey);
+        var fitsReceipt = UnstoredOpens.FitsReceipt(request.Metadata.OfNewKey);
         if (IsSmallFile(request, upload.Options, upload.IsDraft))
             return new(reason) { IsSmall = true, HasReceipt = fitsReceipt };
-        if (request is not { Source.Sender: UploadSender.Publisher, Opening: Opening.Transfer })
-            return new(reason) { HasReceipt = fitsReceipt && HasData(request) && request.Import is null };
+        if (request is not { Source.Sender: UploadSender.Publisher, Intent.Opening: Opening.Transfer })
+            return new(reason) { HasReceipt = fitsReceipt && HasData(request) && request.Metadata.Import is null };
 
         return FindReasonForHead(upload) is { } needsHead ? new(needsHead) : new(reason) { IsHeld = true };
     }
@@ -102,11 +102,11 @@ internal readonly record struct UploadPlan(UploadReason Reason)
     /// <summary>Checks whether the client announced a small file whose data goes directly to its filesystems.</summary>
     public static bool IsSmallFile(OpenWrite request, RequestOptions options, bool isDraft) =>
         (request.Size ?? options.TargetSize ?? options.Booking) <= SmallBytes
-        && (request.Opening == Opening.Transfer || isDraft)
-        && UnstoredOpens.FitsReceipt(request.Import?.Attributes ?? NoOptions);
+        && (request.Intent.Opening == Opening.Transfer || isDraft)
+        && UnstoredOpens.FitsReceipt(request.Metadata.Import?.Attributes ?? NoOptions);
 
     private static bool HasData(OpenWrite request) =>
-        request.Opening == Opening.Transfer
+        request.Intent.Opening == Opening.Transfer
         && (ulong)request.Source.Bytes.Length == request.Size
         && WantsData(request.Source.Bytes.Length, request.Source.Sender);
 

@@ -115,7 +115,7 @@ public static partial class DirectoryProtocol
         [Field(49, After = 45)]
         internal string Unwritten { get; init; } = "";
 
-        /// <summary>See <see cref="Gateway.GatewayProtocol.Publication.OfNewKey"/>. Null for a plain file.</summary>
+        /// <summary>See <see cref="Gateway.GatewayProtocol.UploadMetadata.OfNewKey"/>. Null for a plain file.</summary>
         [Field(21, After = 48)]
         internal ImmutableSortedDictionary<string, string>? OfNewKey { get; init; }
 

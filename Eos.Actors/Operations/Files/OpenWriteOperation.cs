@@ -46,9 +46,9 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         var (options, badOption) = RequestOptions.Parse(request.Options);
         if ((badOption ?? options.ValidateSize(request.Size)) is { } contradiction)
             return Refuse(contradiction, path);
-        if (!request.Publication.OfNewKey.IsEmpty && Who.IsByGrant)
+        if (!request.Metadata.OfNewKey.IsEmpty && Who.IsByGrant)
             return Refuse(Errno.NotSupported, $"{path}: this object must be stored first and published separately");
-        if (request.IsTrial)
+        if (request.Intent.IsTrial)
             return await new TrialWriteOperation(path, request, Who, Facts).RunAsync(Context);
         if (options.IsInjection)
             return await new InjectOperation(request.Head, request, Who, Facts).RunAsync(Context);
@@ -57,7 +57,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
 
     private UploadBucket Bucket => field ??= new(request, Who, Facts, Context);
 
-    private bool Overwrites => request.Overwrite || !request.Publication.OfNewKey.IsEmpty;
+    private bool Overwrites => request.Overwrite || !request.Metadata.OfNewKey.IsEmpty;
 
     private async Task<Result<FoundLink>> UploadAsync(ChangeTarget at, RequestOptions options)
     {
@@ -285,7 +285,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         var isStaged =
             request.Publication.Supersedes.Length > 0 && directory.Path.Child(name).Role == EntryRole.StagedUpload;
         var bucket =
-            directory.Record.HoldsParts() && !request.Publication.OfNewKey.IsEmpty ? null : BucketRulesOf(directory);
+            directory.Record.HoldsParts() && !request.Metadata.OfNewKey.IsEmpty ? null : BucketRulesOf(directory);
         var isGranted = inline is not null && Held is { Content.Size: 0 } && request.Size <= Granted;
         var (exceeded, left) = isGranted
             ? default((Refusal?, ulong?))
@@ -344,7 +344,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
 
     /// <summary>Returns the file that the upload of a file handle will replace, or null if there is none.</summary>
     private async Task<FileId?> FindReplacedAsync(EosPath path) =>
-        request is { Overwrite: true, Opening: not (Opening.Transfer or Opening.Join) }
+        request is { Overwrite: true, Intent.Opening: not (Opening.Transfer or Opening.Join) }
         && await LookUpInParentAsync(path) is ({ Found.Entry: FileEntry there }, null)
             ? there.File.Id
             : null;
@@ -361,20 +361,20 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         {
             Versions = fate is EntryFate.Version version ? await PrepareVersionAsync(version) : null,
             Replaces = request.Replaces,
-            Mode = request.Mode,
-            Continues = request is { Continues: true, Replaces: not null },
+            Mode = request.Intent.Mode,
+            Continues = request is { Metadata.Continues: true, Replaces: not null },
             IsHeldOpen = Held is not null,
-            Import = Held is null ? request.Import : null,
+            Import = Held is null ? request.Metadata.Import : null,
             Unwritten = Holes.Accept(Held is null ? null : request.Head.Open),
             Settings = Held is null || Facts.IsAudited ? null : request.Head.Open?.Settings,
-            OfNewKey = request.Publication.OfNewKey.IsEmpty ? null : request.Publication.OfNewKey,
+            OfNewKey = request.Metadata.OfNewKey.IsEmpty ? null : request.Metadata.OfNewKey,
             Headers = ObjectAttributes.SharedHeadersIn(request.Options),
         };
 
     /// <summary>Returns the owner's remaining quota for a file another user continues, in physical bytes.</summary>
     private async Task<ulong?> GetOwnerQuotaLeftAsync(KnownPlace directory, string space, string name, bool keepsOld)
     {
-        var continues = request is { Continues: true, Replaces: not null };
+        var continues = request is { Metadata.Continues: true, Replaces: not null };
         if (!continues || Who.Uid == 0 || Held?.Owner.Uid == Who.Uid || !Quota.MayApply(directory))
             return null;
         var reply = await AskAsync(Lookup(directory.Directory, name));

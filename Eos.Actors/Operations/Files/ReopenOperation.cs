@@ -57,10 +57,9 @@ internal sealed class ReopenOperation(HandleProtocol.Reopen request, VirtualIden
         var upload = new OpenWrite(request.Head, path.ToString(), size, overwrites, null)
         {
             Options = holder.Options,
-            Mode = holder.Mode,
             Replaces = replaces,
-            Source = new() { Beside = mayTakeDraft ? Opened.Locations : [] },
             Earlier = new() { Resends = request.File == Opened.File ? default : request.File },
+            Intent = new() { Mode = holder.Mode, Beside = mayTakeDraft ? Opened.Locations : [] },
         };
         var operation = new OpenWriteOperation(upload, who, Facts)
         {

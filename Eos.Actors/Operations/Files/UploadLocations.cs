@@ -68,9 +68,9 @@ internal sealed class UploadLocations(
     /// <summary>Places all replicas on filesystems that the client named, or returns none if that fails.</summary>
     private ImmutableArray<FsId> ChooseBeside(LayoutChoice choice, PlacementRequest wanted, ImmutableHashSet<FsId> lost)
     {
-        if (request.Source.Beside.IsEmpty || choice.Layout.IsCoded)
+        if (request.Intent.Beside.IsEmpty || choice.Layout.IsCoded)
             return [];
-        var usable = facts.CandidatesAmong(request.Source.Beside.Except(request.Excluded).Except(lost));
+        var usable = facts.CandidatesAmong(request.Intent.Beside.Except(request.Excluded).Except(lost));
         var (near, refusal) = UploadPlacement.Choose(wanted, [.. usable.Where(c => !c.IsSuspect)], []);
         return refusal is null && near.Length == choice.Stripes ? near : [];
     }

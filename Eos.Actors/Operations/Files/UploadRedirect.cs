@@ -41,7 +41,7 @@ internal sealed class UploadRedirect(OpenWrite request, VirtualIdentity who, Ope
             );
         var handle = Client is null ? null : CreateHandleOptions(options);
         var hasDraft = handle is { IsDirect: false };
-        var isBeside = !plan.Layout.IsCoded && plan.Locations.All(fs => request.Source.Beside.Contains(fs));
+        var isBeside = !plan.Layout.IsCoded && plan.Locations.All(fs => request.Intent.Beside.Contains(fs));
         var capability = new Capability(
             CapabilityOperation.Write,
             opened.Open.Id,
@@ -65,9 +65,9 @@ internal sealed class UploadRedirect(OpenWrite request, VirtualIdentity who, Ope
             Handle = handle,
             Client = Client,
             Allowed = hasDraft ? plan.Limit : null,
-            IsJoin = request.Opening == Opening.Join && isBeside,
+            IsJoin = request.Intent.Opening == Opening.Join && isBeside,
             LinksParts = request.Publication.Parts.Length > 0,
-            IsPull = request.Opening == Opening.Join && !isBeside,
+            IsPull = request.Intent.Opening == Opening.Join && !isBeside,
             Receipt = opened.Receipt,
             IsSmall = way.IsSmall,
             IsHeld = way.IsHeld,
@@ -99,17 +99,17 @@ internal sealed class UploadRedirect(OpenWrite request, VirtualIdentity who, Ope
     /// <summary>Returns the handle options. An announced size or checksum makes the upload all-or-nothing.</summary>
     private HandleTerms CreateHandleOptions(RequestOptions options)
     {
-        if (request.Opening is Opening.Transfer or Opening.Join)
+        if (request.Intent.Opening is Opening.Transfer or Opening.Join)
             return HandleHolder.Direct(who);
         var holder = new HandleHolder(who)
         {
             Replaces = Replaced,
             Overwrites = request.Overwrite,
-            Mode = request.Mode,
+            Mode = request.Intent.Mode,
             Options = request.Options,
         };
         var isAllOrNothing =
-            request.Opening == Opening.HandleAllOrNothing
+            request.Intent.Opening == Opening.HandleAllOrNothing
             || options.TargetSize is not null
             || options.Checksum.Length > 0;
         return new HandleTerms(holder.Write(), isAllOrNothing, IsNew: Replaced is null) { Replaces = Replaced };

@@ -40,7 +40,8 @@ internal sealed class TicketOperation(
             HoldFile hold when HoldOperation.IsValid(hold) => hold.Needs,
             OpenRead => Rights.Read,
             OpenUpdate { Opening: Opening.Transfer } => Rights.Write,
-            OpenWrite { Opening: Opening.Transfer, Continues: true, Replaces: not null } => Rights.Write,
+            OpenWrite { Intent.Opening: Opening.Transfer, Metadata.Continues: true, Replaces: not null } =>
+                Rights.Write,
             _ => null,
         };
         return needs is { } rights && ticket.Rights.HasFlag(rights)

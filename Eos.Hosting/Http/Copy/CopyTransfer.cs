@@ -53,7 +53,7 @@ internal sealed class CopyTransfer(
         try
         {
             await call.Client.AskAsync<IFinal>(
-                head => new OpenWrite(head, call.Path, null, copyRequest.Overwrites, null) { IsTrial = true },
+                head => new OpenWrite(head, call.Path, null, copyRequest.Overwrites, null).AsTrial(),
                 cancel
             );
         }

@@ -72,7 +72,7 @@ internal sealed class InlineWorld
         {
             Head = put.Head with { Open = new OpenHandle(held.Ticket, file) { IsFirstUpload = true } },
             Replaces = file,
-            Continues = true,
+            Metadata = new() { Continues = true },
             Earlier = new(),
         };
     }

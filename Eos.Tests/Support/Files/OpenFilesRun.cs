@@ -208,7 +208,11 @@ internal sealed class OpenFilesRun
             (isRead, isWhole) switch
             {
                 (true, _) => new OpenRead(h, path),
-                (_, true) => new OpenWrite(h, path, null, true, null) { Opening = opening, Options = options },
+                (_, true) => new OpenWrite(h, path, null, true, null)
+                {
+                    Options = options,
+                    Intent = new() { Opening = opening },
+                },
                 _ => new OpenUpdate(h, path) { Opening = opening },
             };
         if (_clients.Count >= 5 || World.Ask(Open) is not Redirect redirect)

@@ -42,24 +42,25 @@ internal sealed class SimMultipartUpload(InlineWorld world, string key)
             return false;
 
         var (bytes, attributes) = (Encoding.ASCII.GetBytes(text), NoOptions.Add(ObjectAttributes.ETag, $"{number}"));
-        var source = new UploadSource
-        {
-            Sender = UploadSender.Publisher,
-            Beside = UploadAttributes.FilesystemsOf(record),
-        };
+        var source = new UploadSource { Sender = UploadSender.Publisher };
+        var intent = new UploadIntent { Beside = UploadAttributes.FilesystemsOf(record) };
         if (bytes.Length <= SmallBytes)
         {
             var put = Open(upload, UploadNames.PartOf(Id, number), bytes.Length) with
             {
+                Intent = intent,
                 Source = source with { Bytes = bytes },
-                Publication = new() { OfNewKey = attributes },
+                Metadata = new() { OfNewKey = attributes },
             };
             var answer = await Gateway.RunAsync(put);
             return answer is Redirect redirect ? await FollowAsync(redirect, bytes) : answer is Status;
         }
 
         var staged = $"{UploadNames.PartsOf(Id)}a{world.Eos.NextNumber():x8}";
-        if (await Gateway.RunAsync(Open(upload, staged, bytes.Length) with { Source = source }) is not Redirect opened)
+        if (
+            await Gateway.RunAsync(Open(upload, staged, bytes.Length) with { Source = source, Intent = intent })
+            is not Redirect opened
+        )
             return false;
         if (await StreamAsync(opened, bytes) is not { } held)
             return false;
@@ -132,8 +133,7 @@ internal sealed class SimMultipartUpload(InlineWorld world, string key)
 
         var join = Open(upload, name, upload.Parts.Sum(part => (long)part.File.Content.Size)) with
         {
-            Opening = Opening.Join,
-            Source = new() { Beside = upload.Parts[0].File.Content.Locations },
+            Intent = new() { Opening = Opening.Join, Beside = upload.Parts[0].File.Content.Locations },
             Publication = new() { Supersedes = Key.Name, Parts = $"{upload.Folder}/{UploadNames.RecordOf(Id)}" },
         };
         return await Gateway.RunAsync(join) is Redirect opened

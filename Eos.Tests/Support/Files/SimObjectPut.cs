@@ -25,7 +25,7 @@ internal sealed class SimObjectPut(InlineWorld world, string key, string text)
         await world.Gateway.RunAsync(
             world.Put(key, text, FirstDay.User) with
             {
-                Publication = new() { OfNewKey = NoOptions.Add(ObjectAttributes.ETag, ETag) },
+                Metadata = new() { OfNewKey = NoOptions.Add(ObjectAttributes.ETag, ETag) },
             }
         ) is Status;
 

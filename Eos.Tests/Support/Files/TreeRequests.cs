@@ -32,9 +32,9 @@ internal sealed class TreeRequests(InlineWorld world)
         world.Put(key, key, FirstDay.User) with
         {
             Overwrite = false,
+            Metadata = new() { OfNewKey = NoOptions.Add(ObjectAttributes.ETag, "00") },
             Publication = new()
             {
-                OfNewKey = NoOptions.Add(ObjectAttributes.ETag, "00"),
                 Bucket = new(InlineWorld.Folder, Home, CachedBucket.DigestOf(world.Eos.State(Home).Self!)),
                 Key = key,
             },

@@ -42,9 +42,8 @@ internal sealed class WriteOnceClient(InlineWorld world)
         return StoreAsync(
             h => new OpenWrite(h, path, (ulong)size, true, null)
             {
-                Opening = Opening.Join,
-                Source = new() { Beside = beside },
                 Publication = new() { Parts = Parts },
+                Intent = new() { Opening = Opening.Join, Beside = beside },
             },
             Encoding.ASCII.GetBytes(string.Join('\n', parts))
         );
@@ -57,7 +56,7 @@ internal sealed class WriteOnceClient(InlineWorld world)
     }
 
     public Task<(WriteHandle Handle, SimNode Node)> CreateAsync() =>
-        OpenHandleAsync(h => new OpenWrite(h, Path, null, true, null) { Opening = Opening.Handle });
+        OpenHandleAsync(h => new OpenWrite(h, Path, null, true, null) { Intent = new() { Opening = Opening.Handle } });
 
     public Task<(WriteHandle Handle, SimNode Node)> OpenAsync(string path) =>
         OpenHandleAsync(h => new OpenUpdate(h, path) { Opening = Opening.Handle });

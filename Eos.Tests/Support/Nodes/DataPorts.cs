@@ -105,7 +105,7 @@ public sealed class DataPorts : IGatewayLink
     public async IAsyncEnumerable<IReply> AskAsync(IRequest request, [EnumeratorCancellation] CancellationToken cancel)
     {
         await Task.CompletedTask;
-        if (request is OpenRead or OpenWrite { IsTrial: false })
+        if (request is OpenRead or OpenWrite { Intent.IsTrial: false })
             Opened.Enqueue(request);
         yield return Answer(request, request.Head.Op);
     }
@@ -121,7 +121,7 @@ public sealed class DataPorts : IGatewayLink
     {
         switch (request)
         {
-            case OpenWrite { IsTrial: true }:
+            case OpenWrite { Intent.IsTrial: true }:
                 return new Done(op);
             case OpenWrite w when _ports.Any(p => p.Gate.Committed.Any(stored => stored.File == w.Earlier.Resends)):
                 return Refused.For(op, OpenWrite.ResentError);

@@ -17,7 +17,7 @@ public sealed class UnfoldedUpdateTests
         var layout = NoOptions.SetItem("sys.forced.layout", "replica").SetItem("sys.forced.nstripes", "2");
         _servers.Eos.Must(h => new ChangeAttributes(h, "/eos/dev", layout, "", false));
         var open = Assert.IsType<Redirect>(
-            _servers.Ask(h => new OpenWrite(h, Path, null, true, null) { Opening = Opening.Handle })
+            _servers.Ask(h => new OpenWrite(h, Path, null, true, null) { Intent = new() { Opening = Opening.Handle } })
         );
         var file = (
             await _servers[open.Locations[0]].Process.Handles.OpenAsync(open.Capability, false, default)

@@ -111,7 +111,11 @@ public sealed class LostCommitTests
     {
         var append = Open(A, isAppend: true);
         Commit(append);
-        var rewrite = _eos.Do(h => new OpenWrite(h, F, 1, true, null) { Continues = true, Replaces = append.File });
+        var rewrite = _eos.Do(h => new OpenWrite(h, F, 1, true, null)
+        {
+            Replaces = append.File,
+            Metadata = new() { Continues = true },
+        });
         Assert.IsType<FstProtocol.Committed>(_eos.Commit(Assert.IsType<Redirect>(rewrite), 1));
 
         var next = Assert.IsType<Redirect>(_eos.Do(h => new OpenUpdate(h, F) { IsAppend = true }));

@@ -297,7 +297,11 @@ public sealed class MountRulesTests
         new(head, F, Node.FileInodeOf(File), new LockClaim(mount, [.. locks], IsRenewal: false));
 
     private OpenWrite Upload(Head head, ulong size) =>
-        new(head, F, size, true, null) { Replaces = new FileId(File.Id), Continues = true };
+        new(head, F, size, true, null)
+        {
+            Replaces = new FileId(File.Id),
+            Metadata = new() { Continues = true },
+        };
 
     private void Continue(uint uid, ulong size) =>
         Assert.IsType<Eos.Fst.FstProtocol.Committed>(

@@ -112,11 +112,7 @@ public sealed class OpenStateTests
         );
 
         var held = Assert.IsType<FileHeld>(created);
-        var first = new OpenWrite(HeadOf(A, held), $"{D}/new", 3, true, null)
-        {
-            Replaces = new(held.Entry.Id),
-            Continues = true,
-        };
+        var first = Rewrite(HeadOf(A, held), $"{D}/new", 3, held.Entry.Id);
         _eos.Commit(Assert.IsType<Redirect>(_eos.Do(first)), 3);
 
         Assert.IsType<Redirect>(_eos.Do(new OpenUpdate(HeadOf(A, held), $"{D}/new")));
@@ -299,11 +295,7 @@ public sealed class OpenStateTests
         _eos.Must(h => new ChangeAttributes(h, D, NoOptions.Add("sys.versioning", versions), "", false));
         for (var size = 5ul; size < 7; size++)
         {
-            var rewrite = new OpenWrite(HeadOf(B), F, size, true, null)
-            {
-                Replaces = new(ByInode()!.Entry.Id),
-                Continues = true,
-            };
+            var rewrite = Rewrite(HeadOf(B), F, size, ByInode()!.Entry.Id);
             _eos.Commit(Assert.IsType<Redirect>(_eos.Do(rewrite)), size);
         }
 
@@ -320,7 +312,7 @@ public sealed class OpenStateTests
     {
         _eos.Must(h => new ChangeAttributes(h, D, NoOptions.Add("sys.versioning", "3"), "", false));
         var held = Hold(A, HoldKind.Renew, Needs.Write);
-        var rewrite = new OpenWrite(HeadOf(B), F, 7, true, null) { Replaces = new(_file.Id), Continues = true };
+        var rewrite = Rewrite(HeadOf(B), F, 7, _file.Id);
         _eos.Commit(Assert.IsType<Redirect>(_eos.Do(rewrite)), 7);
         _eos.Must(h => new Rename(h, F, $"{D}/g", false));
 
@@ -396,4 +388,11 @@ public sealed class OpenStateTests
         Assert.IsType<FstProtocol.Committed>(
             _eos.Commit(Assert.IsType<Redirect>(_eos.Do(new OpenUpdate(HeadOf(A, held), F))), size)
         );
+
+    private static OpenWrite Rewrite(Head head, string path, ulong? size, ulong file) =>
+        new(head, path, size, true, null)
+        {
+            Replaces = new(file),
+            Metadata = new() { Continues = true },
+        };
 }

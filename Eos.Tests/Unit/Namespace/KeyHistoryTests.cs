@@ -97,7 +97,11 @@ public sealed class KeyHistoryTests
         {
             var old = _bucket.Find("d/f")!.Id;
             var open = Eos.Do(
-                h => new OpenWrite(h, $"{B}/d/f", size, true, null) { Replaces = old, Continues = true },
+                h => new OpenWrite(h, $"{B}/d/f", size, true, null)
+                {
+                    Replaces = old,
+                    Metadata = new() { Continues = true },
+                },
                 Owner
             );
             Eos.Commit(Assert.IsType<Redirect>(open), size);

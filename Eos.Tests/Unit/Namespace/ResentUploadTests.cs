@@ -65,7 +65,9 @@ public sealed class ResentUploadTests
     }
 
     private Redirect Open(Opening opening) =>
-        Assert.IsType<Redirect>(_eos.Do(h => new OpenWrite(h, F, null, true, null) { Opening = opening }));
+        Assert.IsType<Redirect>(
+            _eos.Do(h => new OpenWrite(h, F, null, true, null) { Intent = new() { Opening = opening } })
+        );
 
     private IFinal Resend(Redirect first) =>
         _eos.Do(h => new OpenWrite(h, F, null, true, null)

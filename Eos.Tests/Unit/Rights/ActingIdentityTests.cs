@@ -77,7 +77,9 @@ public sealed class ActingIdentityTests
         const string name = $"{RightsWorld.D}/sub/new";
         Head Bearer() => Logins.WithScopes(world, RightsWorld.Owner, "storage.modify:/dev/d/sub");
         var opened = Assert.IsType<Redirect>(
-            world.Eos.Do(new OpenWrite(Bearer(), name, null, true, null) { Opening = Opening.Handle })
+            world.Eos.Do(
+                new OpenWrite(Bearer(), name, null, true, null) { Intent = new() { Opening = Opening.Handle } }
+            )
         );
         IFinal Commit()
         {

@@ -107,7 +107,7 @@ internal static class DenialRequests
         (Reads, a => new HoldFile(a.Head, a.File, a.Record.Inode, HoldKind.Open, MountProtocol.Rights.Read, false)),
         (Reads, a => new PrefetchProtocol.Prefetch(a.Head, a.Directory, [a.Name])),
         (Writes, a => new OpenWrite(a.Head, a.File, 1, true, null)),
-        (Writes, a => new OpenWrite(a.Head, a.File, 1, true, null) { IsTrial = true }),
+        (Writes, a => new OpenWrite(a.Head, a.File, 1, true, null) { Intent = new() { IsTrial = true } }),
         (Writes, a => new OpenUpdate(a.Head, a.File)),
         (Writes, a => new OpenUpdate(a.Head, a.File) { Opening = Opening.Handle }),
         (Writes, a => new TouchFile(a.Head, a.File, true, Truncate: true)),

@@ -138,7 +138,7 @@ public sealed class ExplainTests
         (string Action, Func<Head, IRequest> Create)[] requests =
         [
             ("read", h => new OpenRead(h, $"{D}/two")),
-            ("write", h => new OpenWrite(h, $"{D}/two", 1, true, null) { IsTrial = true }),
+            ("write", h => new OpenWrite(h, $"{D}/two", 1, true, null) { Intent = new() { IsTrial = true } }),
             ("chmod", h => new ChangeMode(h, $"{D}/two", 0x1a4)),
             ("delete", h => new RemoveFile(h, $"{D}/two")),
         ];

@@ -138,7 +138,13 @@ public sealed class TeamDirectoryTests
     public void A_file_created_with_its_sources_mode_is_the_teams_unless_private(string mode, bool isUsable)
     {
         var open = Assert.IsType<Redirect>(
-            Eos.Do(h => new OpenWrite(h, $"{Lab}/f", 3, true, null) { Mode = Convert.ToUInt32(mode, 8) }, Ann)
+            Eos.Do(
+                h => new OpenWrite(h, $"{Lab}/f", 3, true, null)
+                {
+                    Intent = new() { Mode = Convert.ToUInt32(mode, 8) },
+                },
+                Ann
+            )
         );
         Eos.Commit(open, 3);
 

@@ -307,7 +307,7 @@ public sealed class MultipartUploadTests
     private static OpenWrite OpenPart(Head head, KeyAddress upload, int number) =>
         new(head, $"{B}/{UploadNames.PartOf(upload.Upload, number)}", 3, false, null)
         {
-            Publication = new() { OfNewKey = NoOptions.Add(ObjectAttributes.ETag, "00") },
+            Metadata = new() { OfNewKey = NoOptions.Add(ObjectAttributes.ETag, "00") },
         };
 
     private void Set(string key, string value)

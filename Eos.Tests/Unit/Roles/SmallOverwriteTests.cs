@@ -67,7 +67,7 @@ public sealed class SmallOverwriteTests
         Eos.Do(
             h => new OpenWrite(h, $"{B}/{key}", 2, false, null)
             {
-                Publication = new() { OfNewKey = NoOptions.Add(ObjectAttributes.ETag, "new") },
+                Metadata = new() { OfNewKey = NoOptions.Add(ObjectAttributes.ETag, "new") },
             },
             Owner
         );
