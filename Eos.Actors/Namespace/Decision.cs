@@ -20,6 +20,9 @@ public sealed record Facts(Instant Now, DirectorySettings Settings)
 
     /// <summary>The epoch for <see cref="InlineCommitRules"/>, or 0 if the directory accepts no such commit.</summary>
     internal ulong Epoch { get; init; }
+
+    /// <summary>The version of the instance's configuration that this node has.</summary>
+    internal ulong ConfigurationVersion { get; init; }
 }
 
 /// <summary>A side effect that runs after a decision's events are persisted.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
@@ -7,35 +8,41 @@ namespace Eos.Namespace;
 
 /// <summary>
 /// Lets the commit of an update open the client's next one. A mount gets such a follow-up only with its delegation, so
-/// no other client competes with it, and only shortly after a gateway has checked rights, quota and disks.
+/// no other client competes with it, and can commit it only while its <see cref="SeriesGrant"/> is valid.
 /// </summary>
 internal static class FollowUpRules
 {
-    /// <summary>How long after a gateway's open a mount gets follow-ups.</summary>
-    public static readonly TimeSpan SeriesTime = TimeSpan.FromSeconds(1);
+    /// <summary>The time that a grant must have left for a follow-up, so that few are sent in vain.</summary>
+    private static readonly TimeSpan MinTimeLeft = TimeSpan.FromMilliseconds(150);
 
     /// <summary>The time in which a mount's follow-up must be committed or renewed.</summary>
     private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(30);
 
+    /// <summary>Checks whether a commit is for a mount's follow-up that needs a gateway's open instead.</summary>
+    public static bool IsOutdated(DirectoryState s, FstProtocol.CommitFile c, Facts facts) =>
+        s.Opens.GetValueOrDefault(c.Open) is { Plan.Series: { IsFollowUp: true } grant } open
+        && s.Entries.Find(open.Name) is FileEntry { File: var file }
+        && !grant.IsValid(s.Self!, file, facts);
+
     /// <summary>Removes a mount's request for a follow-up from its commit, unless it is granted.</summary>
     public static FstProtocol.CommitFile Restrict(DirectoryState s, FstProtocol.CommitFile c, Facts facts)
     {
-        if (c.Next is null || s.Opens.GetValueOrDefault(c.Open) is not { Plan.SeriesEnd: { } end } open)
+        if (c.Next is null || s.Opens.GetValueOrDefault(c.Open) is not { Plan.Series: { } grant } open)
             return c;
 
         // A fill needs an open that knows it.
         var isGranted =
-            facts.Now < end
-            && s.Entries.Find(open.Name) is FileEntry { File: { Content.Fills.IsEmpty: true, Opened: { } state } }
+            s.Entries.Find(open.Name) is FileEntry { File: { Content.Fills.IsEmpty: true, Opened: { } state } file }
             && state.IsDelegatedTo(MountIds.Of(c.Open.Op))
-            && open.Plan.LeftBehind(c.Locations).IsEmpty;
+            && open.Plan.LeftBehind(c.Locations).IsEmpty
+            && grant.IsValid(s.Self!, file, facts with { Now = facts.Now + MinTimeLeft });
         return isGranted ? c : c with { Next = null };
     }
 
     /// <summary>Returns the follow-up open. A mount's begins idle, so that no service waits for it.</summary>
     public static OpenRecord Create(OpenRecord open, OpenId next, ImmutableArray<FsId> locations, Facts facts)
     {
-        var isOfMount = open.Plan.SeriesEnd is not null;
+        var isOfMount = open.Plan.Series is not null;
         var plan = open.Plan with
         {
             Updates = open.Id,
@@ -44,6 +51,7 @@ internal static class FollowUpRules
             IsPreserved = false,
             StartsFill = false,
             Unwritten = "",
+            Series = open.Plan.Series is { } grant ? grant with { IsFollowUp = true } : null,
         };
         return open with
         {
@@ -57,11 +65,11 @@ internal static class FollowUpRules
     /// <summary>Ends the follow-up of a mount that returns its delegation.</summary>
     public static Decision EndWithDelegation(DirectoryState s, OpenStateProtocol.Hold c, Decision decision, Facts facts)
     {
-        if (c.Kind is not (Api.HoldKind.Return or Api.HoldKind.Close))
+        if (c.Kind is not (HoldKind.Return or HoldKind.Close))
             return decision;
 
         var unused = s.Opens.Values.FirstOrDefault(open =>
-            open is { IsIdle: true, Plan.SeriesEnd: not null }
+            open is { IsIdle: true, Plan.Series: not null }
             && open.File == c.File
             && MountIds.Of(open.Id.Op) == c.Mount
         );

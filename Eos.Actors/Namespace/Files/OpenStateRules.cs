@@ -120,6 +120,9 @@ internal static class OpenStateRules
     /// </summary>
     public static Decision Commit(DirectoryState s, FstProtocol.CommitFile c, Facts facts)
     {
+        if (FollowUpRules.IsOutdated(s, c, facts))
+            return Decision.Answer(new FstProtocol.CommitRefused(c.Op, Errno.Busy, "the update must be opened again"));
+
         c = FollowUpRules.Restrict(s, c, facts);
         if (
             !s.Opens.TryGetValue(c.Open, out var open)
@@ -131,7 +134,7 @@ internal static class OpenStateRules
         var mount = MountIds.Of(c.Open.Op);
         if (before.Fenced.Contains(mount))
             return Decision.Answer(new FstProtocol.CommitRefused(c.Op, FencedError.Why, FencedError.Text));
-        if (c.Next is not null && open.Plan.SeriesEnd is not null)
+        if (c.Next is not null && open.Plan.Series is not null)
             return OpenRules.CommitFile(s, c, facts);
 
         var after = Return(before, mount, facts.Now) with { Successor = open.Plan.Continues ? open.File : default };

@@ -171,9 +171,9 @@ public static partial class DirectoryProtocol
         [Field(91)]
         internal bool StartsFill { get; init; }
 
-        /// <summary>The time until which a mount's commits may open follow-ups, or null. Needs format 8.</summary>
+        /// <summary>The grant under which a mount's commits may open follow-ups, or null. Needs format 8.</summary>
         [Field(170)]
-        internal Instant? SeriesEnd { get; init; }
+        internal SeriesGrant? Series { get; init; }
 
         /// <inheritdoc cref="Content.FirstEpoch"/>
         [Field(120)]

@@ -109,6 +109,9 @@ public static class DeletionRules
             return file.Open == update.Open || file.Content.StaleCopies.Contains(new StaleCopy(fs, update.Open))
                 ? FstProtocol.Ownership.Keep
                 : FstProtocol.Ownership.GivenUp;
+        // A mount may still read the removed file, and a power cut can make its last update pending again.
+        if (s.Kept.ContainsKey(update.File) && s.DetachedOf(update.File)?.File.Open == update.Open)
+            return FstProtocol.Ownership.Keep;
         // The file was removed, and its deletion is waiting for this update to be resolved.
         var isHere =
             !s.Away.Contains(update.File) || s.Detached.Find(DirectoryState.DetachedKey(update.File)) is not null;

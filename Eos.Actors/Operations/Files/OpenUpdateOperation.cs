@@ -19,8 +19,14 @@ namespace Eos.Operations;
 public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who, OperationFacts facts)
     : OpenOperation(request.Head, who, facts)
 {
+    /// <summary>The time after which a series needs a new open, which checks the quota and the disks.</summary>
+    private static readonly TimeSpan MaxSeriesTime = TimeSpan.FromSeconds(1);
+
     /// <summary>The file if it is already open; if null, the path is resolved and permissions are checked.</summary>
     internal HeldFile? Held { get; init; }
+
+    /// <summary>The version of the configuration by which the request was admitted.</summary>
+    internal ulong ConfigurationVersion { get; init; }
 
     private VirtualIdentity Writer => Held?.Holder ?? Who;
 
@@ -154,8 +160,6 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         // A gateway may learn of the format late, and the file's list must have no gaps.
         var isRecorded = Facts.Format >= Levels.LiveFilesFormat || file.RecentUpdates.Length > 0;
         var marksMount = isRecorded && Held is not null && request.Head.Open is not null;
-        // A gateway must see each update that makes a version or belongs to a fill.
-        var isInSeries = marksMount && BucketRulesOf(directory) is null && fill is null;
         var plan = new DirectoryProtocol.OpenPlan(file.Id, file.Content.Layout, file.Content.Locations, null)
         {
             Replaces = file.Id,
@@ -165,7 +169,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             IsAppend = request.IsAppend,
             IsRecorded = isRecorded,
             MarksMount = marksMount,
-            SeriesEnd = isInSeries ? Facts.Now + FollowUpRules.SeriesTime : null,
+            Series = marksMount && fill is null && BucketRulesOf(directory) is null ? GrantSeries(found.Self, file) : null,
             Unwritten = Holes.Accept(Held is null ? null : request.Head.Open),
             Bucket = bucket,
             Preserves = copy,
@@ -212,7 +216,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             Places = ViewRules.Places(Facts.View(), targets.All),
             Fill = targets.Logger is null ? null : plan.Fill,
             Lineage = open.Plan.Lineage,
-            IsInSeries = open.Plan.SeriesEnd is not null,
+            IsInSeries = open.Plan.Series is not null,
             RecentUpdates = Held is null || plan.MarksMount ? "" : file.RecentUpdates,
         };
         return RedirectTo(capability) with
@@ -220,6 +224,21 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             Appends = request.IsAppend || plan.MarksMount ? file.Appends : "",
             MarksMount = open.Plan.MarksMount,
         };
+    }
+
+    /// <returns>Null if a gateway must see each update: to log or limit it, or to read linked attributes.</returns>
+    private SeriesGrant? GrantSeries(DirectoryRecord directory, FileRecord file)
+    {
+        if (Facts.IsAudited || Facts.Access.HasLimits || directory.Attributes.ContainsKey(AttributeRules.LinkKey))
+            return null;
+
+        // The cache may have been refreshed since the path was resolved.
+        var above = Facts.Cache.FindAncestors(directory);
+        if (above is null || above.Select(one => one.Record).Append(directory).Any(BucketRules.HasVersioning))
+            return null;
+
+        var end = above.Select(one => one.Until).Append(Facts.Now + MaxSeriesTime).Min();
+        return new SeriesGrant(end, ConfigurationVersion, SeriesGrant.DigestOf(directory, file));
     }
 
     /// <summary>Returns the capability with which the servers read the file's current version for a new copy.</summary>

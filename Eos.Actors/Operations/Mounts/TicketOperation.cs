@@ -23,6 +23,7 @@ internal sealed class TicketOperation(
     private const int MaxSuccessors = 64;
 
     private readonly Head _head = request.Head with { Anchors = [], Open = null };
+    private readonly ulong _configurationVersion = facts.Instance().Version;
     private string? _realName;
 
     /// <summary>The id that was not found, or null.</summary>
@@ -98,6 +99,7 @@ internal sealed class TicketOperation(
                 )
                 {
                     Held = held,
+                    ConfigurationVersion = _configurationVersion,
                     Granted = ticket.GrantedFor(found.File.Id, Facts.Now),
                 }.RunAsync(Context);
             case OpenWrite write when !found.IsRemoved && write.Replaces == found.File.Id:

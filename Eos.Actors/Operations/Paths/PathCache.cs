@@ -78,6 +78,20 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
     public DirectoryRecord? Record(DirectoryId directory, Instant now) =>
         _records.TryGetValue(directory, out var row) && now < row.Until ? row.Value : null;
 
+    /// <summary>Returns the records above a directory with their expiry times, or null if one is not cached.</summary>
+    internal List<(DirectoryRecord Record, Instant Until)>? FindAncestors(DirectoryRecord directory)
+    {
+        var found = new List<(DirectoryRecord Record, Instant Until)>();
+        while (directory.Id != DirectoryId.Root)
+        {
+            // Records from before and after a move can form a cycle.
+            if (!_records.TryGetValue(directory.Parent, out var row) || found.Exists(one => one.Record.Id == row.Value.Id))
+                return null;
+            found.Add((directory = row.Value, row.Until));
+        }
+        return found;
+    }
+
     /// <summary>
     /// Returns the cached directory and child, even if expired, within the grace period. For use while the directory
     /// does not respond.

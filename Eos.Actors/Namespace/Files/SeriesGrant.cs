@@ -1,0 +1,48 @@
+using System.IO.Hashing;
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Wire;
+
+namespace Eos.Namespace;
+
+/// <summary>
+/// Describes what a gateway relied on when it opened a mount's update. While all of it holds, a gateway would open the
+/// next update too, so a follow-up may take the place of that open.
+/// </summary>
+/// <param name="End">The time at which the gateway's cached records of the directory's ancestors expire.</param>
+/// <param name="ConfigurationVersion">The version of the bans, credentials, shares and spaces.</param>
+/// <param name="Digest">The result of <see cref="DigestOf"/>.</param>
+[Wire("series-grant")]
+internal sealed partial record SeriesGrant(
+    [Field(1)] Instant End,
+    [Field(2)] ulong ConfigurationVersion,
+    [Field(3)] ulong Digest
+)
+{
+    private static readonly string[] FileKeys =
+    [
+        EntryAcl.SysKey,
+        EntryAcl.UserKey,
+        EntryAcl.OwnerKey,
+        EntryAcl.EvaluateKey,
+        LockRules.Key,
+    ];
+
+    /// <summary>Whether a commit has made the open, and not the gateway.</summary>
+    [Field(4)]
+    public bool IsFollowUp { get; init; }
+
+    /// <summary>Hashes the settings of a directory and a file that decide whether and how the file is updated.</summary>
+    public static ulong DigestOf(DirectoryRecord directory, FileRecord file)
+    {
+        var fields = new FieldWriter();
+        fields.UInt(1, directory.Parent.Value);
+        fields.Map(2, directory.Attributes);
+        fields.Value(3, RecordShapes.Owner, file.Owner);
+        fields.Map(4, file.Attributes.RemoveRange(file.Attributes.Keys.Except(FileKeys)));
+        return XxHash64.HashToUInt64(fields.Written.Span);
+    }
+
+    public bool IsValid(DirectoryRecord directory, FileRecord file, Facts facts) =>
+        facts.Now < End && facts.ConfigurationVersion <= ConfigurationVersion && DigestOf(directory, file) == Digest;
+}
