@@ -30,6 +30,15 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
 
     private VirtualIdentity Writer => Held?.Holder ?? Who;
 
+    /// <summary>The writer's call, with the rules of spaces and links that this operation has read so far.</summary>
+    private DirectoryProtocol.Call WriterCall =>
+        Held is null
+            ? Call
+            : Call with
+            {
+                Caller = Writer.Caller with { SpaceRules = Caller.SpaceRules, Links = Caller.Links },
+            };
+
     protected override async Task<IFinal> RunAsync()
     {
         if (Held is { } held)
@@ -169,7 +178,8 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             IsAppend = request.IsAppend,
             IsRecorded = isRecorded,
             MarksMount = marksMount,
-            Series = marksMount && fill is null && BucketRulesOf(directory) is null ? GrantSeries(found.Self, file) : null,
+            Series =
+                marksMount && fill is null && BucketRulesOf(directory) is null ? GrantSeries(found.Self, file) : null,
             Unwritten = Holes.Accept(Held is null ? null : request.Head.Open),
             Bucket = bucket,
             Preserves = copy,
@@ -179,10 +189,9 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             Fill = fill is null ? null : fill with { Stale = [] },
             StartsFill = targets.StartsFill,
         };
-        var call = Held is null ? Call : Call with { Caller = Writer.Caller with { SpaceRules = Caller.SpaceRules } };
         var ((_, reply), gone) = await AskAtAsync(real.Parent, parent => new DirectoryProtocol.OpenFile(
             parent,
-            call,
+            WriterCall,
             real.Name,
             Overwrite: true,
             plan
