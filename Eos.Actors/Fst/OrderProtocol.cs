@@ -103,7 +103,7 @@ internal sealed partial record ReplicaOrder(
     [Field(14)]
     public uint Limit { get; init; }
 
-    /// <summary>For a list, whether <see cref="IDisk.FindPendingUpdate"/> takes the place of a kept version.</summary>
+    /// <summary>For a list, whether to return <see cref="OrderResult.PendingUpdates"/> too.</summary>
     [Field(170)]
     public bool ListsPending { get; init; }
 
@@ -169,6 +169,10 @@ internal sealed partial record OrderResult(
     /// <summary>For a list, the records, without block checksums.</summary>
     [Field(12, As = nameof(ReplicaRecordWire.Codec))]
     public ImmutableArray<ReplicaRecord> Listed { get; init; } = [];
+
+    /// <summary>For a list, the pending updates of the listed replicas, if the order has asked for them.</summary>
+    [Field(170)]
+    public ImmutableArray<PendingUpdate> PendingUpdates { get; init; } = [];
 
     /// <summary>For a list, the total replica count, including those being written. 0 from older nodes.</summary>
     [Field(13)]

@@ -79,9 +79,7 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
             return Refuse(Errno.NotSupported, "this instance has no indexes");
 
         var named = rows.Rows.ToDictionary(row => FileOf(row.Key), row => NamespaceIndex.SpotOf(row.Value.Span));
-        var found = lists
-            .SelectMany(list => list.Listed.Select(record => (list.Fs, Record: record)))
-            .ToLookup(copy => copy.Record.File);
+        var found = SalvageRules.FindCopies(lists).ToLookup(copy => copy.Record.File);
         var last = lists
             .Where(list => list.Listed.Length == limit)
             .Select(list => list.Listed[^1].File.Value)

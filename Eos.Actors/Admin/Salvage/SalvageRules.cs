@@ -11,6 +11,31 @@ internal static class SalvageRules
 {
     private static readonly uint OwnerOnlyMode = Modes.Parse("600");
 
+    /// <summary>
+    /// Returns the copy that each filesystem has of each file. A pending update takes the place of the kept version,
+    /// unless it cannot have been committed, because one of its locations has only older data.
+    /// </summary>
+    public static IEnumerable<(FsId Fs, ReplicaRecord Record)> FindCopies(IEnumerable<OrderResult> lists)
+    {
+        var replicas = (
+            from list in lists
+            from kept in list.Listed
+            let pending = list.PendingUpdates.FirstOrDefault(update => update.Record.File == kept.File)
+            select (list.Fs, Kept: kept, Pending: pending)
+        ).ToList();
+        return replicas.Select(one =>
+            (one.Fs, one.Pending is { IsUsable: true } update && !IsIncomplete(update) ? update.Record : one.Kept)
+        );
+
+        bool IsIncomplete(PendingUpdate update) =>
+            replicas.Exists(other =>
+                update.Locations.Contains(other.Fs)
+                && other.Kept.File == update.Record.File
+                && other.Kept.Generation < update.Record.Generation
+                && other.Pending?.Record.Open != update.Record.Open
+            );
+    }
+
     /// <summary>Returns the newest version that has enough copies to be read, or null if there is none.</summary>
     public static FileRecord? FindVersion(IEnumerable<(FsId Fs, ReplicaRecord Record)> found, Instant now) =>
         found

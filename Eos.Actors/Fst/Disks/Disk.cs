@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.ComponentModel;
 using Eos.Kernel;
 
@@ -121,11 +122,8 @@ public interface IDisk
     /// <summary>Lazily lists the record headers of all files with higher ids, in order.</summary>
     internal IEnumerable<ReplicaRecord> ListRecords(FileId after) => [];
 
-    /// <summary>
-    /// Returns the record header of an intact update that an earlier run has left pending, or null. Stripes have none,
-    /// because their acknowledged updates are finalized durably.
-    /// </summary>
-    internal ReplicaRecord? FindPendingUpdate(FileId file) => null;
+    /// <summary>Returns a replica's pending update if that belongs to a series, or else null.</summary>
+    internal PendingUpdate? FindPendingUpdate(FileId file) => null;
 
     /// <inheritdoc cref="FstProtocol.ItemHeader"/>
     /// <returns>Null if the file has no committed item on this disk.</returns>
@@ -239,7 +237,8 @@ public interface IUpdate : IUpload
     /// Announces, before the first write, that this update is small and another will follow soon. The disk may then
     /// merge them together. Needs format 8.
     /// </summary>
-    internal void ExpectNext() { }
+    /// <param name="locations">See <see cref="PendingUpdate.Locations"/>.</param>
+    internal void ExpectNext(ImmutableArray<FsId> locations) { }
 
     /// <summary>The offset from which the original data is no longer used.</summary>
     long BasisEnd { get; }

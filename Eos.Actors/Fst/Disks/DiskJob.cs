@@ -25,7 +25,7 @@ internal sealed record DiskJob(Func<object> Run, Func<Refusal, object> Failed)
             FilesystemEffect.Keep x => new(() => Keep(disk, x), no => new Kept(x.Transfer, no)),
             FilesystemEffect.Discard x => new(() => Discard(disk, x), no => new Discarded(no) { Order = x }),
             FilesystemEffect.List(var x, var replicas) => new(
-                () => OrderResult.Of(x) with { Listed = [.. ListRecords(disk, x)], Replicas = replicas },
+                () => ListRecords(disk, x) with { Replicas = replicas },
                 no => OrderResult.Of(x, no.Why, no.Text)
             ),
             _ => throw new InvalidOperationException($"unhandled effect {effect.GetType().Name}"),
@@ -52,10 +52,12 @@ internal sealed record DiskJob(Func<object> Run, Func<Refusal, object> Failed)
         return new Measured(space, null) { Replicas = disk.CountReplicas() };
     }
 
-    private static IEnumerable<ReplicaRecord> ListRecords(IDisk disk, ReplicaOrder order) =>
-        disk.ListRecords(order.File)
-            .Take((int)order.Limit)
-            .Select(kept => (order.ListsPending ? disk.FindPendingUpdate(kept.File) : null) ?? kept);
+    private static OrderResult ListRecords(IDisk disk, ReplicaOrder order)
+    {
+        var kept = disk.ListRecords(order.File).Take((int)order.Limit).ToList();
+        var pending = order.ListsPending ? kept.Select(record => disk.FindPendingUpdate(record.File)) : [];
+        return OrderResult.Of(order) with { Listed = [.. kept], PendingUpdates = [.. pending.OfType<PendingUpdate>()] };
+    }
 
     private static Kept Keep(IDisk disk, FilesystemEffect.Keep x)
     {

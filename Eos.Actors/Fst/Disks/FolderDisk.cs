@@ -132,7 +132,7 @@ public sealed class FolderDisk : IDisk
 
     IEnumerable<ReplicaRecord> IDisk.ListRecords(FileId after) => Listing.ListRecords(after);
 
-    ReplicaRecord? IDisk.FindPendingUpdate(FileId file) => Guard(() => Listing.FindPendingUpdate(file));
+    PendingUpdate? IDisk.FindPendingUpdate(FileId file) => Guard(() => Listing.FindPendingUpdate(file));
 
     void IDisk.RunMaintenance()
     {

@@ -43,15 +43,14 @@ internal sealed class FolderListing(FolderDisk disk, FolderPaths paths)
     }
 
     /// <inheritdoc cref="IDisk.FindPendingUpdate"/>
-    public ReplicaRecord? FindPendingUpdate(FileId file)
+    public PendingUpdate? FindPendingUpdate(FileId file)
     {
         using var record = RecordFile.Open(disk.Volume, paths.RecordPath(file));
-        return
-            record?.Journal?.ReadPending() is { Record.Stripe: null } pending
-            && !disk.CleanStop.WasBegun(file, pending.Record.Open)
-            && HasIntactPatches(pending)
-            ? pending.Record
-            : null;
+        if (record?.Journal?.ReadPending() is not { Locations.IsEmpty: false } pending)
+            return null;
+
+        var isUsable = !disk.CleanStop.WasBegun(file, pending.Record.Open) && HasIntactPatches(pending);
+        return new PendingUpdate(pending.Record, pending.Locations, isUsable);
     }
 
     /// <summary>Classifies the contents of a folder. The result is empty if the folder does not exist.</summary>

@@ -196,7 +196,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
             _items.ListKept(after).Select(record => record with { Blocks = null })
         );
 
-    ReplicaRecord? IDisk.FindPendingUpdate(FileId file) => ((IDisk)_folder).FindPendingUpdate(file);
+    PendingUpdate? IDisk.FindPendingUpdate(FileId file) => ((IDisk)_folder).FindPendingUpdate(file);
 
     string? IDisk.DescribeItem(FileId file) =>
         DiskFault.Guard(() =>

@@ -68,6 +68,11 @@ public static class HoldRules
                 return KeepRefusedCopy(s, id, transfer, refusal);
             case FstProtocol.Ownership.Keep:
                 return Settle(s, id, transfer, Settlement.Keep);
+            // A restored directory may have forgotten the commit, and a salvage would conclude that there was none.
+            case FstProtocol.Ownership.GivenUp
+            or FstProtocol.Ownership.Unknown
+                when x.IsAfterRestore && transfer is { Capability.IsInSeries: true, Commit: null }:
+                return FilesystemStep.To(With(s, id, transfer, new Awaiting(facts.Now, null)));
             case FstProtocol.Ownership.Drop or FstProtocol.Ownership.GivenUp:
                 return Drop(s, id, x.WasNeverCommitted ? transfer : WithUnknownOutcome(transfer));
             case FstProtocol.Ownership.Unknown:

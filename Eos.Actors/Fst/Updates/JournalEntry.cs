@@ -13,4 +13,9 @@ internal sealed partial record JournalEntry(
     [Field(2)] BlockOverlay Overlay,
     [Field(3)] long? CutAt,
     [Field(4)] ImmutableArray<Patch> Patches
-) { }
+)
+{
+    /// <summary>In a series, the <see cref="PendingUpdate.Locations"/>; otherwise empty. Needs format 8.</summary>
+    [Field(170)]
+    public ImmutableArray<FsId> Locations { get; init; } = [];
+}

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Immutable;
 using Eos.Kernel;
 
 namespace Eos.Fst;
@@ -29,8 +30,10 @@ internal sealed class JournaledUpdate : BlockUpdate, IUpdate
     private bool _hasWrittenTail;
     private bool _hasGaps;
     private bool _hasDraft;
-    private bool _isInSeries;
     private bool _isComplete;
+
+    /// <inheritdoc cref="JournalEntry.Locations"/>
+    private ImmutableArray<FsId> _locations = [];
 
     /// <param name="claim">The claim to the replica. The update takes ownership of it.</param>
     public JournaledUpdate(FolderDisk disk, IStoredBytes basis, ReplicaRecord record, JournalClaim claim)
@@ -47,14 +50,16 @@ internal sealed class JournaledUpdate : BlockUpdate, IUpdate
             .All.SelectMany(patch => Split(patch.Start, patch.End))
             .Concat(UnpatchedTail.SelectMany(pages => Split(Math.Max(pages.Start, TailStart), pages.End)));
 
-    private IEnumerable<Patch> UnpatchedTail => _isInSeries ? [] : _claim.Tail.All;
+    private IEnumerable<Patch> UnpatchedTail => IsInSeries ? [] : _claim.Tail.All;
+
+    private bool IsInSeries => !_locations.IsEmpty;
 
     private bool IsCut => BasisEnd < (long)_before.Size;
 
     /// <summary>The offset from which writes go directly to the data.</summary>
     private long TailStart => IsCut ? long.MaxValue : BasisEnd;
 
-    void IUpdate.ExpectNext() => _isInSeries = true;
+    void IUpdate.ExpectNext(ImmutableArray<FsId> locations) => _locations = locations;
 
     public override int Read(Span<byte> into, long offset)
     {
@@ -140,9 +145,12 @@ internal sealed class JournaledUpdate : BlockUpdate, IUpdate
                 overlay.With((BasisEnd + BlockSize - 1) / BlockSize, changed),
                 IsCut ? BasisEnd : null,
                 _patches.Over(_claim.Journal.Unmerged, BasisEnd)
-            );
+            )
+            {
+                Locations = _locations,
+            };
             // The next update would take the place of space that is reserved in the journal.
-            var mayDefer = ReserveForMerge(entry) == 0 && _isInSeries && !IsCut;
+            var mayDefer = ReserveForMerge(entry) == 0 && IsInSeries && !IsCut;
             Disk.Journals.Change(Record.File, () =>
             {
                 if (_claim.Journal.Prepare(entry, _patches.NextPosition, mayDefer))
@@ -210,7 +218,7 @@ internal sealed class JournaledUpdate : BlockUpdate, IUpdate
         try
         {
             var beforeTail = (int)Math.Clamp(TailStart - offset, 0, bytes.Length);
-            var patched = _isInSeries ? bytes : bytes[..beforeTail];
+            var patched = IsInSeries ? bytes : bytes[..beforeTail];
             CheckSpace(patched.Length + bytes.Length - beforeTail);
             using var alone = _claim.Enter();
             WritePatches(patched, offset);
@@ -276,7 +284,7 @@ internal sealed class JournaledUpdate : BlockUpdate, IUpdate
     /// <remarks>This can take long, so it holds no lock. A repair that replaces the data syncs the tail too.</remarks>
     private void SyncTail()
     {
-        if (_hasWrittenTail && (_hasGaps || !_isInSeries))
+        if (_hasWrittenTail && (_hasGaps || !IsInSeries))
             Disk.Journals.Change(Record.File, _claim.Data.SyncData);
     }
 

@@ -69,9 +69,7 @@ internal static class FollowUpRules
             return decision;
 
         var unused = s.Opens.Values.FirstOrDefault(open =>
-            open is { IsIdle: true, Plan.Series: not null }
-            && open.File == c.File
-            && MountIds.Of(open.Id.Op) == c.Mount
+            open is { IsIdle: true, Plan.Series: not null } && open.File == c.File && MountIds.Of(open.Id.Op) == c.Mount
         );
         return unused is null ? decision : decision.And(new OpensEnded(c.StampAt(facts), [unused.Id]));
     }

@@ -32,7 +32,7 @@ internal sealed partial record SeriesGrant(
     [Field(4)]
     public bool IsFollowUp { get; init; }
 
-    /// <summary>Hashes the settings of a directory and a file that decide whether and how the file is updated.</summary>
+    /// <summary>Hashes the settings of a directory and a file that decide whether and how it is updated.</summary>
     public static ulong DigestOf(DirectoryRecord directory, FileRecord file)
     {
         var fields = new FieldWriter();

@@ -85,7 +85,10 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
         while (directory.Id != DirectoryId.Root)
         {
             // Records from before and after a move can form a cycle.
-            if (!_records.TryGetValue(directory.Parent, out var row) || found.Exists(one => one.Record.Id == row.Value.Id))
+            if (
+                !_records.TryGetValue(directory.Parent, out var row)
+                || found.Exists(one => one.Record.Id == row.Value.Id)
+            )
                 return null;
             found.Add((directory = row.Value, row.Until));
         }

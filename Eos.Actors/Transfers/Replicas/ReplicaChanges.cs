@@ -50,7 +50,7 @@ internal sealed class ReplicaChanges : IFileChanges
         await basis.RunAsync(() => update = to.Gate.Disk.BeginUpdate(next, to.Grant.Capability.Updates!.Value), cancel);
         // A salvage cannot take over a pending stripe: merging fewer than K of them would destroy both versions.
         if (to.Grant.Capability.IsInSeries && next.Stripe is null)
-            update.ExpectNext();
+            update.ExpectNext(to.Grant.Capability.Locations);
         return new ReplicaChanges(peers, settings, to, next, update);
     }
 

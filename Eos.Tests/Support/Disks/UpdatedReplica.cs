@@ -74,7 +74,7 @@ internal sealed class UpdatedReplica
         var next = Committed.Record with { Open = NextOpen(), Generation = Committed.Record.Generation + 1 };
         var update = Disk.BeginUpdate(next, Committed.Open);
         if (IsInSeries)
-            update.ExpectNext();
+            update.ExpectNext([new FsId(1)]);
         return new Writer(update, next, Committed.Bytes);
     }
 

@@ -41,6 +41,9 @@ public sealed class DeferredMergeTests
                     replica.Restart(cutsPower: true);
                 replica.Verify(replica.Committed);
                 replica.Commit(replica.Committed);
+                // A power cut can bring back the part file of a merged update, which blocks repairs until the sweep.
+                if (replica.Volume.Exists(replica.Disk.Paths.PartPath(Id, replica.Committed.Open)))
+                    replica.Disk.Discard(Id, replica.Committed.Open);
             }
             replica.Sweep();
             replica.VerifySettled();
@@ -151,15 +154,26 @@ public sealed class DeferredMergeTests
     }
 
     [Fact]
-    public void A_salvage_sees_a_pending_update_only_if_its_run_has_ended_and_its_patches_are_intact()
+    public void A_salvage_can_use_a_pending_update_only_if_its_run_has_ended_and_its_patches_are_intact()
     {
         var next = _replica.Prepare(Write(10, 100));
-        Assert.Null(_replica.Disk.Listing.FindPendingUpdate(Id));
+        Assert.False(_replica.Disk.Listing.FindPendingUpdate(Id)!.IsUsable);
 
         _replica.Restart(cutsPower: true);
-        Assert.Equal(next.Record, _replica.Disk.Listing.FindPendingUpdate(Id));
+        var pending = _replica.Disk.Listing.FindPendingUpdate(Id)!;
+        Assert.Equal((next.Record, true), (pending.Record, pending.IsUsable));
 
         _replica.RecordFile.Flip(_replica.RecordFile.Length - 1);
+        Assert.False(_replica.Disk.Listing.FindPendingUpdate(Id)!.IsUsable);
+    }
+
+    [Fact]
+    public void A_salvage_ignores_a_pending_update_outside_a_series()
+    {
+        _replica.IsInSeries = false;
+        _replica.Prepare(Write(10, 100));
+        _replica.Restart(cutsPower: true);
+
         Assert.Null(_replica.Disk.Listing.FindPendingUpdate(Id));
     }
 
