@@ -134,7 +134,7 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
         catch (EosException gone) when (gone.Why == Errno.Stale)
         {
             if (IsSupported)
-                MarkRemoved();
+                mount.MarkRemoved(Node);
         }
     }
 
@@ -165,7 +165,9 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
         var asksAgain = Exceeds(_quota.Granted) || Exceeds(_quota.MaxSize);
         if (Exceeds(_quota.Granted))
             await file.CommitAsync();
-        await RequestDelegationAsync(writer, asksAgain || (file.Changes is null && file.Series.IsOutdated));
+        // A delegation that a series has left may be lost by now, or carry the quota grant of another user's ticket.
+        var isLeftover = file.Changes is null && (file.Series.IsOutdated || _delegationHolder != writer);
+        await RequestDelegationAsync(writer, asksAgain || isLeftover);
         if (Exceeds(_quota.MaxSize) && _quota.RemainingLag is { } rest)
         {
             await Task.Delay(rest);
@@ -225,7 +227,7 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
     {
         _quota.CommittedAt = BootClock.Instance.Now;
         file.Series.OnCommitted(commit.Next);
-        _isUnconfirmed = commit.Next is null;
+        (_isUnconfirmed, _lastCheck) = (commit.Next is null, null);
         if (!commit.HasAskedForNext)
             ClearDelegation();
     }
@@ -236,7 +238,6 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
         if (_delegationHolder is not { } writer)
             return;
         ClearDelegation();
-        file.Series.Drop();
         await TryHoldAsync(writer, HoldKind.Return, Rights.None);
     }
 
@@ -260,7 +261,6 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
         IsSupported
         && !_isChecking
         && !file.AwaitsRestOfAppend
-        && !file.Series.IsActive
         && _delegationHolder is not null
         && (
             file.Changes is null
@@ -299,7 +299,12 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
         _isChecking = true;
         try
         {
+            // Each commit of a series confirms the delegation. Other clients wait least if its end needs no tick.
+            while (file.Series.TimeLeft is { } rest)
+                await Task.Delay(rest + TimeSpan.FromMilliseconds(1));
             using var turn = await file.Mutex.AcquireAsync();
+            if (file.Series.IsActive)
+                return;
             if (file.Changes is null || Node.IsRemoved)
                 await ReturnDelegationAsync();
             else if (_delegationHolder is { } writer && !file.AwaitsRestOfAppend)
@@ -317,15 +322,10 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
         _isJournaled = true;
     }
 
-    private void ClearDelegation() =>
-        (_delegationHolder, _isReserved, _isUnconfirmed, _lastCheck, DefersSettings) = (null, false, false, null, null);
-
-    private void MarkRemoved()
+    private void ClearDelegation()
     {
-        if (Node.IsRemoved)
-            return;
-        mount.Nodes.MarkRemoved(Node);
-        mount.Channel.InvalidateAttributes(Node.Id);
+        (_delegationHolder, _isReserved, _isUnconfirmed, _lastCheck, DefersSettings) = (null, false, false, null, null);
+        file.Series.Drop();
     }
 
     /// <summary>Commits, and returns the delegation even on failure so that other clients do not wait.</summary>
@@ -366,7 +366,7 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
                 SaveTickets();
             mount.Nodes.Update(Node, held.Entry, askedAt);
             if (held.IsRemoved)
-                MarkRemoved();
+                mount.MarkRemoved(Node);
             return held;
         }
         catch (EosException fenced) when (fenced.Why == Errno.InputOutput && kind == HoldKind.Delegate)

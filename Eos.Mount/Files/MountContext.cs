@@ -52,6 +52,9 @@ internal sealed record MountContext(
 {
     public Leases Leases { get; } = new(Nodes, Options.Cache, BootClock.Instance);
 
+    /// <summary>The clock that measures the pauses of an <see cref="UpdateSeries"/>.</summary>
+    public IClock SeriesClock { get; init; } = BootClock.Instance;
+
     public KernelNames Names =>
         field ??= new KernelNames(Channel, Journal, Options.Cache, BootClock.Instance, LogError, directory =>
             PendingRequests.Running.Any(request => request.Node == directory.Id)
@@ -92,6 +95,15 @@ internal sealed record MountContext(
         });
         await Leases.TrackChangeAsync(parent, asking);
         return await asking;
+    }
+
+    /// <summary>Records that the server has reported a file as removed.</summary>
+    public void MarkRemoved(Node node)
+    {
+        if (node.IsRemoved)
+            return;
+        Nodes.MarkRemoved(node);
+        Channel.InvalidateAttributes(node.Id);
     }
 
     /// <summary>Writes all state changes to the journal, so that they survive this worker.</summary>

@@ -54,7 +54,7 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
 
     public FileHold Hold => field ??= new FileHold(this, mount);
 
-    public UpdateSeries Series { get; } = new(BootClock.Instance);
+    public UpdateSeries Series { get; } = new(mount.SeriesClock);
 
     /// <summary>The number of descriptors, plus the requests that use the file without one.</summary>
     public int Users { get; set; }

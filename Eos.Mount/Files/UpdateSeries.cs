@@ -27,10 +27,10 @@ internal sealed class UpdateSeries(IClock clock)
     /// <summary>The syncs after which more are expected. A journal or an editor often syncs twice and closes.</summary>
     private const int MinSyncs = 3;
 
-    /// <summary>The pause that ends a series.</summary>
-    private static readonly TimeSpan MaxPause = TimeSpan.FromMilliseconds(250);
+    /// <summary>The pause that ends a series. Another client may have to wait this long for the delegation.</summary>
+    private static readonly TimeSpan MaxPause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The age at which a follow-up is not used, so that a gateway checks the writer's rights again.</summary>
+    /// <summary>The age by which the grant of a follow-up has expired.</summary>
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(1);
 
     private Instant? _committedAt;
@@ -38,7 +38,10 @@ internal sealed class UpdateSeries(IClock clock)
     private int _syncs;
 
     /// <summary>Whether a commit has just confirmed the delegation, and the next one is expected.</summary>
-    public bool IsActive => _next is not null && Pause < MaxPause;
+    public bool IsActive => TimeLeft is not null;
+
+    /// <summary>The time until the series ends without another commit, or null if none is active.</summary>
+    public TimeSpan? TimeLeft => _next is not null && MaxPause - Pause is { Ticks: > 0 } rest ? rest : null;
 
     /// <summary>Whether a follow-up is too old, as after a suspension that may have cost the delegation.</summary>
     public bool IsOutdated => _next is not null && Pause > MaxAge;

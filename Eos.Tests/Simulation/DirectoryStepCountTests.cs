@@ -31,7 +31,7 @@ public class DirectoryStepCountTests
             var tree = new TreeRequests(world);
             await tree.UseBinAsync();
             var count = await CountAsync(world, () => tree.CopyAsync(Files));
-            Assert.Equal(new(RoundTrips: 50, Commits: 20, Syncs: 20, Bytes: 81920), count);
+            Assert.Equal(new(RoundTrips: 40, Commits: 20, Syncs: 20, Bytes: 81920), count);
         });
 
     [Fact]

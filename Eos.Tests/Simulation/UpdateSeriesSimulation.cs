@@ -1,5 +1,4 @@
 using System.Text;
-using Eos.Admin;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Identity;
@@ -14,8 +13,8 @@ namespace Eos.Tests.Simulation;
 /// <summary>A mount syncs a file in quick succession, beside crashes, other clients and services.</summary>
 public class UpdateSeriesSimulation
 {
-    private const string Path = $"{InlineWorld.Folder}/f";
-    private const string Begun = "old.123";
+    internal const string Path = $"{InlineWorld.Folder}/f";
+    internal const string Begun = "old.123";
 
     [Theory]
     [InlineData(false, true)]
@@ -89,44 +88,19 @@ public class UpdateSeriesSimulation
             }
         );
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void After_a_power_cut_and_a_restore_a_salvage_finds_the_last_acknowledged_write(bool isAppend)
-    {
-        var pending = 0;
-        for (var seed = 1ul; seed <= 12; seed++)
-            Run(
-                async (world, mount) =>
-                {
-                    var restored = world.Servers.Find(Path)!;
-                    await WriteAsync(mount, isAppend, Begun.Length, "ab");
-                    var acknowledged = world.Servers.Find(Path)!;
-                    Kill(world);
-
-                    var found = world.Servers.Nodes.Select(node => (node.Id, List(node, listsPending: true))).ToList();
-                    var online = found.Select(copy => copy.Id).ToHashSet();
-                    var salvaged = SalvageRules.FindBetter(restored, found, online, world.Eos.Now)!;
-
-                    Assert.Equal((acknowledged.Open, $"{Begun}ab"), (salvaged.Open, Read(world, salvaged)));
-                    pending += world.Servers.Nodes.Count(node => List(node, false).Open != acknowledged.Open);
-                },
-                isAppend,
-                seed
-            );
-        Assert.True(pending > 0, "no power cut has made an update pending again");
-
-        static ReplicaRecord List(SimNode node, bool listsPending)
-        {
-            var order = new ReplicaOrder(node.Id, default, OrderKind.List, default, "")
+    [Fact]
+    public void A_series_follows_its_renamed_file() =>
+        Run(
+            async (world, mount) =>
             {
-                Limit = 10,
-                ListsPending = listsPending,
-            };
-            var job = DiskJob.For(new FilesystemEffect.List(order, 0), node.Inspector, default!, null!);
-            return Assert.Single(((OrderResult)job.Run()).Listed);
-        }
-    }
+                Assert.IsType<Done>(world.Servers.Ask(h => new Rename(h, Path, $"{Path}2", false)));
+
+                await WriteAsync(mount, isAppend: true, 0, "ab");
+
+                Assert.Equal([Errno.Stale], mount.Errors);
+                Assert.Equal($"{Begun}ab", Read(world, world.Servers.Find($"{Path}2")));
+            }
+        );
 
     [Fact]
     public void A_recall_ends_the_series_with_its_next_commit() =>
@@ -154,10 +128,10 @@ public class UpdateSeriesSimulation
                 while (mount.HasFollowUp)
                 {
                     await WriteAsync(mount, isAppend: true, 0, "a");
-                    await world.PauseAsync(TimeSpan.FromMilliseconds(100));
+                    await world.PauseAsync(TimeSpan.FromMilliseconds(50));
                 }
 
-                Assert.InRange((world.Eos.Now - began) / FollowUpRules.SeriesTime, 1, 1.2);
+                Assert.InRange((world.Eos.Now - began).TotalSeconds, 0.8, 1.2);
                 Assert.Empty(world.Eos.State(world.Home().Id).Opens);
                 Assert.Null(world.Servers.Find(Path)!.Opened?.Delegation);
             }
@@ -166,7 +140,7 @@ public class UpdateSeriesSimulation
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_snapshot_refuses_a_follow_up_that_would_overwrite_its_data(bool isAppend) =>
+    public void A_snapshot_ends_the_series_and_keeps_its_data(bool isAppend) =>
         FirstDay.Run(
             async (world, snapshots) =>
             {
@@ -175,9 +149,81 @@ public class UpdateSeriesSimulation
 
                 await WriteAsync(mount, isAppend, 0, "a");
 
-                Assert.Equal(isAppend ? [] : [Errno.Busy], mount.Errors);
-                Assert.Equal(isAppend ? 0 : 1, snapshots.StoredFiles.Count());
-                Assert.Equal((ulong)Begun.Length, snapshots.Read("/eos/dev/.snap/second/d/f"));
+                Assert.Equal([Errno.Busy], mount.Errors);
+                Assert.Equal(isAppend ? 0 : 1, snapshots.StoredFiles.Count(id => id != world.Servers.Find(Path)!.Id));
+                var past = Assert.IsType<Redirect>(
+                    world.Servers.Ask(h => new OpenRead(h, "/eos/dev/.snap/second/d/f"))
+                );
+                Assert.Equal(((ulong)Begun.Length, isAppend), (past.Size, past.File == world.Servers.Find(Path)!.Id));
+            }
+        );
+
+    [Theory]
+    [InlineData("configuration")]
+    [InlineData("immutable")]
+    [InlineData("file ACL")]
+    [InlineData("application lock")]
+    [InlineData("versioning")]
+    [InlineData("delay")]
+    public void A_follow_up_is_not_committed_after_a_change_that_a_gateway_would_notice(string change) =>
+        Run(
+            async (world, mount) =>
+            {
+                var (path, key, value) = change switch
+                {
+                    "immutable" => (InlineWorld.Folder, EntryAcl.SysKey, "z:i"),
+                    "file ACL" => (Path, EntryAcl.SysKey, "z:i"),
+                    "application lock" => (Path, LockRules.Key, "expires:2000000000,type:shared,owner:7:*"),
+                    _ => (Path, "user.unrelated", "1"),
+                };
+                world.Set(path, key, value);
+                if (change == "versioning")
+                    BucketInMemory.MakeVersioned(world.Eos, InlineWorld.Folder);
+                if (change == "configuration")
+                    world.Eos.Instance.Set("other", "key", "value");
+                var commits = 0;
+                world.Servers.Committed += (_, _) => commits++;
+                world.Servers.Deciding += _ => world.Eos.Now += TimeSpan.FromSeconds(change == "delay" ? 1 : 0);
+
+                Assert.Equal(Errno.Busy, await mount.TryFollowUpAsync("a"u8.ToArray()));
+
+                Assert.Equal((0, Begun), (commits, Read(world)));
+            }
+        );
+
+    [Fact]
+    public void An_unrelated_attribute_does_not_end_a_series() =>
+        Run(
+            async (world, mount) =>
+            {
+                world.Set(Path, "user.unrelated", "1");
+
+                Assert.Null(await mount.TryFollowUpAsync("a"u8.ToArray()));
+            }
+        );
+
+    [Theory]
+    [InlineData("nothing", true)]
+    [InlineData("expiring ancestor", false)]
+    [InlineData("link", false)]
+    public void A_series_needs_current_settings_of_other_directories(string condition, bool hasFollowUp) =>
+        Run(
+            async (world, mount) =>
+            {
+                await mount.PauseAsync();
+                if (condition == "link")
+                    world.Set(InlineWorld.Folder, AttributeRules.LinkKey, "/eos/dev/proc");
+                if (condition == "expiring ancestor")
+                {
+                    var (cache, now) = (world.Eos.Facts.Cache, world.Eos.Now);
+                    var top = cache.Record(world.Home().Parent, now)!;
+                    cache.Remember(top, now + (TimeSpan.FromMilliseconds(100) - NamespaceInMemory.CacheTime));
+                    Assert.Null(cache.Find(top.Id, "d", now)); // Another request is about to refresh the record.
+                }
+
+                await WriteAsync(mount, isAppend: true, 0, "a");
+
+                Assert.Equal(hasFollowUp, mount.HasFollowUp);
             }
         );
 
@@ -239,7 +285,7 @@ public class UpdateSeriesSimulation
             }
         });
 
-    private static void Run(
+    internal static void Run(
         Func<InlineWorld, SimMount, Task> test,
         bool isAppend = true,
         ulong seed = 1,
@@ -256,19 +302,19 @@ public class UpdateSeriesSimulation
     }
 
     /// <summary>Writes and syncs one character at a time.</summary>
-    private static async Task WriteAsync(SimMount mount, bool isAppend, long at, string text)
+    internal static async Task WriteAsync(SimMount mount, bool isAppend, long at, string text)
     {
         foreach (var character in text)
             await mount.SyncAsync(isAppend ? null : at++, [(byte)character]);
     }
 
-    private static void RestartDead(InlineWorld world)
+    internal static void RestartDead(InlineWorld world)
     {
         foreach (var node in world.Servers.Nodes.Where(node => node.Process.IsDead))
             node.Restart();
     }
 
-    private static void Kill(InlineWorld world)
+    internal static void Kill(InlineWorld world)
     {
         foreach (var node in world.Servers.Nodes)
         {
@@ -278,7 +324,7 @@ public class UpdateSeriesSimulation
     }
 
     /// <summary>Returns the verified text that both replicas hold.</summary>
-    private static string Read(InlineWorld world, FileRecord? version = null)
+    internal static string Read(InlineWorld world, FileRecord? version = null)
     {
         var file = version ?? world.Servers.Find(Path)!;
         Assert.Equal(2, file.Content.Locations.Length);

@@ -56,6 +56,7 @@ internal sealed class SimMount(SimServers world, string path, ulong id)
         var series = new SeriesRequest(_series.Count(isSync: true) && _isDelegated, unwritten);
         Redirect? open = _series.Take(null!, isAppend: at is null, (ulong)(at ?? 0));
         var next = default(FollowUp);
+        var deadline = world.Eos.Now + TimeSpan.FromMinutes(5);
         for (CommitAttempt? attempt = null; ; open = null)
         {
             open ??= Open(at, unwritten);
@@ -72,12 +73,20 @@ internal sealed class SimMount(SimServers world, string path, ulong id)
                 }
                 Errors.Add(error.Why);
             }
+            Assert.True(world.Eos.Now < deadline, $"the write keeps failing: {string.Join(' ', Errors.Distinct())}");
             Retrying();
             await world.Loop.PauseAsync(RetryDelay);
         }
 
         _series.OnCommitted(next);
         _isDelegated = HasFollowUp = next is not null;
+    }
+
+    /// <summary>Sends an append as a follow-up, once. Returns its error, or null if it was stored.</summary>
+    public async Task<Errno?> TryFollowUpAsync(byte[] bytes)
+    {
+        var open = _series.Take(null!, isAppend: true, 0)!;
+        return (await SendAsync(open, new(true, ""), (long)open.Size, bytes)).Refusal?.Why;
     }
 
     /// <summary>Returns the delegation, as a mount does when a series has ended.</summary>
@@ -95,7 +104,7 @@ internal sealed class SimMount(SimServers world, string path, ulong id)
             Open = _held is null ? null : new(_held.Ticket, new(_held.Entry.Id)) { Unwritten = unwritten },
         };
 
-    private async Task<FileHeld> HoldAsync(HoldKind kind)
+    public async Task<FileHeld> HoldAsync(HoldKind kind)
     {
         var inode = _held?.Entry.Id ?? world.Find(path)!.Inode;
         while (true)

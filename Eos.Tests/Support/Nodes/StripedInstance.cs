@@ -20,6 +20,7 @@ public sealed class StripedInstance : IAsyncDisposable
     private readonly Dictionary<FsId, HttpDoors> _endpoints = [];
     private readonly Dictionary<FsId, IActorRef> _actors = [];
     private LoopbackCluster _cluster = null!;
+    private EosHandles _eos = null!;
     private volatile bool _losesAttachment;
 
     public EosClient Client { get; private set; } = null!;
@@ -42,16 +43,11 @@ public sealed class StripedInstance : IAsyncDisposable
             ),
         };
         var system = instance._cluster[0];
-        var eos = EosNode.Start(system, [EosNode.Mgm, EosNode.Fst], () => Keys.Current);
+        var eos = instance._eos = EosNode.Start(system, [EosNode.Mgm, EosNode.Fst], () => Keys.Current);
         var way = system.ActorOf(Props.Create(() => new LossyForwarder(instance, eos.Directories)));
         for (var id = 1; id <= filesystems; id++)
             await instance.AddAsync(eos with { Directories = way }, new FsId((uint)id));
-        instance.Client = EosNode.Connect(
-            system,
-            eos,
-            new GatewayProtocol.Claim(0, 0, "root", "here", "test"),
-            TimeSpan.FromSeconds(60)
-        );
+        instance.Client = instance.Connect(new GatewayProtocol.Claim(0, 0, "root", "here", "test"));
         await Eventually.Is(
             () => instance.Client.FilesystemsAsync(),
             a => a.Rows.Count(r => r.Active == Activity.Online) == filesystems,
@@ -59,6 +55,9 @@ public sealed class StripedInstance : IAsyncDisposable
         );
         return instance;
     }
+
+    public EosClient Connect(GatewayProtocol.Claim claim) =>
+        EosNode.Connect(_cluster[0], _eos, claim, TimeSpan.FromSeconds(60));
 
     public FolderDisk DiskOf(FsId fs) => new(_folder.Of($"mount{fs}"));
 

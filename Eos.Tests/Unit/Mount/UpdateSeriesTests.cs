@@ -20,7 +20,7 @@ public sealed class UpdateSeriesTests
     {
         Assert.Equal([false, false, true, true], [Commit(), Commit(), Commit(), Commit()]);
         Assert.Equal([false, false, false, true], [Commit(isSync: false), Commit(), Commit(), Commit()]);
-        _clock.Advance(TimeSpan.FromMilliseconds(250));
+        _clock.Advance(TimeSpan.FromMilliseconds(100));
         Assert.False(Commit());
     }
 
