@@ -154,7 +154,8 @@ public class UpdateSeriesSimulation
                 var past = Assert.IsType<Redirect>(
                     world.Servers.Ask(h => new OpenRead(h, "/eos/dev/.snap/second/d/f"))
                 );
-                Assert.Equal(((ulong)Begun.Length, isAppend), (past.Size, past.File == world.Servers.Find(Path)!.Id));
+                var data = SignedCapability.Peek(past.Capability)!.File;
+                Assert.Equal(((ulong)Begun.Length, isAppend), (past.Size, data == world.Servers.Find(Path)!.Id));
             }
         );
 
