@@ -99,7 +99,7 @@ public static partial class DirectoryProtocol
         [Field(20)]
         internal bool IsHeldOpen { get; init; }
 
-        /// <inheritdoc cref="Gateway.GatewayProtocol.OpenWrite.Continues"/>
+        /// <inheritdoc cref="Gateway.GatewayProtocol.UploadMetadata.Continues"/>
         [Field(30)]
         internal bool Continues { get; init; }
 
