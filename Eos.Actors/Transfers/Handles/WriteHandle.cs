@@ -43,14 +43,7 @@ internal sealed class WriteHandle(DraftWriter writer, HandleTable writers, TimeS
         using var changes = new IdleTimeoutReader(source, clientTimeout, cancel);
         var applied = UpdateFrames.ApplyAsync(
             changes,
-            async (at, bytes, _) =>
-            {
-                foreach (var piece in bytes)
-                {
-                    Check(piece.IsEmpty ? null : await WriteAsync(at, piece, cancel));
-                    at += piece.Length;
-                }
-            },
+            async (at, bytes, _) => Check(await WriteAsync(at, bytes, cancel)),
             async (length, _) => Check(await SetLengthAsync(length, cancel)),
             cancel
         );

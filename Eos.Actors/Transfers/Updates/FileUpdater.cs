@@ -109,7 +109,9 @@ public sealed class FileUpdater : IAsyncDisposable
     public async Task<TransferRefusal?> ReceiveChangesAsync(PipeReader source, CancellationToken cancel)
     {
         using var bytes = new IdleTimeoutReader(source, WaitTimeout, cancel);
-        return await StepAsync(() => UpdateFrames.ApplyAsync(bytes, StoreAsync, ResizeAsync, cancel));
+        return await StepAsync(() =>
+            UpdateFrames.ApplyAsync(bytes, (at, piece, _) => StoreAsync(at, new(piece), cancel), ResizeAsync, cancel)
+        );
     }
 
     /// <summary>Reads the file with the pending changes applied. Returns 0 only at the end of the file.</summary>

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.ComponentModel;
 using System.IO.Pipelines;
+using Eos.Fst;
 using Eos.Kernel;
 
 namespace Eos.Transfers;
@@ -46,9 +47,10 @@ public static class UpdateFrames
     internal static long LengthOf(long frames, long bytes) => (frames * HeaderSize) + bytes;
 
     /// <summary>Applies all frames of a stream. Throws EINVAL if a frame is incomplete or invalid.</summary>
+    /// <param name="write">Receives a frame's data in whole blocks and a rest, however it has arrived.</param>
     internal static async Task ApplyAsync(
         IdleTimeoutReader from,
-        Func<long, ReadOnlySequence<byte>, CancellationToken, Task> write,
+        Func<long, ReadOnlyMemory<byte>, CancellationToken, Task> write,
         Func<long, CancellationToken, Task> setLength,
         CancellationToken cancel
     )
@@ -63,13 +65,14 @@ public static class UpdateFrames
             {
                 while (true)
                 {
-                    if (left > 0)
+                    while (Math.Min(left, BlockTable.UsualBlockSize) is > 0 and var length && length <= bytes.Length)
                     {
-                        var piece = bytes.Slice(0, Math.Min(left, bytes.Length));
-                        await write(offset, piece, cancel);
-                        offset += piece.Length;
-                        left -= (int)piece.Length;
-                        bytes = bytes.Slice(piece.Length);
+                        using var piece = MemoryPool<byte>.Shared.Rent(length);
+                        bytes.Slice(0, length).CopyTo(piece.Memory.Span);
+                        await write(offset, piece.Memory[..length], cancel);
+                        offset += length;
+                        left -= length;
+                        bytes = bytes.Slice(length);
                     }
                     if (left > 0 || bytes.Length < HeaderSize)
                         break;
