@@ -266,6 +266,9 @@ public interface IStoredBytes : IDisposable
 
     /// <summary>Reads at the offset without verifying checksums.</summary>
     int ReadUnchecked(Span<byte> into, long offset);
+
+    /// <summary>Frees the cached block, if any, so that the next read comes from the disk.</summary>
+    internal void ReleaseBuffer() { }
 }
 
 /// <summary>The usage statistics of a mount.</summary>

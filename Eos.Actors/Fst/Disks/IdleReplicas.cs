@@ -47,7 +47,7 @@ internal sealed class IdleReplicas
     {
         var changes = Volatile.Read(ref ChangesOf(capability.File));
         var stored = open();
-        return stored is StoredFile file ? new Lease(this, file, VersionOf(capability), changes) : stored;
+        return stored is StoredFile or LargeItem ? new Lease(this, stored, VersionOf(capability), changes) : stored;
     }
 
     /// <summary>Closes a file's idle replicas, and keeps those that are being read from becoming idle.</summary>
@@ -111,14 +111,14 @@ internal sealed class IdleReplicas
     private readonly record struct ReplicaVersion(FileId File, OpenId Open, uint Generation);
 
     /// <summary>One use of a replica. Disposing it makes the replica idle if part of it was read intact.</summary>
-    private sealed class Lease(IdleReplicas owner, StoredFile stored, ReplicaVersion version, long changes)
+    private sealed class Lease(IdleReplicas owner, IStoredBytes stored, ReplicaVersion version, long changes)
         : IStoredBytes
     {
         private long _bytesRead;
         private bool _hasFailed;
         private bool _isDisposed;
 
-        public StoredFile Stored => stored;
+        public IStoredBytes Stored => stored;
 
         public ReplicaVersion Version => version;
 

@@ -94,7 +94,6 @@ internal sealed class StoredFile(
         ReleaseBuffer();
     }
 
-    /// <summary>Frees the cached block, so that the next read comes from the disk.</summary>
     public void ReleaseBuffer()
     {
         if (_block is not null)

@@ -59,6 +59,12 @@ internal sealed class LargeItem(ReplicaRecord record, IByteSource pack, long sta
     public void Dispose()
     {
         pack.Dispose();
+        ReleaseBuffer();
+    }
+
+    public void ReleaseBuffer()
+    {
+        _cachedBlock = -1;
         if (Interlocked.Exchange(ref _cache, null) is { } buffer)
             ArrayPool<byte>.Shared.Return(buffer);
     }

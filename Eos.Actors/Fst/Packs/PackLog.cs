@@ -127,6 +127,7 @@ internal sealed class PackLog
         var earlier = index.Find(file);
         index.Keep(file, place);
         QueueMarker(PackFrame.ToKeep(file, place, earlier));
+        _disk.Idle.Invalidate(file);
         return earlier;
     }
 
@@ -134,6 +135,7 @@ internal sealed class PackLog
     {
         index.Drop(file, place);
         QueueMarker(PackFrame.ToDrop(file, place));
+        _disk.Idle.Invalidate(file);
     }
 
     /// <summary>Queues a marker from a pack that is being compacted to be written again.</summary>

@@ -81,4 +81,52 @@ public sealed class LargeItemTests : IDisposable
         _bench.Start();
         _bench.CheckFiles();
     }
+
+    [Fact]
+    public void Random_reads_open_the_item_only_once()
+    {
+        _bench.Store(3 * Block);
+        var data = HttpFiles.Bytes(1, 3 * Block);
+        var capability = ReadPart();
+
+        foreach (var at in new[] { 2 * Block, 5, Block + 7, Block + 99 })
+        {
+            using var item = _bench.Disk.Idle!.Take(capability)!;
+            var part = new byte[10];
+            Assert.Equal(part.Length, item.Read(part, at));
+            Assert.Equal(data[at..(at + part.Length)], part);
+        }
+    }
+
+    [Theory]
+    [InlineData("deleted")]
+    [InlineData("replaced")]
+    [InlineData("appended to")]
+    [InlineData("compacted")]
+    public void An_idle_item_is_closed_when_it_is(string change)
+    {
+        for (var file = 0; file < 6; file++)
+            _bench.Store(PackFrame.MaxBytes - 5000);
+        var capability = ReadPart();
+
+        if (change == "replaced")
+            _bench.Store(Block, First);
+        else if (change == "appended to")
+            _bench.Append(First);
+        else
+            _bench.Delete(change == "deleted" ? [First] : _bench.Files[1..3]);
+        if (change == "compacted")
+            _bench.Tend(3);
+
+        Assert.Null(_bench.Disk.Idle!.Take(capability));
+    }
+
+    /// <summary>Reads part of the first file as a client does, which leaves its item idle.</summary>
+    private Capability ReadPart()
+    {
+        var capability = FilesystemCase.Capability(First.Value, CapabilityOperation.Read);
+        using var item = _bench.Disk.Idle!.Open(capability, () => _bench.Disk.Open(First, FirstOpen));
+        Assert.Equal(10, item.Read(new byte[10], 0));
+        return capability;
+    }
 }
