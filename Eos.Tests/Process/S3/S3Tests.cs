@@ -39,6 +39,27 @@ public sealed class S3Tests(OneNode one) : S3Test(one)
         await RefusedAsync("NoSuchBucket", Ann.KeysAsync(B));
     }
 
+    [Theory]
+    [InlineData("bytes=0-5242879", "0123456789")]
+    [InlineData("bytes=2-4", "234")]
+    [InlineData("bytes=-3", "789")]
+    public async Task A_range_of_a_small_object_has_only_its_bytes(string range, string expected)
+    {
+        await Ann.PutAsync(B, "dir/f", "0123456789");
+        using var response = await Ann.GetObjectAsync(
+            new GetObjectRequest
+            {
+                BucketName = B,
+                Key = "dir/f",
+                ByteRange = new(range),
+            }
+        );
+        using var body = new StreamReader(response.ResponseStream);
+
+        Assert.Equal(System.Net.HttpStatusCode.PartialContent, response.HttpStatusCode);
+        Assert.Equal(expected, await body.ReadToEndAsync());
+    }
+
     [Fact]
     public async Task An_upload_with_a_wrong_checksum_or_a_truncated_body_leaves_nothing_behind()
     {
