@@ -23,7 +23,7 @@ internal sealed class InlineReads
 
     /// <summary>Returns the whole verified file, or null if this node can't serve it.</summary>
     public Task<byte[]?> ReadAsync(string capability) =>
-        _transfers!.ReadAsync(capability, TakeShare, ReadAllAsync, default);
+        _transfers!.ReadAsync(capability, TakeShare, file => ReadAllAsync(file, capability), default);
 
     /// <summary>Serves a gateway on another node. After any failure it uses the data port, which reports it.</summary>
     public async Task<InlineProtocol.Response> RespondAsync(InlineProtocol.ReadFile read)
@@ -39,10 +39,12 @@ internal sealed class InlineReads
             ? new OneThreadContext().RunLaterAsync(() => replica.SendAsync(peers))
             : Task.FromResult(new InlineProtocol.Response(replica.Fs, replica.Op, IsSuccess: false));
 
-    private static async Task<byte[]?> ReadAllAsync(FileReader file)
+    private static async Task<byte[]?> ReadAllAsync(FileReader file, string capability)
     {
         if (file is not { ChecksBlocks: true, Length: <= Capability.SmallBytes })
             return null;
+        if (file.Record.Generation > 0 && file.Record.Generation > SignedCapability.Peek(capability)?.Generation)
+            return null; // The response that carries the data describes the version that was opened.
 
         var bytes = new byte[file.Length];
         return await file.ReadAsync(bytes, 0, default) is (var read, null) && read == bytes.Length ? bytes : null;

@@ -133,6 +133,26 @@ public class ReadStepCountTests
         });
 
     [Fact]
+    public void An_inline_read_does_not_return_a_newer_version_than_was_opened() =>
+        InlineWorld.Run(async world =>
+        {
+            var redirect = await StoreAsync(world, Large[..Page], uid: 0);
+            var (process, reads) = (world.Servers[redirect.Locations[0]].Process, new InlineReads());
+            reads.ServeBy(new LocalTransfers(process.Server, new HandleServer(process.Parts, process.Handles)));
+            Assert.Equal(Large[..Page], await reads.ReadAsync(redirect.Capability));
+
+            var (server, admission) = Admit(world, h => new OpenUpdate(h, Path), uid: 0);
+            await using (var update = (await server.OpenUpdateAsync(admission, null, default)).Value!)
+            {
+                Assert.Null(await update.WriteAsync(0, new ReadOnlySequence<byte>(new byte[Page]), default));
+                Assert.Null((await update.CloseAsync(default)).Refusal);
+            }
+
+            await world.PauseAsync(TimeSpan.FromSeconds(1));
+            Assert.Null(await reads.ReadAsync(redirect.Capability));
+        });
+
+    [Fact]
     public void A_deleted_replica_is_closed_at_once() =>
         FirstDay.Run(async world =>
         {
