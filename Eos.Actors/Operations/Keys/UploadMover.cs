@@ -40,7 +40,7 @@ internal sealed class UploadMover(OperationFacts facts, IOperationContext contex
         bool IsPart(FileEntry entry) => ids.Contains(UploadNames.IdOfPart(entry.Name));
 
         bool IsOwnerOnly(FileEntry entry) =>
-            PosixRules.ModeApplies(self, entry.File) && ModeRules.IsOwnerOnly(entry.File);
+            PosixRules.ModeApplies(self, entry.File) && (entry.File.Mode & Modes.GroupAndOthers) == 0;
 
         async Task<bool> MoveAsync(List<FileEntry> files)
         {
