@@ -30,6 +30,9 @@ public sealed class IndexInMemory(InstanceInMemory instance)
     /// <summary>The number of reads so far.</summary>
     public int Scans { get; private set; }
 
+    /// <summary>The number of rows that these reads have returned.</summary>
+    public long RowsRead { get; private set; }
+
     /// <summary>The changes that were appended to any feed.</summary>
     internal List<FeedRow> Feed { get; } = [];
 
@@ -64,6 +67,8 @@ public sealed class IndexInMemory(InstanceInMemory instance)
     public IndexRows Scan(string index, ReadOnlyMemory<byte> prefix, ReadOnlyMemory<byte> after, int max)
     {
         Scans++;
-        return (IndexRows)_indexes.Scan(new(index, prefix, after, max));
+        var page = (IndexRows)_indexes.Scan(new(index, prefix, after, max));
+        RowsRead += page.Rows.Length;
+        return page;
     }
 }

@@ -21,6 +21,9 @@ public sealed class InstanceInMemory
 
     public InstanceState State { get; private set; } = InstanceState.Empty;
 
+    /// <summary>The number of rows that operations have read by a prefix.</summary>
+    public long RowsRead { get; private set; }
+
     public void Set(string section, string key, string? value) =>
         Answer(
             new InstanceProtocol.Change(new OpId(Guid.Empty, State.Changes + 1), _ =>
@@ -32,7 +35,11 @@ public sealed class InstanceInMemory
     public InstanceProtocol.IReply Answer(InstanceProtocol.IRequest request, Instant now)
     {
         if (request is InstanceProtocol.ReadRows read)
-            return new InstanceProtocol.Rows(Read(read.Prefix));
+        {
+            var values = Read(read.Prefix);
+            RowsRead += values.Count;
+            return new InstanceProtocol.Rows(values);
+        }
         if (request is InstanceProtocol.WriteRows write)
         {
             Store(write.Rows);

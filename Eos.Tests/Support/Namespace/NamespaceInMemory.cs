@@ -78,6 +78,9 @@ public sealed partial class NamespaceInMemory : IClock
 
     public List<IForDirectory> SentMessages { get; } = [];
 
+    /// <summary>The number of entries in the pages that directories have returned.</summary>
+    public long EntriesRead { get; private set; }
+
     /// <summary>Called before a directory handles a message.</summary>
     public Action<IForDirectory> BeforeMessage { get; set; } = _ => { };
 
@@ -199,7 +202,9 @@ public sealed partial class NamespaceInMemory : IClock
         BeforeMessage(message);
         if (message is DirectoryProtocol.ICommand command)
             _unanswered.AssertNoneMarkedAnswered(command.Call);
-        return Deliver(message.Directory, message);
+        var reply = Deliver(message.Directory, message);
+        EntriesRead += (reply as DirectoryProtocol.Page)?.Entries.Length ?? 0;
+        return reply;
     }
 
     private DirectoryInMemory Activate(DirectoryId id) =>

@@ -1,0 +1,116 @@
+using Eos.Services;
+using static Eos.Tests.Support.LabInMemory;
+using static Eos.Tests.Unit.Growth.GrowthLimit;
+using static Eos.Tests.Unit.Growth.GrowthSite;
+
+namespace Eos.Tests.Unit.Growth;
+
+/// <summary>
+/// The listing commands, console pages and background passes whose cost is measured. All others are in
+/// <see cref="GrowthExemptions"/>.
+/// </summary>
+internal static class GrowthTable
+{
+    public static readonly GrowthCase[] Rows = [.. Commands(), .. Pages(), .. Passes()];
+
+    private static GrowthCase[] Commands() =>
+        [
+            Command(Linear, Root, "config", "dump"),
+            Command(Flat, Root, "config", "ls"),
+            Command(Flat, Root, "config", "changelog"),
+            Command(Flat, Root, "access", "ls"),
+            Command(Flat, Root, "vid", "ls"),
+            Command(Flat, Ann, "whoami", ""),
+            Command(Flat, Ann, "password", "ls"),
+            Command(Linear, Root, "password", "ls"),
+            Command(Flat, Ann, "s3", "key", "ls"),
+            Command(Linear, Root, "s3", "key", "ls"),
+            Command(Flat, Ann, "permissions", "explain", SharedFile),
+            Command(Flat, Ann, "permissions", "who", SharedFile),
+            Command(Linear, Root, "permissions", "preview", Homes),
+            Command(Flat, Ann, "quota", ""),
+            Command(Flat, Ann, "quota", "left", "--teams"),
+            Command(Flat, Ann, "quota", "ls"),
+            Command(Linear, Root, "quota", "ls"),
+            Command(Flat, Ann, "recycle", ""),
+            Command(Flat, Ann, "recycle", "ls"),
+            Command(Linear, Bob, "recycle", "ls"),
+            Command(Linear, Root, "recycle", "ls", "--all"),
+            Command(Flat, Ann, "share", "ls"),
+            Command(Flat, Ann, "share", "ls", SharedFile),
+            Command(Linear, Cem, "share", "ls"),
+            Command(Linear, Root, "share", "ls", "--all"),
+            Command(Flat, Ann, "share", "top"),
+            Command(Linear, Cem, "share", "top"),
+            Command(Flat, Ann, "snapshot", "history", SharedFile),
+            Command(Flat, Root, "snapshot", "ls"),
+            Command(Flat, Root, "tree", "ls"),
+            Command(Flat, Root, "mirror", "status"),
+            Command(Linear, Ann, "team", "ls"),
+            Command(Flat, Ann, "user", "credentials"),
+            Command(Linear, Root, "user", "followed"),
+            Command(Linear, Ann, "user", "ls"),
+            Command(Linear, Ann, "user", "names"),
+            Command(Flat, Ann, "user", "show"),
+        ];
+
+    private static GrowthCase[] Pages() =>
+        [
+            Page(Flat, Ann, "bin", "limit=50"),
+            Page(Linear, Bob, "bin"),
+            Page(Linear, Root, "bins"),
+            Page(Flat, Ann, "credentials"),
+            Page(Flat, Ann, "files", $"path={Homes}/ann"),
+            Page(Linear, Root, "quota"),
+            Page(Linear, Root, "quota/charged"),
+            Page(Flat, Ann, "quota/left"),
+            Page(Flat, Ann, "s3"),
+            Page(Flat, Ann, "shares"),
+            Page(Linear, Root, "shares/all"),
+            Page(Flat, Ann, "shares/who", $"path={SharedFile}"),
+            Page(Linear, Root, "teams"),
+            Page(Linear, Root, "users"),
+        ];
+
+    private static GrowthCase[] Passes() =>
+        [
+            Pass(Flat, new CloneService()),
+            Pass(Flat, new ConverterService()),
+            Pass(Linear, new HealthService()),
+            Pass(Linear, new InspectorService()),
+            Pass(Linear, new LruService()),
+            Pass(Linear, new RepairService(TimeSpan.FromMinutes(1))),
+            Pass(Linear, new LifecycleService()),
+            Pass(Linear, new TrackerService()),
+            Command(Linear, Root, "recycle", "clean", "--count") with
+            {
+                Subject = nameof(RecycleService),
+            },
+        ];
+
+    private static GrowthCase Command(GrowthLimit limit, uint uid, string noun, string verb, string arguments = "")
+    {
+        var command = $"{noun} {verb}".TrimEnd();
+        return new(command, $"{NameOf(uid)}: {command} {arguments}".TrimEnd(), limit, site =>
+            site.RunAsync(uid, noun, verb, arguments)
+        );
+    }
+
+    private static GrowthCase Page(GrowthLimit limit, uint uid, string route, params string[] parameters) =>
+        new($"/{route}", $"{NameOf(uid)}: /{route} {string.Join(' ', parameters)}".TrimEnd(), limit, site =>
+            site.GetAsync(uid, route, parameters)
+        );
+
+    /// <summary>Measures how a service finds its work. The jobs do not run.</summary>
+    private static GrowthCase Pass(GrowthLimit limit, IService service) =>
+        new(service.GetType().Name, service.Name, limit, site => Task.FromResult(site.PlanJobs(service)));
+
+    private static string NameOf(uint uid) =>
+        uid switch
+        {
+            Ann => "ann",
+            Bob => "bob",
+            Cem => "cem",
+            _ => "root",
+        };
+}
