@@ -248,10 +248,11 @@ internal sealed class RecyclePurgeOperation(
         if (end is not null)
             return end;
         var isProtected = false;
-        var purge = new RecyclePurge(bins, date, IsMeant, null, isDry: false, Facts, Context)
+        var place = key is { } indexed ? await FindPathAsync(indexed) : null;
+        var purge = new RecyclePurge(bins, date, IsMeant, Facts, Context)
         {
             Locates = !IsOfAllBins,
-            Only = key is { } only ? (only, Call with { Caller = Caller.Root }) : null,
+            Only = key is { } only ? new(only, Call with { Caller = Caller.Root }, HasIndexes, WayInBin(place)) : null,
         };
         var refused = await purge.RunAsync();
         var hasFound = purge.Trees + purge.Files + purge.FailedCount > 0;
@@ -299,21 +300,14 @@ internal sealed class RecycleCleanOperation(AdminFacts admin, OperationFacts fac
     {
         var used = await BinClient.CountAsync();
         var policy = Policy;
-        var oldest = Facts.ExpiryTime - policy.Lifetime;
-        var day = DateOnly.FromDateTime(oldest.ToDateTimeOffset().UtcDateTime);
-        var max = RecycleBin.TooMuch(policy, used);
         var isDry = policy.DryRun || admin.Has("count");
-        var purge = new RecyclePurge(
-            _ => true,
-            [],
-            item => item.Folder.Day < day || (item.Folder.Day == day && item.Deleted < oldest.Seconds),
-            max,
-            isDry,
-            Facts,
-            Context
-        );
-        if (max is not 0)
-            await purge.RunAsync();
+        var purge = new RecycleExpiry(policy, Facts.ExpiryTime - policy.Lifetime, Facts, Context)
+        {
+            MaxBytes = RecycleBin.TooMuch(policy, used),
+            IsDry = isDry,
+        };
+        if (purge.MaxBytes is not 0 && await purge.RunAsync() is { } refused)
+            return refused with { Op = Op };
         return new Report(
             Op,
             [

@@ -24,6 +24,8 @@ internal class RecycleBinClient(OperationFacts facts, IOperationContext context)
     public async Task<Result<DirectoryProtocol.Found?>> ReadDirectoryAsync(EosPath path)
     {
         var ((_, reply), end) = await AskAtAsync(path, directory => Lookup(directory, ""));
+        if (end is null && reply is DirectoryProtocol.Refused)
+            return Refuse(reply, path);
         if (end is null)
             return reply as DirectoryProtocol.Found;
         return end is Refused { Why: Errno.NoEntry } ? new(null, null) : new(end);

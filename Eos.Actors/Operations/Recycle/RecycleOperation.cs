@@ -31,6 +31,23 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
     protected Task<T> AsKeeperAsync<T>(Func<DirectoryProtocol.Call, Task<T>> change) =>
         Facts.OwnIds.UseAsync(Caller.Root, change);
 
+    /// <summary>Looks up the current path of a key's file or directory in the indexes.</summary>
+    private protected async Task<EosPath?> FindPathAsync(RecycleKey wanted)
+    {
+        var spot = wanted.IsTree
+            ? await ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(new DirectoryId(wanted.Id)))
+            : await ReadSpotAsync(NamespaceIndex.Files, NamespaceIndex.Key(new FileId(wanted.Id)));
+        return spot is { Name.Length: > 0 } named
+            ? await AscendAsync(named.Directory, new Stack<string>([named.Name]))
+            : null;
+    }
+
+    /// <summary>Returns the bin, date, index and name of an entry in the bin, or nothing for any other path.</summary>
+    private protected ImmutableArray<string> WayInBin(EosPath? path) =>
+        path is not null && RecycleBin.IsInside(path, Bin) && path.Names.Length == Bin.Names.Length + 6
+            ? path.Names[Bin.Names.Length..]
+            : [];
+
     /// <summary>Checks whether the caller has deleted an entry in a share, and can still write there.</summary>
     private protected async Task<bool> MayUndoAsRecipientAsync(BinEntry entry) =>
         RecycleAccess.IsOwnDeletion(Caller, entry)

@@ -39,7 +39,10 @@ public sealed class RecycleRestoreOperation(
         DirectoryEntry Entry,
         Owner Owner,
         ImmutableSortedDictionary<string, string> Attributes
-    );
+    )
+    {
+        public string Trace => Attributes.GetValueOrDefault(RecycleNames.TraceKey, "{}");
+    }
 
     protected override async Task<IFinal> RunAsync()
     {
@@ -53,10 +56,9 @@ public sealed class RecycleRestoreOperation(
         var place = await FindPathAsync(wanted);
         if (!HasIndexes)
             return Refuse(Errno.NotSupported, "this instance has no indexes, so entries cannot be found by id");
-        var isInBin =
-            place is not null && RecycleBin.IsInside(place, Bin) && place.Names.Length == Bin.Names.Length + 6;
-        if (place is not null && !isInBin && wanted == key && await IsRestoredAsync(place))
-            return new Done(Op);
+        var isInBin = !WayInBin(place).IsEmpty;
+        if (place is not null && !isInBin && wanted == key && await ResumeAsync(place) is { } resumed)
+            return resumed;
         if (!isInBin || await FindRecycledAsync(place!) is not { } recycled)
             return Refuse(Errno.NoEntry, $"{wanted}: there is no such key in the recycle bin");
 
@@ -98,20 +100,7 @@ public sealed class RecycleRestoreOperation(
             wanted == key
                 ? await MoveEntryAsync(order, Call with { Caller = Caller.Root })
                 : await AsKeeperAsync(call => MoveEntryAsync(order, call));
-        if (moved is Done)
-            await FinishAsync(path, home, recycled, isAsked: wanted == key);
-        return moved;
-    }
-
-    /// <summary>Looks up the current path of a key's file or directory in the indexes.</summary>
-    private async Task<EosPath?> FindPathAsync(RecycleKey wanted)
-    {
-        var spot = wanted.IsTree
-            ? await ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(new DirectoryId(wanted.Id)))
-            : await ReadSpotAsync(NamespaceIndex.Files, NamespaceIndex.Key(new FileId(wanted.Id)));
-        return spot is { Name.Length: > 0 } named
-            ? await AscendAsync(named.Directory, new Stack<string>([named.Name]))
-            : null;
+        return moved is Done ? await FinishAsync(path, home, recycled, isAsked: wanted == key) : moved;
     }
 
     /// <summary>Returns the entry at a path in the bin, or null if there is none.</summary>
@@ -135,13 +124,13 @@ public sealed class RecycleRestoreOperation(
     }
 
     /// <summary>
-    /// Checks whether an earlier attempt of this request, whose response was lost, restored the entry.
+    /// Completes an earlier attempt that has moved the entry out of the bin. Returns null if there was none.
     /// </summary>
-    private async Task<bool> IsRestoredAsync(EosPath path)
+    private async Task<IFinal?> ResumeAsync(EosPath path)
     {
         var ((_, found), end) = await LookUpInParentAsync(path, Op);
         if (end is not null || await FindRecycledAsync(path) is not { } restored)
-            return false;
+            return null;
 
         // The restore of a tree's contents may have been interrupted.
         var isUnfinished =
@@ -153,19 +142,18 @@ public sealed class RecycleRestoreOperation(
                     && Facts.AuthorizeWithoutPath(Caller, EntryAction.Create, directory.Record) is null
                 )
             );
-        if (found.Earlier is not DirectoryProtocol.Done && !isUnfinished)
-            return false;
-
-        await FinishAsync(path, found.Directory, restored, isAsked: true);
-        return true;
+        return found.Earlier is DirectoryProtocol.Done || isUnfinished
+            ? await FinishAsync(path, found.Directory, restored, isAsked: true)
+            : null;
     }
 
     /// <summary>Completes a restore by removing the bin's attributes from the entry.</summary>
     /// <param name="isAsked">Whether this is the requested entry, rather than one of its parents or children.</param>
-    private async Task FinishAsync(EosPath path, DirectoryId home, Recycled restored, bool isAsked)
+    private async Task<IFinal> FinishAsync(EosPath path, DirectoryId home, Recycled restored, bool isAsked)
     {
-        if (isAsked && restored.Attributes.ContainsKey(RecycleNames.EmptiedKey))
-            await RestoreContentsAsync(path, restored.Attributes.GetValueOrDefault(RecycleNames.TraceKey, "{}"));
+        var hasContents = isAsked && restored.Attributes.ContainsKey(RecycleNames.EmptiedKey);
+        if (hasContents && await RestoreContentsAsync(path, restored.Trace) is { } stopped)
+            return Refuse(stopped.Why, $"{stopped.Text}; {path} is restored in part: restore {key} again for the rest");
 
         var (directory, name) = restored.Entry is ChildEntry tree ? (tree.Id, "") : (home, path.Name);
         var original = restored.Attributes.GetValueOrDefault(RecycleNames.EmptiedKey);
@@ -186,6 +174,7 @@ public sealed class RecycleRestoreOperation(
         if (isAsked || path.Role.IsFileHistory())
             _lines.Add($"success: restored path={path}");
         _restored = isAsked ? $"{path}" : _restored;
+        return new Done(Op);
     }
 
     /// <summary>Passes the shares of a directory that was removed entry by entry to its restored copy.</summary>
@@ -206,11 +195,17 @@ public sealed class RecycleRestoreOperation(
             ShareTable.Of(instance).All.Where(share => share.Entry == removed);
     }
 
-    private async Task RestoreContentsAsync(EosPath directory, string trace)
+    /// <returns>The error that has stopped the restore, or null.</returns>
+    private async Task<Refused?> RestoreContentsAsync(EosPath directory, string trace)
     {
         for (var isCut = true; isCut; )
         {
-            var listing = await ListAsync(item => item.Path.StartsWith($"{directory}/", StringComparison.Ordinal));
+            var (listing, end) = await ListAsync(item =>
+                item.Path.StartsWith($"{directory}/", StringComparison.Ordinal)
+            );
+            if (end is Refused stopped)
+                return stopped;
+
             isCut = false;
             foreach (var item in RemovedTree.ContentsOf(trace, listing.Items))
             {
@@ -220,12 +215,15 @@ public sealed class RecycleRestoreOperation(
                     _lines.Add($"warning: {item.Key} stays in the recycle bin: {refused.Text}");
             }
         }
+
+        return null;
     }
 
-    private async Task<RecycleListing> ListAsync(Func<RecycleItem, bool> fits)
+    private async Task<Result<RecycleListing>> ListAsync(Func<RecycleItem, bool> fits)
     {
         var listing = new RecycleListing(_ => true, [], fits, Facts, Context);
-        await listing.RunAsync();
+        if (await listing.RunAsync() is { } refused)
+            return refused with { Op = Op };
         return listing;
     }
 
@@ -236,11 +234,13 @@ public sealed class RecycleRestoreOperation(
     private async Task<IFinal?> MakeParentsAsync(EosPath parent, Recycled entry, BinEntry origin)
     {
         var mode = origin is { Bin.Kind: BinKind.Team, IsFromAccountDirectory: true } ? TeamReadsMode : RecycleBin.Mode;
-        var trace = entry.Attributes.GetValueOrDefault(RecycleNames.TraceKey, "{}");
-        var removed = RecycleBin.TimeOf(trace) ?? 0;
-        var above = await ListAsync(item =>
+        var removed = RecycleBin.TimeOf(entry.Trace) ?? 0;
+        var (above, unread) = await ListAsync(item =>
             item.Key.IsTree && $"{parent}/".StartsWith($"{item.Path}/", StringComparison.Ordinal)
         );
+        if (unread is not null)
+            return unread;
+
         foreach (var path in Enumerable.Range(1, parent.Names.Length).Select(parent.Above))
         {
             if ((await ResolveDirectoryIdAsync(path)).End is not Refused { Why: Errno.NoEntry })
@@ -251,7 +251,7 @@ public sealed class RecycleRestoreOperation(
             )
                 continue;
 
-            var isOpen = parent.Names.Length - path.Names.Length < OpenParents.CountIn(trace);
+            var isOpen = parent.Names.Length - path.Names.Length < OpenParents.CountIn(entry.Trace);
             var made = await WithOwnIdAsync(call =>
             {
                 var make = new MakeDirectory(HeadOf(call), $"{path}", Parents: true, mode) { IsModeInherited = isOpen };
@@ -272,20 +272,17 @@ public sealed class RecycleRestoreOperation(
         return null;
     }
 
-    private Task<BinEntry> LocateAsync(string bin, string path, Recycled entry)
-    {
-        var trace = entry.Attributes.GetValueOrDefault(RecycleNames.TraceKey, "{}");
-        return Locator.LocateAsync(
+    private Task<BinEntry> LocateAsync(string bin, string path, Recycled entry) =>
+        Locator.LocateAsync(
             new(
                 AccountBin.Parse(bin),
                 path,
                 entry.Owner,
                 entry.Entry is ChildEntry,
-                RecycleBin.TimeOf(trace) ?? Facts.Now.Seconds,
-                RecycleBin.RemoverOf(trace)
+                RecycleBin.TimeOf(entry.Trace) ?? Facts.Now.Seconds,
+                RecycleBin.RemoverOf(entry.Trace)
             )
         );
-    }
 
     /// <summary>In a project's bin, users may restore their own entries, and its permissions govern the rest.</summary>
     private async Task<bool> MayRestoreAsync(string bin, BinEntry entry)

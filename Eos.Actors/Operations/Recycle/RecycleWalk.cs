@@ -59,23 +59,38 @@ internal abstract class RecycleWalk(
     /// <summary>Whether the walk should stop.</summary>
     protected bool IsDone { get; set; }
 
-    /// <returns>An error if the bin cannot be read, otherwise null.</returns>
+    /// <summary>The first error of a directory that could not be read, or null. The walk continues.</summary>
+    private Refused? _readError;
+
+    /// <returns>An error if any part of the bin cannot be read, otherwise null.</returns>
     public async Task<Refused?> RunAsync()
     {
         var (bin, end) = await ReadDirectoryAsync(Bin);
+        if (end is not null)
+            return end as Refused ?? Refuse(Errno.TryAgain, "the recycle bin does not respond");
         if (bin is not null)
             await DescendAsync(bin.Directory, []);
-        return end as Refused;
+        return _readError;
     }
 
     protected abstract Task VisitAsync(RecycleFolder folder);
+
+    /// <summary>Checks whether to enter a bin, or the directory of a year, month, day or index in it.</summary>
+    protected virtual bool Enters(ImmutableArray<string> way) =>
+        way.Length == 1
+            ? bins(way[0])
+            : way.Length - 1 > date.Length || way[^1].TrimStart('0') == date[way.Length - 2].TrimStart('0');
+
+    /// <summary>Called for each directory that the walk has entered, after all below it.</summary>
+    protected virtual Task LeaveAsync(ImmutableArray<string> way, DirectoryRecord above, ChildEntry directory) =>
+        Task.CompletedTask;
 
     /// <summary>Reads all entries of a directory, page by page.</summary>
     protected async IAsyncEnumerable<DirectoryProtocol.Page> ReadAsync(DirectoryId directory)
     {
         if (IsDone)
             yield break;
-        await foreach (var page in Session.ReadPagesAsync(directory))
+        await foreach (var page in Listings.ReadAsync(after => ReadPageAsync(directory, after)))
         {
             Context.NoteProgress();
             if (page is { Entries.IsEmpty: false })
@@ -89,17 +104,53 @@ internal abstract class RecycleWalk(
     protected async IAsyncEnumerable<RecycleItem> ReadItemsAsync(RecycleFolder folder)
     {
         await foreach (var page in ReadAsync(folder.Entry.Id))
+        foreach (var item in await ItemsOfAsync(folder, page.Self, page.Entries))
+            yield return item;
+    }
+
+    /// <summary>Returns the items among some entries of a dated directory.</summary>
+    protected async Task<List<RecycleItem>> ItemsOfAsync(
+        RecycleFolder folder,
+        DirectoryRecord parent,
+        ImmutableArray<DirectoryEntry> entries
+    )
+    {
+        var children = entries.OfType<ChildEntry>().ToList();
+        var replies = await AskAllAsync(children.Select(tree => Lookup(tree.Id, "")));
+        var trees = replies.OfType<DirectoryProtocol.Found>().ToDictionary(found => found.Directory);
+
+        // The seed of an unreadable tree may lack the path and the time of its removal.
+        var unreadable = children.Where((_, index) => !CheckRead(replies[index])).Select(tree => tree.Name).ToHashSet();
+        var items = new List<RecycleItem>();
+        foreach (var entry in entries)
         {
-            var replies = await AskAllAsync(page.Entries.OfType<ChildEntry>().Select(tree => Lookup(tree.Id, "")));
-            var trees = replies.OfType<DirectoryProtocol.Found>().ToDictionary(found => found.Directory);
-            foreach (var entry in page.Entries)
-            {
-                if (RecycleNames.Parse(entry.Name) is not { } name)
-                    continue;
-                var item = ItemOf(folder, page.Self, entry, name, trees);
-                yield return Locates ? item with { Origin = await Locator.LocateAsync(item.Origin) } : item;
-            }
+            if (unreadable.Contains(entry.Name) || RecycleNames.Parse(entry.Name) is not { } name)
+                continue;
+            var item = ItemOf(folder, parent, entry, name, trees);
+            items.Add(Locates ? item with { Origin = await Locator.LocateAsync(item.Origin) } : item);
         }
+
+        return items;
+    }
+
+    /// <summary>Returns false if a query has failed, which makes the walk end with an error.</summary>
+    /// <remarks>A directory that was removed or has not begun is empty, which is not a failure.</remarks>
+    protected bool CheckRead(DirectoryProtocol.IReply? reply)
+    {
+        if (reply is not (null or DirectoryProtocol.Refused))
+            return true;
+
+        var cause = (reply as DirectoryProtocol.Refused)?.Text ?? "it does not respond";
+        _readError ??= Refuse(Errno.TryAgain, $"a directory of the recycle bin cannot be read: {cause}");
+        return false;
+    }
+
+    private async Task<DirectoryProtocol.IReply?> ReadPageAsync(DirectoryId directory, string after)
+    {
+        var query = new DirectoryProtocol.ReadPage(directory, Facts.NewOp(), after, EntryPages.MaxEntries);
+        var reply = await AskAsync(query);
+        CheckRead(reply);
+        return reply;
     }
 
     private static RecycleItem ItemOf(
@@ -131,21 +182,22 @@ internal abstract class RecycleWalk(
     private async Task DescendAsync(DirectoryId directory, ImmutableArray<string> way)
     {
         await foreach (var page in ReadAsync(directory))
-        foreach (var child in page.Entries.OfType<ChildEntry>().Where(child => IsWanted(child.Name, way.Length)))
+        foreach (var child in page.Entries.OfType<ChildEntry>())
         {
             if (IsDone)
                 return;
-            Learn(page.Directory, child);
             var here = way.Add(child.Name);
+            if (!Enters(here))
+                continue;
+
+            Learn(page.Directory, child);
             if (here.Length == Depth)
                 await VisitAsync(new RecycleFolder(here, page.Self, child));
             else
                 await DescendAsync(child.Id, here);
+            await LeaveAsync(here, page.Self, child);
         }
     }
-
-    private bool IsWanted(string name, int depth) =>
-        depth == 0 ? bins(name) : depth > date.Length || name.TrimStart('0') == date[depth - 1].TrimStart('0');
 }
 
 /// <summary>Implements <c>recycle ls</c>.</summary>
@@ -179,162 +231,5 @@ internal sealed class RecycleListing(
             else
                 IsDone = true;
         }
-    }
-}
-
-/// <summary>Permanently removes items from the recycle bin.</summary>
-/// <param name="fits">Selects the items to remove.</param>
-/// <param name="max">The number of bytes after which to stop, or null to remove all selected items.</param>
-/// <param name="isDry">Whether to only count the items without removing them.</param>
-internal sealed class RecyclePurge(
-    Predicate<string> bins,
-    ImmutableArray<string> date,
-    Func<RecycleItem, bool> fits,
-    ulong? max,
-    bool isDry,
-    OperationFacts facts,
-    IOperationContext context
-) : RecycleWalk(bins, date, facts, context)
-{
-    public ulong Trees { get; private set; }
-    public ulong Files { get; private set; }
-    public ulong Bytes { get; private set; }
-
-    /// <summary>
-    /// The single entry to purge and the client's operation, whose id the removal uses so that a retry succeeds.
-    /// </summary>
-    public (RecycleKey Key, DirectoryProtocol.Call Call)? Only { get; init; }
-
-    private const int MaxConcurrentSiblings = 8;
-
-    /// <summary>The number of errors that fit into one report, even with long paths.</summary>
-    private const int MaxReported = 100;
-
-    /// <summary>
-    /// The first <see cref="MaxReported"/> errors for entries that could not be removed, with their original paths.
-    /// </summary>
-    public IReadOnlyList<Refusal> Errors => _errors;
-
-    /// <summary>The number of entries that could not be removed.</summary>
-    public ulong FailedCount { get; private set; }
-
-    private readonly List<Refusal> _errors = [];
-
-    protected override async Task VisitAsync(RecycleFolder folder)
-    {
-        var found = new List<RecycleItem>();
-        await foreach (var item in ReadItemsAsync(folder))
-            if (fits(item))
-                found.Add(item);
-        if (found.Count == 0 && Only is var (key, call) && await WasRemovedAsync(folder, call))
-            Count(key);
-        foreach (var item in found)
-        {
-            Context.NoteProgress();
-            if (max <= Bytes)
-            {
-                IsDone = true;
-                return;
-            }
-            if (!isDry && !await RemoveAsync(item))
-                continue;
-            Bytes += item.Bytes;
-            Count(item.Key);
-        }
-        if (!isDry && folder.Day is { } day && day < DateOnly.FromDateTime(Facts.Now.ToDateTimeOffset().UtcDateTime))
-            await WithOwnIdAsync(own => // Fails harmlessly if it is not empty.
-                RemoveDirectoryAsync(folder.Entry.Name, folder.Above, folder.Entry, own)
-            );
-    }
-
-    private void Count(RecycleKey key)
-    {
-        if (key.IsTree)
-            Trees++;
-        else
-            Files++;
-    }
-
-    private async Task<bool> WasRemovedAsync(RecycleFolder folder, DirectoryProtocol.Call call) =>
-        await AskAsync(Lookup(folder.Entry.Id, "", call.Op))
-            is DirectoryProtocol.Found { Earlier: DirectoryProtocol.Done };
-
-    /// <returns>False if any part of the item remains.</returns>
-    private async Task<bool> RemoveAsync(RecycleItem item)
-    {
-        if (item.Entry is ChildEntry tree && !await EmptyAsync(item.Parent, tree, item.Path, MaxConcurrentSiblings))
-            return false;
-        return await (Only is var (_, call) ? RemoveEntryAsync(call) : WithOwnIdAsync(RemoveEntryAsync));
-
-        async Task<bool> RemoveEntryAsync(DirectoryProtocol.Call call)
-        {
-            if (item.Entry is ChildEntry emptied)
-                return await RemoveEmptyAsync(item.Parent, emptied, item.Path, call);
-            var reply = await AskAsync(new DirectoryProtocol.RemoveFile(item.Parent.Id, call, item.Entry.Name));
-            return RecordOutcome(FailureOf(reply, item.Entry.Name, item.Path));
-        }
-    }
-
-    /// <param name="files">The files' names and original paths.</param>
-    private async Task<bool> RemoveFilesAsync(DirectoryId directory, IReadOnlyList<(string Name, string Path)> files)
-    {
-        var replies = await ChangeEachAsync(files, (file, call) =>
-            new DirectoryProtocol.RemoveFile(directory, call, file.Name)
-        );
-        return files
-            .Zip(replies, (file, reply) => RecordOutcome(FailureOf(reply, file.Name, file.Path)))
-            .ToList()
-            .TrueForAll(isGone => isGone);
-    }
-
-    private bool RecordOutcome(Refusal? left)
-    {
-        if (left is null)
-            return true;
-
-        FailedCount++;
-        if (_errors.Count < MaxReported)
-            _errors.Add(left);
-        return false;
-    }
-
-    private async Task<bool> RemoveTreeAsync(DirectoryRecord above, ChildEntry tree, string path, int width)
-    {
-        if (!await EmptyAsync(above, tree, path, width))
-            return false;
-        return await WithOwnIdAsync(call => RemoveEmptyAsync(above, tree, path, call));
-    }
-
-    private async Task<bool> RemoveEmptyAsync(
-        DirectoryRecord above,
-        ChildEntry tree,
-        string path,
-        DirectoryProtocol.Call call
-    ) =>
-        RecordOutcome(
-            await RemoveDirectoryAsync(path, above, tree, call) is { Why: not Errno.NoEntry } left ? left : null
-        );
-
-    /// <summary>Empties a directory: removes its files, then its subdirectories.</summary>
-    /// <param name="width">The max number of subdirectories that are removed concurrently.</param>
-    private async Task<bool> EmptyAsync(DirectoryRecord above, ChildEntry tree, string path, int width)
-    {
-        Learn(above.Id, tree);
-        var isEmpty = true;
-        await foreach (var page in ReadAsync(tree.Id))
-        {
-            var files = page.Entries.OfType<FileEntry>().Select(file => (file.Name, $"{path}/{file.Name}"));
-            isEmpty &= await RemoveFilesAsync(page.Directory, [.. files]);
-            foreach (var some in page.Entries.OfType<ChildEntry>().Chunk(width))
-                isEmpty &= !(
-                    await Task.WhenAll(
-                        some.Select(child =>
-                            RemoveTreeAsync(page.Self, child, $"{path}/{child.Name}", width / some.Length)
-                        )
-                    )
-                ).Contains(false);
-        }
-
-        return isEmpty;
     }
 }

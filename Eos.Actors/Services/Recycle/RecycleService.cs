@@ -1,6 +1,6 @@
-using System.Globalization;
 using Eos.Admin;
 using Eos.Identity;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Operations;
@@ -15,7 +15,7 @@ internal sealed class RecycleService(TimeSpan interval, IClock clock) : IService
     /// <summary>The time until a move of entries to the bins of teams and homes is retried after a timeout.</summary>
     private static readonly TimeSpan SortInterval = TimeSpan.FromMinutes(1);
 
-    private CleaningPlan _plan = CleaningPlan.Begin;
+    private (Instant At, bool HasRemoved)? _lastCleaning;
     private bool _isSorted;
     private Instant _nextSort;
 
@@ -30,22 +30,24 @@ internal sealed class RecycleService(TimeSpan interval, IClock clock) : IService
 
     private Job? Plan(ServiceContext facts)
     {
-        var step = _plan.Next(RecycleBin.PolicyOf(facts.Instance), facts.Now);
-        if (step == CleaningStep.Nothing)
+        if (!IsCleaningDue(RecycleBin.PolicyOf(facts.Instance), facts.Now))
             return PlanSort(facts);
 
-        var options = step == CleaningStep.Count ? NoOptions.SetItem("count", "") : NoOptions;
-        return new Job(step == CleaningStep.Count ? "count expired entries" : "remove expired entries", start =>
+        return new Job("remove expired entries", start =>
             AdminOperation.Create(
-                new Administer(start.Head, "recycle", "clean", [], options),
+                new Administer(start.Head, "recycle", "clean", [], NoOptions),
                 RecycleBin.Keeper,
                 start.Facts
             )
         )
         {
-            Ended = answer => RecordResult(step, answer),
+            Ended = RecordCleaning,
         };
     }
+
+    private bool IsCleaningDue(RecyclePolicy policy, Instant now) =>
+        _lastCleaning is not var (at, hasRemoved)
+        || (now - at >= policy.CollectInterval && (!hasRemoved || now - at >= policy.RemoveInterval));
 
     private Job? PlanSort(ServiceContext facts)
     {
@@ -65,16 +67,12 @@ internal sealed class RecycleService(TimeSpan interval, IClock clock) : IService
         };
     }
 
-    private void RecordResult(CleaningStep step, IFinal answer)
+    /// <summary>A refused run counts too, because it has removed all that it could read.</summary>
+    private void RecordCleaning(IFinal answer)
     {
-        if (answer is not Report report)
-            return;
-
-        var counts = report.Records.SelectMany(record => record.Pairs).Where(pair => pair.Key is "trees" or "files");
-        _plan = _plan.After(
-            step,
-            counts.Aggregate(0ul, (sum, pair) => sum + ulong.Parse(pair.Value, CultureInfo.InvariantCulture)),
-            clock.Now
-        );
+        if (answer is Report { Records: [var counts] })
+            _lastCleaning = (clock.Now, counts["trees"] != "0" || counts["files"] != "0");
+        else if (answer is Refused refused && refused.Refusal != DeletionPause.Refusal)
+            _lastCleaning = (clock.Now, false);
     }
 }

@@ -107,6 +107,15 @@ internal sealed class LabInMemory
         return Assert.IsType<TreeDone>(answer).RestoreKey;
     }
 
+    /// <summary>Removes a directory's files one by one and then the directory. Returns the directory's key.</summary>
+    public string RemoveAsOnMount(uint uid, string path)
+    {
+        foreach (var name in Eos.Ls(path))
+            Eos.Must(head => new RemoveFile(head, $"{path}/{name}"), uid);
+        Eos.Must(head => new RemoveDirectory(head, path) { IsRecycled = true }, uid);
+        return Run(uid, "recycle ls").Records.Single(item => item["restore-path"] == path)["restore-key"]!;
+    }
+
     public bool Reads(uint uid, string path) => Eos.Do(head => new OpenRead(head, path), uid) is not Refused;
 
     public Owner OwnerOf(string path) =>

@@ -84,6 +84,9 @@ public sealed partial class NamespaceInMemory : IClock
     /// <summary>Called before a directory handles a message.</summary>
     public Action<IForDirectory> BeforeMessage { get; set; } = _ => { };
 
+    /// <summary>Selects the messages that directories refuse with EIO.</summary>
+    public Predicate<IForDirectory> Refuses { get; set; } = _ => false;
+
     /// <summary>The orders sent to filesystems.</summary>
     public List<FstProtocol.IOrder> Ordered { get; } = [];
 
@@ -200,6 +203,13 @@ public sealed partial class NamespaceInMemory : IClock
     {
         SentMessages.Add(message);
         BeforeMessage(message);
+        if (Refuses(message))
+            return new DirectoryProtocol.Refused(
+                message.Directory,
+                DirectoryQuery.OpOf(message),
+                Errno.InputOutput,
+                ""
+            );
         if (message is DirectoryProtocol.ICommand command)
             _unanswered.AssertNoneMarkedAnswered(command.Call);
         var reply = Deliver(message.Directory, message);
