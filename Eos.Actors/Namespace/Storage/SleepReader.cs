@@ -1,10 +1,9 @@
-using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Globalization;
 using Akka.Actor;
 using Akka.Event;
-using Akka.Persistence;
 using Eos.Journal;
+using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
@@ -16,11 +15,11 @@ public sealed record SleepStores(IActorRef Snapshots, IEventReader Events, IPage
 
 /// <summary>
 /// Answers queries for the unloaded directories of one shard, and forwards those for loaded ones. It is an entity of
-/// that shard, so it runs on the same node. It reads the manifest, later events and the pages that the query needs,
-/// which covers every acknowledged change.
+/// that shard, so it runs on the same node. The manifest of a large directory has the totals of all subdirectories, so
+/// consecutive queries, such as the pages of a walk, share one <see cref="UnloadedDirectory"/>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SleepReader : ReceiveActor
+public sealed class SleepReader : ReceiveActor, IWithTimers
 {
     /// <summary>The prefix of the entity id, followed by the shard number.</summary>
     public const char Mark = '~';
@@ -28,13 +27,17 @@ public sealed class SleepReader : ReceiveActor
     /// <summary>The max number of directories that are read concurrently.</summary>
     private const int MaxConcurrent = 8;
 
-    /// <summary>The max number of attempts to read a directory that keeps changing.</summary>
-    private const int MaxTries = 5;
+    /// <summary>The max number of directories that are kept between queries. The largest ones stay.</summary>
+    private const int MaxIdle = 4;
+
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(10);
 
     private readonly DirectoryParts _dependencies;
     private readonly SleepStores _stores;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Queue<(ISleepQuery Question, IActorRef Asker)> _waiting = new();
+    private readonly Dictionary<DirectoryId, UnloadedDirectory> _directories = [];
+    private ITimerScheduler _timers = null!;
     private int _reading;
 
     public SleepReader(DirectoryParts parts, SleepStores stores)
@@ -51,7 +54,7 @@ public sealed class SleepReader : ReceiveActor
         });
         Receive<QueryAnswered>(said =>
         {
-            _reading--;
+            Release(said.Directory, mayBeReadAgain: said.Reply is not Page { More: false });
             if (said.Reply is Unknown)
                 // A change may be in progress. Load the directory, so that it resolves the outcome.
                 _dependencies.Directories().Tell(said.Question.Waking, ActorRefs.NoSender);
@@ -62,7 +65,7 @@ public sealed class SleepReader : ReceiveActor
         });
         Receive<Failed>(failed =>
         {
-            _reading--;
+            Release(failed.Directory, mayBeReadAgain: false);
             ReadWaiting();
             if (failed.Cause.GetBaseException() is NumbersAwayException)
             {
@@ -74,13 +77,26 @@ public sealed class SleepReader : ReceiveActor
             _log.Warning("failed to read unloaded directory {0}: {1}", failed.Question.Directory, failed.Cause.Message);
             failed.Asker.Tell(new Unknown(failed.Question.Directory, failed.Question.Op));
         });
+        Receive<Expire>(expire =>
+        {
+            if (_directories.GetValueOrDefault(expire.Directory) is { Queries: 0 } idle)
+                Forget(idle);
+        });
         Receive<Stop>(_ => Context.Stop(Self));
     }
 
-    private sealed record QueryAnswered(ISleepQuery Question, IActorRef Asker, object Reply)
+    ITimerScheduler IWithTimers.Timers
+    {
+        get => _timers;
+        set => _timers = value;
+    }
+
+    private sealed record Expire(DirectoryId Directory) : INoSerializationVerificationNeeded;
+
+    private sealed record QueryAnswered(UnloadedDirectory Directory, ISleepQuery Question, IActorRef Asker, object Reply)
         : INoSerializationVerificationNeeded;
 
-    private sealed record Failed(ISleepQuery Question, IActorRef Asker, Exception Cause)
+    private sealed record Failed(UnloadedDirectory Directory, ISleepQuery Question, IActorRef Asker, Exception Cause)
         : INoSerializationVerificationNeeded;
 
     public static Props Props(DirectoryParts parts, SleepStores stores) =>
@@ -94,90 +110,43 @@ public sealed class SleepReader : ReceiveActor
         {
             _reading++;
             var (question, asker) = next;
-            AnswerAsync(question)
+            if (!_directories.TryGetValue(question.Directory, out var directory))
+                _directories[question.Directory] = directory = new(question.Directory, _dependencies, _stores);
+            directory.Queries++;
+            directory
+                .AnswerAsync(question)
                 .WaitAsync(_stores.Patience)
                 .PipeTo(
                     Self,
                     ActorRefs.NoSender,
-                    reply => new QueryAnswered(question, asker, reply),
-                    cause => new Failed(question, asker, cause)
+                    reply => new QueryAnswered(directory, question, asker, reply),
+                    cause => new Failed(directory, question, asker, cause)
                 );
         }
     }
 
-    private async Task<object> AnswerAsync(ISleepQuery question)
+    /// <summary>Ends a query, and keeps the state of a large directory for the next one.</summary>
+    private void Release(UnloadedDirectory directory, bool mayBeReadAgain)
     {
-        var id = DirectorySharding.PersistenceIdOf(question.Directory);
-        for (var tries = 0; tries < MaxTries; tries++)
+        _reading--;
+        directory.Queries--;
+        if (!mayBeReadAgain || directory.EntryCount <= EntryPages.MaxEntries)
         {
-            var (state, number) = await LoadManifestAsync(id).ConfigureAwait(false);
-            if (await _stores.Events.ReadAsync(id, number).ConfigureAwait(false) is not { } events)
-                continue;
-            if (await ReplayAsync(id, state, events).ConfigureAwait(false) is not { } current)
-                continue;
-            var facts = new Facts(_dependencies.Clock.Now, _dependencies.Settings);
-            var reply = await TryAsync(id, () => DirectoryRules.Decide(current, question.Waking, facts).Reply!)
-                .ConfigureAwait(false);
-            if (reply is not null)
-                return reply;
+            Forget(directory);
+            return;
         }
-        return new Unknown(question.Directory, question.Op);
+
+        if (directory.Queries > 0)
+            return;
+        directory.UnloadPages();
+        _timers.StartSingleTimer(directory.Id, new Expire(directory.Id), IdleTimeout);
+        if (_directories.Values.Where(one => one.Queries == 0).ToList() is { Count: > MaxIdle } idle)
+            Forget(idle.MinBy(one => one.EntryCount)!);
     }
 
-    /// <summary>Applies the events, or returns null if the directory has changed in the meantime.</summary>
-    private async Task<DirectoryState?> ReplayAsync(string id, DirectoryState state, IEnumerable<object> events)
+    private void Forget(UnloadedDirectory directory)
     {
-        foreach (var e in events)
-        {
-            var before = state;
-            if (await TryAsync(id, () => before.Apply((IEvent)e)).ConfigureAwait(false) is not { } after)
-                return null;
-            state = after;
-        }
-        return state;
-    }
-
-    private async Task<(DirectoryState State, long Number)> LoadManifestAsync(string id)
-    {
-        var answer = await _stores
-            .Snapshots.Ask<object>(new LoadSnapshot(id, SnapshotSelectionCriteria.Latest, long.MaxValue))
-            .ConfigureAwait(false);
-        return answer switch
-        {
-            LoadSnapshotResult { Snapshot: { } found } => ((DirectoryState)found.Snapshot, found.Metadata.SequenceNr),
-            LoadSnapshotResult => (DirectoryState.Unborn, 0),
-            LoadSnapshotFailed failure => throw failure.Cause,
-            _ => throw new InvalidOperationException(
-                $"{id}: unexpected response {answer.GetType().Name} from the snapshot store"
-            ),
-        };
-    }
-
-    /// <summary>
-    /// Runs the work, reading the pages that it needs. Returns null if a page is missing because the directory was
-    /// loaded and changed.
-    /// </summary>
-    private async Task<T?> TryAsync<T>(string id, Func<T> work)
-        where T : class
-    {
-        while (true)
-        {
-            ImmutableArray<EntryPage> away;
-            try
-            {
-                return work();
-            }
-            catch (PagesAwayException e)
-            {
-                away = [.. e.Pages.Where(p => !p.IsHere)];
-            }
-            var rows = await _stores.Pages.ReadAsync(id, [.. away.Select(p => p.Key)]).ConfigureAwait(false);
-            foreach (var (page, row) in away.Zip(rows))
-            {
-                if (row.Bytes.IsEmpty)
-                    return null;
-                page.Fill(PageStore.Decode(row.Bytes));
-            }
-        }
+        if (_directories.GetValueOrDefault(directory.Id) == directory)
+            _directories.Remove(directory.Id);
     }
 }
