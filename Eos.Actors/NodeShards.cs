@@ -43,6 +43,7 @@ internal static class NodeShards
         {
             KeepsRows = UsesRaftJournal(system),
             View = () => view.State,
+            Format = () => roster?.Format ?? Levels.Current.Formats.Highest,
             Awake = awake,
             Changed = changed,
             Uptime = CreateUptime(system, clock),

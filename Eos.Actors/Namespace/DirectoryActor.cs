@@ -234,16 +234,5 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
     private static ulong FirstPageKey(OpSource ops) =>
         BitConverter.ToUInt64(ops.Next().Client.ToByteArray(), 8) >> 2 & ~0xffffffUL;
 
-    private Facts Facts
-    {
-        get
-        {
-            var now = _dependencies.Clock.Now;
-            return new Facts(now, _dependencies.Settings)
-            {
-                DeletionPause = _deletion.PauseAt(now),
-                Uptime = _dependencies.Uptime(),
-            };
-        }
-    }
+    private Facts Facts => _dependencies.ReadFacts(_deletion);
 }

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Akka.Actor;
+using Eos.Instance;
 using Eos.Journal;
 using Eos.Kernel;
 using Eos.Views;
@@ -42,8 +43,22 @@ public sealed record DirectoryParts(
     /// <summary>Returns the time since the node's last outage. Mounts could not renew their locks before.</summary>
     internal Func<TimeSpan> Uptime { get; init; } = () => TimeSpan.MaxValue;
 
+    /// <summary>The format in which the node stores data.</summary>
+    internal Func<int> Format { get; init; } = () => Levels.Current.Formats.Highest;
+
     public AwakeDirectories Awake { get; init; } = new();
 
     /// <summary>The actor that receives a directory's memory reports, and the min interval between them.</summary>
     public (IActorRef Keeper, TimeSpan Interval) Memory { get; init; } = (ActorRefs.Nobody, TimeSpan.MaxValue);
+
+    internal Facts ReadFacts(DeletionGate deletion)
+    {
+        var now = Clock.Now;
+        return new Facts(now, Settings)
+        {
+            DeletionPause = deletion.PauseAt(now),
+            Uptime = Uptime(),
+            Format = Format(),
+        };
+    }
 }

@@ -105,7 +105,7 @@ internal static class DirectoryTurn
         TurnContext context
     )
     {
-        var rows = IndexRules.Changes(before, e, after);
+        var rows = IndexRules.Changes(before, e, after, context.Facts.Format);
         return CrowdedIndex.AddChanges(rows, before, e, after, context.View());
     }
 }

@@ -31,6 +31,8 @@ public sealed class ServicePauseTests : IJobHost
 
     HashSet<FileId> IJobHost.Claims { get; } = [];
 
+    SharedWalk IJobHost.Walk => throw new NotSupportedException();
+
     [Fact]
     public void A_service_without_a_declaration_runs_during_no_pause() =>
         Assert.Equal(["none"], PausesThatRun(new NewService()));
@@ -86,7 +88,7 @@ public sealed class ServicePauseTests : IJobHost
         public int MaxConcurrency(ServiceContext facts) => 1;
 
         public IEnumerable<Source> Sources(ServiceContext facts) =>
-            [new("all", new FileSource.Walk(), TimeSpan.FromSeconds(1), (_, _, _) => null)];
+            [new("all", new FileSource.Once(), TimeSpan.FromSeconds(1), (_, _, _) => null)];
     }
 
     [Deletion(DeletionKind.Cleanup, "Ignores the age of files.")]

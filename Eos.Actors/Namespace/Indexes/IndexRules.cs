@@ -41,7 +41,7 @@ public static class IndexRules
         var touched = e.TouchedIn(before);
         if (!ReferenceEquals(before.Outbox, after.Outbox))
             touched = touched with { Handovers = ChangedHandovers(before, after) };
-        if (before.Outbox.IsEmpty != after.Outbox.IsEmpty)
+        if (before.Outbox.IsEmpty != after.Outbox.IsEmpty || HasLifecycleRow(before) != HasLifecycleRow(after))
             touched = touched with { IsSelf = true };
         if (touched == Touched.Nothing || ChangesNoRows(touched, before, after))
             return touched.Ghosts;
@@ -56,6 +56,20 @@ public static class IndexRules
         var all = touched with { Detached = files.ToImmutable() };
         return [.. Difference(RowsOf(before, all), RowsOf(after, all)), .. touched.Ghosts];
     }
+
+    /// <summary>Returns the changes without new rows that nodes of an older format would not delete.</summary>
+    internal static ImmutableArray<IndexOp> Changes(DirectoryState before, IEvent e, DirectoryState after, int format)
+    {
+        var changes = Changes(before, e, after);
+        return format >= Levels.WorkIndexesFormat
+            ? changes
+            : changes.RemoveAll(change =>
+                change is { Index: Lifecycle or UploadIndex.Name, Change: IndexChange.Set, Value.IsEmpty: true }
+            );
+    }
+
+    private static bool HasLifecycleRow(DirectoryState s) =>
+        s is { Self: { } self, Life: not Life.Gone } && self.Attributes.ContainsKey(Api.ObjectAttributes.Lifecycle);
 
     private static ImmutableArray<ulong> ChangedHandovers(DirectoryState before, DirectoryState after) =>
         [
@@ -107,6 +121,8 @@ public static class IndexRules
         DirectoryEntry entry
     )
     {
+        if (UploadIndex.Encode(directory, entry) is var (upload, description))
+            yield return (UploadIndex.Name, upload, description);
         switch (entry)
         {
             case FileEntry file:
@@ -123,12 +139,6 @@ public static class IndexRules
                     yield return (Shares, ShareKey(file.File), Value(new Spot(directory, file.Name)));
                 if (HasHomeRow(file))
                     yield return (Homes, HomeKey(file.Name), Value(new Spot(directory, file.Name)));
-                if (UploadIndex.RowOf(directory, file) is var (bucket, upload))
-                    yield return (
-                        UploadIndex.Name,
-                        UploadIndex.Key(bucket, upload.Id, directory),
-                        Api.UploadRow.Codec.Encode(upload)
-                    );
                 break;
             case ChildEntry child:
                 yield return (Directories, Key(child.Id), Value(new Spot(directory, child.Name)));
@@ -204,12 +214,14 @@ public static class IndexRules
             yield return new Row(Replicas, Key(fs, file.Id), Key(self));
     }
 
-    /// <summary>Returns the rows that list the directory itself as due or as a quota node.</summary>
+    /// <summary>Returns the rows that list the directory itself as due, a quota node, or having lifecycle rules.</summary>
     private static IEnumerable<Row> OwnRows(DirectoryState s)
     {
         if (s.Totals.IsDue || !s.Outbox.IsEmpty)
             yield return new Row(Due, Key(s.Self!.Id), []);
         if (s.Self is { IsQuotaNode: true } node && s.Life != Life.Gone)
             yield return new Row(QuotaNodes, Key(node.Id), []);
+        if (HasLifecycleRow(s))
+            yield return new Row(Lifecycle, Key(s.Self!.Id), []);
     }
 }

@@ -22,6 +22,8 @@ namespace Eos.Namespace;
 ///   homes     hidden name, /     directory, name    a file with hard links in other directories
 ///   inodes    first id           file               a file that got a new id when a mount rewrote it
 ///   uploads   bucket, id, folder its description    a multipart upload; see <see cref="UploadIndex"/>
+///   uploads   0, directory, name nothing            any other entry of an unfinished upload
+///   lifecycle directory          nothing            a directory with S3 lifecycle rules
 ///   due       directory          nothing            the parent may not know its totals, or its outbox is not empty
 ///   quota     directory          nothing            a quota node
 /// </code>
@@ -39,6 +41,7 @@ public static class NamespaceIndex
     internal const string Homes = "homes";
     internal const string Inodes = "inodes";
     internal const string Shares = "shares";
+    internal const string Lifecycle = "lifecycle";
     public const string Due = "due";
     public const string QuotaNodes = "quota";
 

@@ -93,8 +93,12 @@ public sealed class SleepReader : ReceiveActor, IWithTimers
 
     private sealed record Expire(DirectoryId Directory) : INoSerializationVerificationNeeded;
 
-    private sealed record QueryAnswered(UnloadedDirectory Directory, ISleepQuery Question, IActorRef Asker, object Reply)
-        : INoSerializationVerificationNeeded;
+    private sealed record QueryAnswered(
+        UnloadedDirectory Directory,
+        ISleepQuery Question,
+        IActorRef Asker,
+        object Reply
+    ) : INoSerializationVerificationNeeded;
 
     private sealed record Failed(UnloadedDirectory Directory, ISleepQuery Question, IActorRef Asker, Exception Cause)
         : INoSerializationVerificationNeeded;

@@ -32,15 +32,30 @@ internal abstract record FileSource
     /// <summary>The jobs that are queued for a service.</summary>
     public sealed record Queue(string Service) : FileSource;
 
-    /// <summary>All files, directory by directory, without loading unloaded directories.</summary>
-    /// <param name="Attribute">
-    /// Attribute name prefixes. If set, only directories with such an attribute are listed, each followed by its files.
-    /// </param>
-    public sealed record Walk(string Attribute = "") : FileSource;
+    /// <summary>What a walk finds in all directories, without loading them; see <see cref="WalkReader"/>.</summary>
+    public sealed record Walk(WalkTarget Target = WalkTarget.Files) : FileSource;
 
-    /// <summary>Files and directories that are named like unfinished uploads. No directory is loaded.</summary>
+    /// <summary>The files and directories of unfinished uploads, by their index.</summary>
     public sealed record Unfinished : FileSource;
+
+    /// <summary>The directories with lifecycle rules, by their index.</summary>
+    public sealed record Lifecycles : FileSource;
 
     /// <summary>A single item, for work that is not about a file.</summary>
     public sealed record Once : FileSource;
+}
+
+/// <summary>The items that a <see cref="FileSource.Walk"/> lists.</summary>
+internal enum WalkTarget
+{
+    Files,
+
+    /// <summary>The directories with LRU or lifecycle rules, each followed by its files.</summary>
+    Rules,
+
+    /// <summary>The rows that the indexes of unfinished uploads and lifecycle rules lack.</summary>
+    MissingRows,
+
+    /// <summary>The files and directories of unfinished uploads. Only format 7 needs a walk for them.</summary>
+    Unfinished,
 }

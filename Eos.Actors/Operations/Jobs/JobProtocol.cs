@@ -79,14 +79,20 @@ internal sealed record SourceItem(FileId File, DirectoryId Directory, FileEntry?
     /// <summary>The requested job, if the source is a queue.</summary>
     public StoredJob? Job { get; init; }
 
-    /// <summary>The directory, if the source is a walk that searches for attributes.</summary>
+    /// <summary>The directory, if the source searches for rules.</summary>
     public WalkedDirectory? Walked { get; init; }
 
     /// <summary>The entry's name in the directory, if the source lists names.</summary>
     public string Name { get; init; } = "";
+
+    /// <summary>
+    /// A row that an index lacks, or has without its entry. The runner stores the change instead of planning a job. It
+    /// affects only the master's own rows, so it never hides one that a directory has written meanwhile.
+    /// </summary>
+    public Kv.SystemProtocol.IndexOp? Correction { get; init; }
 }
 
-/// <param name="Attributes">The effective attributes, including those of a linked directory and the space.</param>
+/// <param name="Attributes">The attributes. A walk includes those of a linked directory and the space.</param>
 internal sealed record WalkedDirectory(
     EosPath Path,
     DirectoryRecord Record,

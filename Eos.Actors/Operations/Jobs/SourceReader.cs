@@ -18,10 +18,6 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
     /// <summary>The number of replica records that fit into one message.</summary>
     private const int DiskPageSize = 128;
 
-    /// <summary>The number of directories, and of files, after which a page of a walk ends.</summary>
-    private const int WalkDirectories = 64,
-        WalkFiles = 1000;
-
     protected override async Task<IFinal> RunAsync() =>
         source switch
         {
@@ -30,17 +26,14 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
             FileSource.Unindexed disk => await ListDiskAsync(disk.Fs),
             FileSource.Strays => await ReadStraysAsync(),
             FileSource.Queue queue => await ReadQueueAsync(queue.Service),
-            FileSource.Walk walk => await WalkAsync((at, items) => ReadDirectoryAsync(at, walk.Attribute, items)),
-            FileSource.Unfinished => await WalkAsync(ReadUnfinishedAsync),
-            _ => new SourcePage(Op, [new SourceItem(default, default, null)], null),
+            FileSource.Unfinished => await ReadUnfinishedAsync(),
+            FileSource.Lifecycles => await ReadLifecyclesAsync(),
+            FileSource.Once => new SourcePage(Op, [new SourceItem(default, default, null)], null),
+            _ => throw new InvalidOperationException($"{source} needs a {nameof(WalkReader)}"),
         };
 
-    private async Task<SystemProtocol.IndexRows> ScanAsync(
-        string index,
-        byte[] prefix,
-        byte[] from,
-        int limit = PageSize
-    ) => await Context.ReadRowsAsync(index, prefix, from, limit) ?? new SystemProtocol.IndexRows([], More: false);
+    private async Task<SystemProtocol.IndexRows> ScanAsync(string index, byte[] prefix, byte[] from) =>
+        await Context.ReadRowsAsync(index, prefix, from, PageSize) ?? new SystemProtocol.IndexRows([], More: false);
 
     private SourcePage PageOf(IEnumerable<SourceItem> items, SystemProtocol.IndexRows rows) =>
         new(Op, [.. items], rows.NextCursor());
@@ -140,114 +133,52 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
         );
     }
 
-    /// <summary>Reads one page of a walk. The cursor is a directory and its last name read, empty when done.</summary>
-    private async Task<SourcePage> WalkAsync(Func<NamespaceIndex.Spot, List<SourceItem>, Task<string>> read)
+    private async Task<SourcePage> ReadUnfinishedAsync()
     {
-        var at = after.Length == 0 ? new NamespaceIndex.Spot(DirectoryId.Root, "") : NamespaceIndex.SpotOf(after);
-        var rows = await ScanAsync(NamespaceIndex.Directories, [], NamespaceIndex.Key(at.Directory), WalkDirectories);
-        var directories = rows
-            .Rows.Select(row => new NamespaceIndex.Spot(NamespaceIndex.DirectoryOf(row.Key.Span), ""))
-            .ToList();
-        if (after.Length == 0 || at.Name.Length > 0)
-            directories.Insert(0, at);
+        var page = await ScanAsync(UploadIndex.Name, [], after);
+        var locations = page.Rows.Select(UploadIndex.LocationOf).ToList();
+        var replies = await AskAllAsync(
+            locations.Select(at => new DirectoryProtocol.Lookup(at.Directory, Facts.NewOp(), at.Name, null)
+            {
+                InSleep = true,
+            })
+        );
+        return PageOf(
+            from row in page.Rows.Zip(locations, replies)
+            select row.Third is DirectoryProtocol.Found { Entry: not null }
+                ? new SourceItem(default, row.Second.Directory, null) { Name = row.Second.Name }
+                : Obsolete(UploadIndex.Name, row.First),
+            page
+        );
+    }
 
+    private async Task<SourcePage> ReadLifecyclesAsync()
+    {
+        var page = await ScanAsync(NamespaceIndex.Lifecycle, [], after);
+        var replies = await AskAllAsync(
+            from row in page.Rows
+            select new DirectoryProtocol.Peek(NamespaceIndex.DirectoryOf(row.Key.Span), Facts.NewOp(), "", 1)
+        );
         var items = new List<SourceItem>();
-        foreach (var directory in directories)
+        foreach (var (row, reply) in page.Rows.Zip(replies))
         {
-            at = directory with { Name = await read(directory, items) };
-            if (items.Count >= WalkFiles)
-                return new SourcePage(Op, [.. items], NamespaceIndex.Value(at));
-        }
-
-        return new SourcePage(Op, [.. items], rows.More ? NamespaceIndex.Value(at) : null);
-    }
-
-    /// <returns>The name to resume after, or an empty string if the directory is finished.</returns>
-    private async Task<string> ReadDirectoryAsync(NamespaceIndex.Spot at, string attribute, List<SourceItem> items)
-    {
-        WalkedDirectory? walked = null;
-        if (attribute.Length > 0)
-        {
-            walked = await DescribeAsync(at.Directory, attribute);
-            if (walked is null)
-                return "";
-            if (at.Name.Length == 0)
-                items.Add(new SourceItem(default, at.Directory, null) { Walked = walked });
-        }
-
-        await foreach (var page in Context.PeekPagesAsync(Facts, at.Directory, at.Name))
-        {
-            if (page is null)
-                break;
-
-            items.AddRange(
-                page.Entries.OfType<FileEntry>()
-                    .Select(entry => new SourceItem(entry.File.Id, at.Directory, entry) { Walked = walked })
-            );
-            if (items.Count >= WalkFiles && page.NextCursor() is { } name)
-                return name;
-        }
-
-        return "";
-    }
-
-    /// <inheritdoc cref="ReadDirectoryAsync"/>
-    private async Task<string> ReadUnfinishedAsync(NamespaceIndex.Spot at, List<SourceItem> items)
-    {
-        var name = at.Name.Length > 0 ? at.Name : HiddenNames.Atomic;
-
-        // Read one entry first, which is enough to show that most directories have no unfinished uploads.
-        for (
-            uint limit = 1;
-            await PeekAsync(at.Directory, name, limit) is DirectoryProtocol.Page page;
-            limit = PageSize
-        )
-        {
-            var found = page.Entries.Where(entry => EntryRoles.OfName(entry.Name).IsUnfinished()).ToList();
-            items.AddRange(found.Select(entry => new SourceItem(default, at.Directory, null) { Name = entry.Name }));
-            if (!page.More || found.Count < page.Entries.Length)
-                break;
-
-            name = found[^1].Name;
-            if (items.Count >= WalkFiles)
-                return name;
-        }
-
-        return "";
-    }
-
-    /// <summary>Describes a directory. Returns null if it no longer exists or has no matching attribute.</summary>
-    private async Task<WalkedDirectory?> DescribeAsync(DirectoryId directory, string attribute)
-    {
-        var reply = await PeekAsync(directory, "", 1);
-        var page = reply as DirectoryProtocol.Page;
-        if ((reply is DirectoryProtocol.Unborn ? await SeedOfAsync(directory) : page?.Self) is not { } record)
-            return null;
-
-        var attributes = await EffectiveAsync(record);
-        if (
-            !attributes.Keys.Any(key =>
-                attribute.Split(' ').Any(start => key.StartsWith(start, StringComparison.Ordinal))
+            if (
+                reply is not DirectoryProtocol.Page { Self: var record } first
+                || !record.Attributes.ContainsKey(ObjectAttributes.Lifecycle)
             )
-        )
-            return null;
+                items.Add(Obsolete(NamespaceIndex.Lifecycle, row));
+            else if (await AscendAsync(record.Id, []) is { } path)
+                items.Add(
+                    new(default, record.Id, null)
+                    {
+                        Walked = new(path, record, record.Attributes, first.Entries.IsEmpty),
+                    }
+                );
+        }
 
-        var path = await AscendAsync(directory, new Stack<string>());
-        return path is null ? null : new WalkedDirectory(path, record, attributes, page?.Entries.IsEmpty ?? true);
+        return PageOf(items, page);
     }
 
-    /// <summary>Reads the record of a never-used directory from its parent, the only place where it exists.</summary>
-    private async Task<DirectoryRecord?> SeedOfAsync(DirectoryId directory)
-    {
-        if (await ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(directory)) is not { } spot)
-            return null;
-
-        var reply = await Context.AskDirectoryAsync(Lookup(spot.Directory, spot.Name));
-        return reply is DirectoryProtocol.Found { Entry: ChildEntry child } && child.Id == directory
-            ? child.Seed
-            : null;
-    }
-
-    private Task<DirectoryProtocol.IReply?> PeekAsync(DirectoryId directory, string name, uint limit) =>
-        Context.AskDirectoryAsync(new DirectoryProtocol.Peek(directory, Facts.NewOp(), name, limit));
+    private static SourceItem Obsolete(string index, KvRow row) =>
+        new(default, default, null) { Correction = new(index, row.Key, SystemProtocol.IndexChange.Delete, default, 0) };
 }

@@ -17,6 +17,8 @@ internal interface IJobHost
     /// <summary>The files that have a running job of any service.</summary>
     HashSet<FileId> Claims { get; }
 
+    SharedWalk Walk { get; }
+
     /// <summary>Runs an operation on this node's gateway. Calls back once, even if it is abandoned.</summary>
     /// <param name="service">The service, whose declaration applies while automatic deletion is paused.</param>
     /// <param name="command">The operation's name in the statistics, or empty to leave it uncounted.</param>

@@ -56,6 +56,8 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
         _store = new ServiceStore(parts.Node.Rows, token, act => self.Tell(new RunInActor(act)));
         _store.Refused += Stop;
         _findings = new DamageFindings(this, () => _store.WhenStored(() => WakeAll(DegradedFiles.Damaged)));
+        Walk = new SharedWalk(this);
+        Walk.Starting += JoinWalk;
 
         Receive<RunInActor>(turn => turn.Act());
         Receive<ActorIdentity>(identity =>
@@ -96,6 +98,8 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
     public Instant Now => _dependencies.Node.Clock.Now;
 
     public HashSet<FileId> Claims { get; } = [];
+
+    public SharedWalk Walk { get; }
 
     /// <summary>Supervises the runner, which restarts from stored state when its writes are rejected.</summary>
     public static Props Props(JobRunnerDependencies parts, ulong token) =>
@@ -266,6 +270,7 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
         )
         {
             OfflineSince = away,
+            HasWorkIndexes = _dependencies.Node.Format() >= Levels.WorkIndexesFormat,
             DeletionPause = DeletionGate.Of(_dependencies.Node.System).PauseAt(places.Now),
         };
     }
@@ -278,6 +283,12 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
 
         _storedStatus[status.Name] = bytes;
         Store(ServiceRows.Services, Encoding.UTF8.GetBytes(status.Name), bytes);
+    }
+
+    private void JoinWalk(TimeSpan pause)
+    {
+        foreach (var run in _runs)
+            run.JoinWalk(pause);
     }
 
     private void WakeAll(FileSource files)

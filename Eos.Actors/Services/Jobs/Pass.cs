@@ -95,14 +95,40 @@ internal sealed class Pass
             LastCounts = LastCounts,
         };
 
-    public bool IsDue(Instant now)
+    /// <summary>The pause that was due before the current pass.</summary>
+    public TimeSpan LastPause { get; private set; }
+
+    private TimeSpan Pause
     {
-        var interval = _wasEmpty && Source.QuietInterval > Source.Interval ? Source.QuietInterval : Source.Interval;
-        if (Source.ShorterInterval?.Invoke(Report.Seen) is { } shorter && shorter < interval)
-            interval = shorter;
-        var pause = _mayBackOff && _backoff > interval ? _backoff : interval;
-        return !IsUnderWay && (_isWoken || _ended is not { } ended || (now - ended).Duration() >= pause);
+        get
+        {
+            var interval = _wasEmpty && Source.QuietInterval > Source.Interval ? Source.QuietInterval : Source.Interval;
+            if (Source.ShorterInterval?.Invoke(Report.Seen) is { } shorter && shorter < interval)
+                interval = shorter;
+            return _mayBackOff && _backoff > interval ? _backoff : interval;
+        }
     }
+
+    public bool IsDue(Instant now) =>
+        !IsUnderWay && (_isWoken || _ended is not { } ended || (now - ended).Duration() >= Pause);
+
+    /// <summary>
+    /// Checks whether to begin early, together with another walk: if it is due within half of the shorter pause.
+    /// </summary>
+    public bool JoinsWalk(Instant now, TimeSpan otherPause) =>
+        !IsUnderWay
+        && Source.Files is FileSource.Walk
+        && _ended is { } ended
+        && Pause - (now - ended).Duration() <= (otherPause < Pause ? otherPause : Pause) / 2;
+
+    /// <summary>Counts the result of a job.</summary>
+    public void Count(JobResult result, bool isTransient) =>
+        Report = (result.Failure, isTransient) switch
+        {
+            (null, _) => Report with { Done = Report.Done + 1 },
+            (_, true) => Report with { Deferred = Report.Deferred + 1 },
+            _ => Report with { Failed = Report.Failed + 1 },
+        };
 
     /// <summary>Signals that the source has new items, so that the next pass starts without waiting.</summary>
     public void Wake(ulong items = 0)
@@ -118,6 +144,7 @@ internal sealed class Pass
 
     public void Begin(Instant now)
     {
+        LastPause = Pause;
         SourceAtStart = Source;
         Cursor = [];
         Tally = new Tally([]);

@@ -3,6 +3,7 @@ using Eos.Instance;
 using Eos.Kernel;
 using Eos.Operations;
 using static Eos.Gateway.GatewayProtocol;
+using IndexChange = Eos.Kv.SystemProtocol.IndexChange;
 
 namespace Eos.Services;
 
@@ -95,6 +96,13 @@ internal sealed class ServiceRun(
         Pump();
     }
 
+    /// <summary>Begins the walks that are almost due, since <see cref="SharedWalk"/> is starting anyway.</summary>
+    public void JoinWalk(TimeSpan otherPause)
+    {
+        BeginPasses(pass => pass.JoinsWalk(host.Now, otherPause));
+        Pump();
+    }
+
     /// <summary>Signals that the sources of the given kind have new items.</summary>
     public void Wake(FileSource files, ulong items = 0)
     {
@@ -161,10 +169,12 @@ internal sealed class ServiceRun(
         }
     }
 
-    private void BeginPasses()
+    private void BeginPasses() => BeginPasses(pass => pass.IsDue(host.Now));
+
+    private void BeginPasses(Func<Pass, bool> isDue)
     {
         var room = MaxPasses - _passes.Values.Count(pass => pass.IsUnderWay);
-        foreach (var pass in _passes.Values.Where(pass => pass.IsDue(host.Now)).Take(room))
+        foreach (var pass in _passes.Values.Where(isDue).Take(room))
             pass.Begin(host.Now);
         _underWay = [.. _passes.Values.Where(pass => pass.IsUnderWay)];
     }
@@ -193,7 +203,12 @@ internal sealed class ServiceRun(
             Store(pass);
 
         pass.IsReading = true;
-        var began = host.Now;
+        if (pass.Source.Files is FileSource.Walk)
+        {
+            host.Walk.Read(service, pass, (items, next) => TakePage(pass, items, next));
+            return;
+        }
+
         var files = pass.Source.Files;
         host.Run(
             service,
@@ -201,22 +216,25 @@ internal sealed class ServiceRun(
             start => new SourceReader(files, cursor, start.Head, start.Facts),
             answer =>
             {
-                if (answer is not SourcePage page)
-                    host.After(host.CurrentContext.Settings.Tick, () => TakePage(pass, [], cursor));
-                else if (files is FileSource.Walk or FileSource.Unfinished) // Limit a walk to half of the time.
-                    host.After(host.Now - began, () => TakePage(pass, page.Items, page.Next));
-                else
+                if (answer is SourcePage page)
                     TakePage(pass, page.Items, page.Next);
+                else
+                    host.After(host.CurrentContext.Settings.Tick, () => TakePage(pass, [], cursor));
             }
         );
     }
 
-    private void TakePage(Pass pass, ImmutableArray<SourceItem> items, byte[]? next)
+    private void TakePage(Pass pass, IEnumerable<SourceItem> items, byte[]? next)
     {
         pass.IsReading = false;
         pass.Cursor = next;
         foreach (var item in items)
-            pass.Waiting.Enqueue(item);
+        {
+            if (item.Correction is { } row)
+                host.Store(row.Index, row.Key.ToArray(), row.Change == IndexChange.Set ? row.Value.ToArray() : null);
+            else
+                pass.Waiting.Enqueue(item);
+        }
         Pump();
     }
 
@@ -359,23 +377,13 @@ internal sealed class ServiceRun(
 
     private void Count(Pass pass, SourceItem item, JobResult result, bool mayPass)
     {
-        var report = pass.Report;
+        pass.Count(result, mayPass);
         if (result.Failure is not { } failure)
         {
-            pass.Report = report with { Done = report.Done + 1 };
             _statistics.NoteDone(item.File, result.Bytes, result.WasDegraded);
             return;
         }
 
-        pass.Report = mayPass
-            ? report with
-            {
-                Deferred = report.Deferred + 1,
-            }
-            : report with
-            {
-                Failed = report.Failed + 1,
-            };
         _statistics.NoteFailure(item.File, pass.Source.Name, failure, isFinal: !mayPass, host.Now);
         if (service.BacksOff && item.Job is null && (!mayPass || failure.Why == Errno.NetworkUnreachable))
             _statistics.BackOff(item.File, host.CurrentContext.Settings.Interval, host.Now);

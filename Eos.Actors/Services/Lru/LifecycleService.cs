@@ -17,8 +17,10 @@ internal sealed class LifecycleService : IService
     public IEnumerable<Source> Sources(ServiceContext facts)
     {
         var interval = TimeSpan.FromSeconds(facts.Number(LayoutPolicy.DefaultSpace, "lru.interval"));
-        var buckets = new FileSource.Walk(ObjectAttributes.Lifecycle);
-        return [new("walk", buckets, interval, (item, now, _) => Plan(item, now)) { IsPersistent = true }];
+        Source source = facts.HasWorkIndexes
+            ? new("index", new FileSource.Lifecycles(), interval, Plan)
+            : new("walk", new FileSource.Walk(WalkTarget.Rules), interval, Plan);
+        return [source with { IsPersistent = true }];
     }
 
     public static bool IsEnabled(ServiceContext facts) =>
@@ -29,6 +31,6 @@ internal sealed class LifecycleService : IService
             ? new Job($"apply the lifecycle rules of {bucket.Path}", start => new BucketExpiryJob(bucket, start))
             : null;
 
-    private static Job? Plan(SourceItem item, ServiceContext facts) =>
+    private static Job? Plan(SourceItem item, ServiceContext facts, Tally tally) =>
         item.Entry is null && !LruService.IsSpared(item.Walked!, facts) ? PlanBucket(item.Walked!) : null;
 }

@@ -28,12 +28,7 @@ internal sealed class LruService : IService
         var interval = TimeSpan.FromSeconds(facts.Number(LayoutPolicy.DefaultSpace, "lru.interval"));
         return
         [
-            new(
-                "walk",
-                new FileSource.Walk($"{LruRules.Prefix} {ObjectAttributes.Lifecycle}"),
-                interval,
-                (item, now, _) => Plan(item, now)
-            )
+            new("walk", new FileSource.Walk(WalkTarget.Rules), interval, (item, now, _) => Plan(item, now))
             {
                 IsPersistent = true,
             },

@@ -12,14 +12,14 @@ internal sealed class TrackerService : IService
 
     public int MaxConcurrency(ServiceContext facts) => 4;
 
-    public IEnumerable<Source> Sources(ServiceContext facts) =>
-        [
-            new("walk", new FileSource.Unfinished(), TimeSpan.FromSeconds(facts.Number("tracker.interval")), Plan)
-            {
-                IsPersistent = true,
-                StartsLate = true,
-            },
-        ];
+    public IEnumerable<Source> Sources(ServiceContext facts)
+    {
+        var interval = TimeSpan.FromSeconds(facts.Number("tracker.interval"));
+        Source source = facts.HasWorkIndexes
+            ? new("index", new FileSource.Unfinished(), interval, Plan)
+            : new("walk", new FileSource.Walk(WalkTarget.Unfinished), interval, Plan);
+        return [source with { IsPersistent = true, StartsLate = true }];
+    }
 
     private static Job Plan(SourceItem item, ServiceContext facts, Tally tally)
     {

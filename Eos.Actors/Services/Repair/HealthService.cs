@@ -6,9 +6,10 @@ using Eos.Scheduling;
 namespace Eos.Services;
 
 /// <summary>
-/// Counts unhealthy files and the failures that files can survive, for <c>eos health</c>. Runs no jobs.
+/// Counts unhealthy files and the failures that files can survive, for <c>eos health</c>. Runs no jobs. As it
+/// is always on and sees everything, it also completes the indexes by which other services find their work.
 /// </summary>
-[Deletion(DeletionKind.Exempt, "Only counts files.")]
+[Deletion(DeletionKind.Exempt, "Only counts files and adds index rows.")]
 internal sealed class HealthService : IService
 {
     private static readonly TimeSpan MinCensusInterval = TimeSpan.FromSeconds(30);
@@ -23,7 +24,22 @@ internal sealed class HealthService : IService
     public int MaxConcurrency(ServiceContext facts) => 1;
 
     public IEnumerable<Source> Sources(ServiceContext facts) =>
-        [.. DegradedFiles.Sources(facts.Absent).Select(files => Unhealthy(files, facts)), Census(facts)];
+        [
+            .. DegradedFiles.Sources(facts.Absent).Select(files => Unhealthy(files, facts)),
+            Census(facts),
+            .. IndexFill(facts),
+        ];
+
+    /// <summary>
+    /// Indexes the data from before an upgrade. It then goes along with a daily walk, because a node may have learned
+    /// of the new format after the first pass.
+    /// </summary>
+    private static Source[] IndexFill(ServiceContext facts)
+    {
+        var rows = new FileSource.Walk(WalkTarget.MissingRows);
+        var fill = new Source("indexes", rows, facts.Settings.ReviewInterval, (_, _, _) => null);
+        return facts.HasWorkIndexes ? [fill with { IsPersistent = true }] : [];
+    }
 
     private static Source Unhealthy(FileSource files, ServiceContext facts) =>
         new(DegradedFiles.NameOf(files), files, facts.Settings.Interval, (item, now, tally) =>

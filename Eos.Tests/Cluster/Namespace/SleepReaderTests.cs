@@ -107,7 +107,9 @@ public sealed class SleepReaderTests : IAsyncLifetime, IEventReader, IPageStore
             {
                 test._loads++;
                 var metadata = new SnapshotMetadata(load.PersistenceId, test._manifest.Number, DateTime.MinValue);
-                Sender.Tell(new LoadSnapshotResult(new SelectedSnapshot(metadata, test._manifest.State), long.MaxValue));
+                Sender.Tell(
+                    new LoadSnapshotResult(new SelectedSnapshot(metadata, test._manifest.State), long.MaxValue)
+                );
             });
     }
 }

@@ -53,6 +53,8 @@ internal sealed class SimMaster : IJobHost
                 .Select(service => new ServiceRun(service, this, new(service.Name, "off"), PassesOf(service.Name))),
         ];
         _findings = new(this, () => Array.ForEach(_runs, run => run.Wake(DegradedFiles.Damaged)));
+        Walk = new(this);
+        Walk.Starting += pause => Array.ForEach(_runs, run => run.JoinWalk(pause));
         world.Loop.After(Settings.Tick, Tick);
     }
 
@@ -61,6 +63,8 @@ internal sealed class SimMaster : IJobHost
     public Instant Now => _world.Eos.Now;
 
     public HashSet<FileId> Claims { get; } = [];
+
+    public SharedWalk Walk { get; }
 
     /// <summary>Abandons all running jobs and returns the next master.</summary>
     public SimMaster Fail()

@@ -96,13 +96,8 @@ internal sealed class GrowthSite(int size)
         foreach (var source in service.Sources(context))
         {
             var tally = new Tally([]);
-            for (byte[]? cursor = []; cursor is not null; )
-            {
-                var reader = new SourceReader(source.Files, cursor, Eos.Head(), Eos.Facts);
-                var page = Assert.IsType<SourcePage>(Eos.Do(reader.RunAsync));
-                jobs.AddRange(page.Items.Select(item => source.Plan(item, context, tally)).OfType<Job>());
-                cursor = page.Next;
-            }
+            var items = ServicesInMemory.ReadAll(Eos, source.Files);
+            jobs.AddRange(items.Select(item => source.Plan(item, context, tally)).OfType<Job>());
         }
 
         return jobs;

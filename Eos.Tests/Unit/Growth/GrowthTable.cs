@@ -80,8 +80,8 @@ internal static class GrowthTable
             Pass(Linear, new InspectorService()),
             Pass(Linear, new LruService()),
             Pass(Linear, new RepairService(TimeSpan.FromMinutes(1))),
-            Pass(Linear, new LifecycleService()),
-            Pass(Linear, new TrackerService()),
+            Pass(Flat, new LifecycleService()),
+            Pass(Flat, new TrackerService()),
             Command(Linear, Root, "recycle", "clean", "--count") with
             {
                 Subject = nameof(RecycleService),
