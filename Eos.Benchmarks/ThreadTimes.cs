@@ -16,6 +16,7 @@ internal static class ThreadTimes
         (".NET Sockets", "sockets"),
         ("raft-log", "log"),
         ("kv-engine", "applying"),
+        ("kv-reader", "reading"),
         ("state-writer", "state"),
     ];
 

@@ -1,4 +1,6 @@
 using System.ComponentModel;
+using System.Diagnostics;
+using System.Runtime.ExceptionServices;
 using Eos.Kernel;
 using Eos.Raft;
 using static Eos.Raft.RaftProtocol;
@@ -7,7 +9,7 @@ namespace Eos.Kv;
 
 /// <summary>
 /// Runs the state machine of a Raft member on one thread. In each round, the thread applies queued batches and then
-/// answers the queries whose log index is applied. A query waits at most one round for batches that it does not depend
+/// starts the queries whose log index is applied. A query waits at most one round for batches that it does not depend
 /// on.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -17,14 +19,6 @@ public sealed partial class KvEngine : IStateMachine
     private const long BytesPerRound = 1 << 20;
 
     private sealed record Batch(LogBatch What, IReadOnlyList<ISubmission>? Own);
-
-    private sealed record QueuedQuery(
-        LogIndex At,
-        TimeSpan LogTime,
-        IReadOnlyList<IReading> Readings,
-        Func<bool> Current,
-        Action<IReadOnlyList<IReading>> Stale
-    );
 
     private readonly object _gate = new();
     private readonly Queue<Batch> _batches = [];
@@ -38,6 +32,7 @@ public sealed partial class KvEngine : IStateMachine
     private readonly StateOrigin _origin;
     private readonly StateSettings _settings;
     private readonly StateWorker _worker;
+    private readonly QueryRunner _queries;
     private readonly StateExport _export;
     private readonly StateImport _import;
     private readonly SnapshotErrors _snapshotErrors;
@@ -67,7 +62,7 @@ public sealed partial class KvEngine : IStateMachine
         _settings = settings;
         _owner = owner;
         _digests = new DigestRing(digestInterval);
-        _worker = new StateWorker(OnBackgroundError);
+        _worker = new StateWorker(OnBackgroundError, "state-errands", threads: 1);
         _export = new StateExport(_file, origin.Cluster, settings, _worker, owner.Kept);
         _import = new StateImport(_file, origin.Cluster, settings);
         _snapshotErrors = new SnapshotErrors(_file, owner, settings.SnapshotHold);
@@ -84,6 +79,7 @@ public sealed partial class KvEngine : IStateMachine
             throw;
         }
         _scrub = new StateScrub(_file, settings, _worker, () => _state.Writer);
+        _queries = new QueryRunner(Enqueue, e => Post(() => ExceptionDispatchInfo.Throw(e)));
         Opened = _state.Sealed.Info();
         _thread = new Thread(Run) { IsBackground = true, Name = "kv-engine" };
         _thread.Start();
@@ -121,14 +117,7 @@ public sealed partial class KvEngine : IStateMachine
         IReadOnlyList<IReading> readings,
         Func<bool> current,
         Action<IReadOnlyList<IReading>> stale
-    )
-    {
-        lock (_gate)
-        {
-            _newReads.Add(new QueuedQuery(at, logTime, readings, current, stale));
-            Monitor.Pulse(_gate);
-        }
-    }
+    ) => Enqueue(new QueuedQuery(at, logTime, readings, current, stale));
 
     public string? DigestAt(LogIndex index) => _digests.At(index);
 
@@ -172,6 +161,7 @@ public sealed partial class KvEngine : IStateMachine
 
     private void StopBackgroundWork()
     {
+        _queries.Dispose();
         _worker.Dispose();
         _scrub.Dispose();
         _import.Dispose();
@@ -200,6 +190,7 @@ public sealed partial class KvEngine : IStateMachine
 
     private void Work()
     {
+        var start = Stopwatch.GetTimestamp();
         foreach (var order in TakeRound())
             order();
         if (_state.IsClosed)
@@ -214,6 +205,7 @@ public sealed partial class KvEngine : IStateMachine
         Answer();
         _state.FlushIfDue();
         _answers.SendDue(all: !_state.IsBehind);
+        KvMeter.CountRound(start);
     }
 
     /// <summary>Takes the next round's batches and queries, and returns its queued actions.</summary>
@@ -254,6 +246,15 @@ public sealed partial class KvEngine : IStateMachine
         lock (_gate)
         {
             _actions.Enqueue(what);
+            Monitor.Pulse(_gate);
+        }
+    }
+
+    private void Enqueue(QueuedQuery query)
+    {
+        lock (_gate)
+        {
+            _newReads.Add(query);
             Monitor.Pulse(_gate);
         }
     }
@@ -307,7 +308,6 @@ public sealed partial class KvEngine : IStateMachine
         _waiting.RemoveAll(q => q.At <= _applied);
     }
 
-    /// <summary>Computes all responses first, then checks once that the read is still current.</summary>
     private void Answer(QueuedQuery question)
     {
         if (question.At == LogIndex.None && IsRebuilding)
@@ -317,18 +317,6 @@ public sealed partial class KvEngine : IStateMachine
             return;
         }
 
-        var answers = new object[question.Readings.Count];
-        for (var i = 0; i < answers.Length; i++)
-        {
-            var asked = (KvReading)question.Readings[i];
-            answers[i] = _machine.Answer(asked.Question, question.LogTime, asked.Room);
-        }
-        if (!question.Current())
-        {
-            question.Stale(question.Readings);
-            return;
-        }
-        for (var i = 0; i < answers.Length; i++)
-            question.Readings[i].Answered(answers[i]);
+        _queries.Run(question, _machine, _state.Views);
     }
 }

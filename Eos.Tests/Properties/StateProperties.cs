@@ -74,9 +74,46 @@ public class StateProperties
             }
         });
 
-    private static void Change(Random random, DigestTrackingStore expected, DigestTrackingStore actual)
+    [Fact]
+    public void A_view_keeps_the_rows_of_its_batch_while_later_ones_are_applied_and_flushed() =>
+        ForAllSeeds(random =>
+        {
+            using var folder = new TemporaryFolder();
+            using var state = StateFiles.Open(folder.Of("state.db"), StateFiles.CreateSettings("cache-size = 0"));
+            var model = new MemoryStore();
+            var expected = new DigestTrackingStore(model);
+            var actual = new DigestTrackingStore(state);
+            for (var index = 1ul; index <= 60; index++)
+            {
+                var key = SystemKey(random);
+                var range = (SystemKey(random), SystemKey(random));
+                var before = (Some: Random(model, key, range), All: model.All());
+
+                Assert.True(state.Views.TryRead(ReadAfterNextBatch, out var seen));
+
+                Assert.Equal(before.Some, seen.Some);
+                Assert.Equal(before.All, seen.All);
+
+                (List<(string, string)> Some, List<(string, string)> All) ReadAfterNextBatch(IKvStore view)
+                {
+                    for (var change = random.Next(4); change > 0; change--)
+                        Change(random, SystemKey(random), expected, actual);
+                    Commit(index, model, expected, state, actual);
+                    if (random.Next(3) == 0)
+                        state.WhenWritten(() => { });
+                    state.FlushIfDue();
+                    return (Random(view, key, range), view.All());
+                }
+            }
+        });
+
+    private static byte[] SystemKey(Random random) => [KeySpace.System, .. Key(random)];
+
+    private static void Change(Random random, DigestTrackingStore expected, DigestTrackingStore actual) =>
+        Change(random, Key(random), expected, actual);
+
+    private static void Change(Random random, byte[] key, DigestTrackingStore expected, DigestTrackingStore actual)
     {
-        var key = Key(random);
         if (random.Next(3) == 0)
         {
             Assert.Equal(expected.Delete(key), actual.Delete(key));

@@ -17,7 +17,8 @@ internal sealed record StateFileEvents(Action<StateMark> Kept, Action Wake, ISta
 /// <summary>
 /// A write-behind store on a SQLite file. Changes are buffered in memory, and a <see cref="StateWriter"/> writes whole
 /// batches with their resulting mark, each row only once. Reads check memory, then the file. One thread uses it,
-/// calling <see cref="Seal"/> after each batch and <see cref="FlushIfDue"/> between rounds.
+/// calling <see cref="Seal"/> after each batch and <see cref="FlushIfDue"/> between rounds. Others read through
+/// <see cref="Views"/>.
 /// </summary>
 internal sealed class StateFile : IKvStore, IDisposable
 {
@@ -58,6 +59,15 @@ internal sealed class StateFile : IKvStore, IDisposable
         Mark = _sealed.Machine;
         Checksums = PageChecksums.Of(db);
         _reader = new StateReader(StateDatabase.OpenReader(db.Path, settings, settings.PageCacheBytes));
+        try
+        {
+            Views = new StateViews(db.Path, settings);
+        }
+        catch
+        {
+            _reader.Dispose();
+            throw;
+        }
         _rows = new StateRowCache(_reader, settings.CacheBytes) { FileIsEmpty = Mark.Digest.Rows == 0 };
         var writerEvents = new StateWriterEvents(
             OnWritten,
@@ -85,6 +95,8 @@ internal sealed class StateFile : IKvStore, IDisposable
     public bool IsClosed { get; private set; }
 
     public StateWriter Writer { get; }
+
+    public StateViews Views { get; }
 
     public PageChecksums Checksums { get; }
 
@@ -131,6 +143,7 @@ internal sealed class StateFile : IKvStore, IDisposable
         _sealed = new StateMark(batch.Position, batch.LogTime, batch.Membership ?? _sealed.Membership, Mark);
         _backlog += new Replay(_changes, batch.Payload.Length);
         _changes = 0;
+        Views.Seal();
     }
 
     /// <summary>
@@ -215,6 +228,7 @@ internal sealed class StateFile : IKvStore, IDisposable
     /// <summary>Flushes and syncs all complete batches, unless the disk fails, and then closes the file.</summary>
     public void Close()
     {
+        Views.Dispose(); // The last flush may be queued behind another, which views do not allow for.
         _reader.Release();
         if (_syncRequested?.Position != _sealed.Position)
             Flush(keep: true);
@@ -225,6 +239,7 @@ internal sealed class StateFile : IKvStore, IDisposable
     public void Dispose()
     {
         IsClosed = true;
+        Views.Dispose();
         _reader.Dispose();
         Writer.Dispose();
     }
@@ -238,7 +253,7 @@ internal sealed class StateFile : IKvStore, IDisposable
     private void Set(ReadOnlySpan<byte> key, byte[]? value)
     {
         _changes++;
-        _rows.Set(key, value);
+        Views.Set(_rows.Set(key, value).Key, value);
     }
 
     private bool IsSyncDue =>
@@ -252,6 +267,7 @@ internal sealed class StateFile : IKvStore, IDisposable
         _flushBacklog = _backlog;
         _backlog = default;
         _writing = new StateFlush(_rows.TakeChanged(), _sealed, keep);
+        Views.BeginFlush();
         Writer.Write(_writing);
         if (!keep)
             return;
@@ -266,6 +282,7 @@ internal sealed class StateFile : IKvStore, IDisposable
         _done = null;
         _written = done.Mark;
         _flushBacklog = default;
+        Views.EndFlush();
         _rows.Written();
         _rows.FileIsEmpty = done.Mark.Machine.Digest.Rows == 0;
     }

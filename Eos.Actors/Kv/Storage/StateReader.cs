@@ -43,13 +43,21 @@ internal sealed class StateReader : IDisposable
         }
     }
 
+    /// <summary>Fixes the state that this transaction sees, which SQLite does only at its first read.</summary>
+    public void Pin()
+    {
+        EnsureTransaction();
+        _db.Number("SELECT id FROM mark");
+    }
+
     /// <summary>Ends the read transaction, so that later reads see new commits and the WAL can be reset.</summary>
     public void Release()
     {
         if (!_inTransaction)
             return;
         _inTransaction = false;
-        _db.Run("COMMIT");
+        if (_db.InTransaction) // After a read error, SQLite may have ended it.
+            _db.Run("COMMIT");
     }
 
     public void Dispose()

@@ -50,7 +50,7 @@ internal sealed class StateRowCache
             Add(key, null).IsNew = true;
     }
 
-    public void Set(ReadOnlySpan<byte> key, byte[]? value)
+    public StateRow Set(ReadOnlySpan<byte> key, byte[]? value)
     {
         var row = Find(key) ?? Add(key, null);
         if (row.Value is null && value is not null && row.Fresh != _generation)
@@ -64,11 +64,12 @@ internal sealed class StateRowCache
         if (row.Changed == _generation)
         {
             ChangedBytes += row.Size - before;
-            return;
+            return row;
         }
         row.Changed = _generation;
         _changed.Add(row);
         ChangedBytes += row.Size;
+        return row;
     }
 
     /// <summary>Enumerates the rows of the cache and the file, merged in key order.</summary>

@@ -6,7 +6,7 @@ namespace Eos.Kv;
 /// <summary>The settings of a member's state file: <c>eos.qdb.state</c>. Sizes are in bytes.</summary>
 /// <param name="PageSize">The page size of a new file.</param>
 /// <param name="CacheBytes">The size of the row cache, excluding unwritten rows.</param>
-/// <param name="PageCacheBytes">The size of SQLite's page cache for the applying thread.</param>
+/// <param name="PageCacheBytes">The size of SQLite's page cache for the applying thread, and for all readers.</param>
 /// <param name="BehindBytes">The size of unwritten rows at which applying pauses.</param>
 /// <param name="Replay">The amount of log to replay after a restart at which applying pauses.</param>
 /// <param name="FlushInterval">The max time that a row stays unwritten.</param>

@@ -1,24 +1,25 @@
 namespace Eos.Kv;
 
 /// <summary>
-/// The background thread for long tasks on the state: snapshots, verification and copies. Tasks run one at a time, in
-/// order. While it is paused, none starts, so no task has a connection to the file open.
+/// Background threads for tasks on the state, which start in order. A worker with one thread runs the long tasks:
+/// snapshots, verification and copies. While it is paused, none starts, so no task has a connection to the file open.
 /// </summary>
 internal sealed class StateWorker : IDisposable
 {
     private readonly object _gate = new();
     private readonly Action<Exception> _failed;
-    private readonly Thread _thread;
+    private readonly Thread[] _threads;
     private Queue<Action> _tasks = [];
     private bool _isPaused;
     private bool _closing;
 
     /// <param name="failed">Receives any exception that escapes from a task.</param>
-    public StateWorker(Action<Exception> failed)
+    public StateWorker(Action<Exception> failed, string name, int threads)
     {
         _failed = failed;
-        _thread = new Thread(Run) { IsBackground = true, Name = "state-errands" };
-        _thread.Start();
+        _threads = [.. Enumerable.Range(0, threads).Select(_ => new Thread(Run) { IsBackground = true, Name = name })];
+        foreach (var thread in _threads)
+            thread.Start();
     }
 
     /// <summary>Whether the thread is stopping. Long tasks poll this and abort.</summary>
@@ -51,15 +52,16 @@ internal sealed class StateWorker : IDisposable
         }
     }
 
-    /// <summary>Waits for the running task and discards the queued ones.</summary>
+    /// <summary>Waits for the running tasks and discards the queued ones.</summary>
     public void Dispose()
     {
         lock (_gate)
         {
             _closing = true;
-            Monitor.Pulse(_gate);
+            Monitor.PulseAll(_gate);
         }
-        _thread.Join();
+        foreach (var thread in _threads)
+            thread.Join();
     }
 
     private void Run()

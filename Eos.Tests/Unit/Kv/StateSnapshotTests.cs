@@ -211,7 +211,7 @@ public sealed class StateSnapshotTests : IDisposable
     public async Task A_read_that_is_queued_behind_a_backup_retains_the_snapshot()
     {
         using var backup = new ManualResetEventSlim();
-        using var errands = new StateWorker(_ => { });
+        using var errands = new StateWorker(_ => { }, "state-errands", threads: 1);
         var export = new StateExport(
             _folder.Of("busy.db"),
             StateFiles.Cluster,
