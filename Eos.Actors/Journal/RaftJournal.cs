@@ -12,8 +12,8 @@ namespace Eos.Journal;
 
 /// <summary>
 /// The journal plugin <c>eos.persistence.journal.raft</c>. Requests for one persistence id run in order, one at a time.
-/// Different ids run concurrently, and their pending requests are batched. Recovery first claims the id, which fences
-/// off all other writers. A write with an unknown outcome is retried until the outcome is known; it fails only if this
+/// Different ids run concurrently, and their pending requests are batched. A shard's lease or a claim at recovery
+/// fences off all other writers. A write with an unknown outcome is retried until the outcome is known; it fails only if this
 /// node no longer owns the id.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -175,7 +175,7 @@ public sealed class RaftJournal : WriteJournalBase
         var answered = new TaskCompletionSource<IAnswer>();
         _group.Client.Do(entry, within: null, answered.SetResult);
         var answer = await answered.Task.ConfigureAwait(false);
-        if (answer is Refused && entry.ExpectedSequenceNr == 0 && ClaimsByAppending(fence))
+        if (answer is Refused && entry.ExpectedSequenceNr == 0 && IsExclusive(fence))
         {
             // A store that has no format, because its nodes run without a roster, requires a separate claim.
             await ClaimAsync(id).ConfigureAwait(false);
@@ -189,18 +189,13 @@ public sealed class RaftJournal : WriteJournalBase
     {
         try
         {
-            var needsClaim = await NeedsClaimAsync(m).ConfigureAwait(false);
-            var highest = needsClaim ? await ClaimAsync(m.PersistenceId).ConfigureAwait(false) : 0;
+            var page = await OpenAsync(m).ConfigureAwait(false);
+            var highest = page.HighestSequenceNr;
             var next = m.FromSequenceNr;
             var last = Math.Min(m.ToSequenceNr, highest);
             var left = m.Max;
             while (next <= last && left > 0)
             {
-                var page = await QueryAsync<JournalEvents>(
-                        m.PersistenceId,
-                        new ReadJournal(m.PersistenceId, next, last, _settings.PageBytes)
-                    )
-                    .ConfigureAwait(false);
                 foreach (var e in page.Events)
                 {
                     if (e.SequenceNr > next && next > 1)
@@ -213,6 +208,7 @@ public sealed class RaftJournal : WriteJournalBase
                 }
                 if (!page.More)
                     break;
+                page = await ReadAsync(m.PersistenceId, next, last).ConfigureAwait(false);
             }
             m.PersistentActor.Tell(new RecoverySuccess(highest), ActorRefs.NoSender);
             _published?.Publish(m);
@@ -224,22 +220,25 @@ public sealed class RaftJournal : WriteJournalBase
     }
 
     /// <summary>
-    /// Checks whether the claim of an empty journal can wait for its first append. A shard's lease excludes other
-    /// writers until then, whereas every node has a valid session.
+    /// Checks whether a fence excludes other writers without a claim. A shard's lease does, whereas every node has a
+    /// valid session.
     /// </summary>
-    private bool ClaimsByAppending(Fence fence) => fence.Lease != _group.Session.LeaseName;
+    private bool IsExclusive(Fence fence) => fence.Lease != _group.Session.LeaseName;
 
-    private async Task<bool> NeedsClaimAsync(ReplayMessages m)
+    /// <summary>Reads the first events, and claims the journal unless this node may already write it.</summary>
+    private async Task<JournalEvents> OpenAsync(ReplayMessages m)
     {
         var id = m.PersistenceId;
         var fence = await FenceOfAsync(id).ConfigureAwait(false);
-        var hasSnapshot = m.FromSequenceNr > 1;
-        if (hasSnapshot || !ClaimsByAppending(fence))
-            return true;
+        var page = await ReadAsync(id, m.FromSequenceNr, m.ToSequenceNr).ConfigureAwait(false);
+        var isEmpty = page.HighestSequenceNr == 0 && m.FromSequenceNr <= 1;
+        if (IsExclusive(fence) && (isEmpty || page.Lease == fence.Lease))
+            return page;
 
-        var header = await QueryAsync<JournalEvents>(id, new ReadJournal(id, From: 1, To: 0, _settings.PageBytes))
-            .ConfigureAwait(false);
-        return header.HighestSequenceNr > 0;
+        var highest = await ClaimAsync(id).ConfigureAwait(false);
+        return highest == page.HighestSequenceNr
+            ? page
+            : await ReadAsync(id, m.FromSequenceNr, m.ToSequenceNr).ConfigureAwait(false);
     }
 
     private async Task<long> ClaimAsync(string id)
@@ -274,12 +273,12 @@ public sealed class RaftJournal : WriteJournalBase
         _published?.Publish(m);
     }
 
-    private async Task<T> QueryAsync<T>(string id, Kv.KvProtocol.IQuestion question)
-        where T : class =>
-        await _group.Client.LookAsync(question, _settings.Patience).ConfigureAwait(false) is var answer
-        && answer is T found
-            ? found
-            : throw ToException(id, answer);
+    private async Task<JournalEvents> ReadAsync(string id, long from, long to)
+    {
+        var question = new ReadJournal(id, from, to, _settings.PageBytes);
+        var answer = await _group.Client.LookAsync(question, _settings.Patience).ConfigureAwait(false);
+        return answer as JournalEvents ?? throw ToException(id, answer);
+    }
 
     private ValueTask<Fence> FenceOfAsync(string id) => _group.FenceOfAsync(id, _settings.Patience);
 

@@ -51,6 +51,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format with indexes of the work of the tracker, lifecycle rules and snapshots.</summary>
     public const int WorkIndexesFormat = 8;
 
+    /// <summary>The first format in which a journal's claim passes to the next holder of the same lease.</summary>
+    public const int InheritedClaimsFormat = 8;
+
     /// <summary>
     /// Each range runs from the highest level of the previous release to this build's own. An instance with an older
     /// format is converted to the lowest one before it serves.

@@ -6,8 +6,8 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Kv;
 
 /// <summary>
-/// Stores the events of persistent actors. Each persistence id has one writer: the fence that claimed it last, while
-/// its lease is valid. Trimming never lowers a journal's highest sequence number.
+/// Stores the events of persistent actors. Each persistence id has one writer: the current holder of the lease that
+/// claimed it last. Trimming never lowers a journal's highest sequence number.
 /// </summary>
 internal sealed class Journals(KeySpace rows, SystemLeases leases, Indexes indexes, SystemConfiguration configuration)
 {
@@ -31,6 +31,8 @@ internal sealed class Journals(KeySpace rows, SystemLeases leases, Indexes index
             return row;
         }
     }
+
+    private bool InheritsClaims => configuration.Format >= Levels.InheritedClaimsFormat;
 
     public IAnswer Claim(ClaimJournal entry, Moment at)
     {
@@ -93,6 +95,12 @@ internal sealed class Journals(KeySpace rows, SystemLeases leases, Indexes index
     {
         var id = SystemKeys.Bytes(question.PersistenceId);
         var end = Find(id);
+        var page = Read(question, id, end);
+        return InheritsClaims ? page with { Lease = SystemKeys.Text(end.Lease.Span) } : page;
+    }
+
+    private JournalEvents Read(ReadJournal question, byte[] id, JournalHeader end)
+    {
         var from = Math.Max(question.From, end.First);
         var to = Math.Min(question.To, end.Highest);
         if (from > to)
@@ -130,7 +138,7 @@ internal sealed class Journals(KeySpace rows, SystemLeases leases, Indexes index
     private Refused? ValidateWriter(JournalHeader end, string name, Fence fence, TimeSpan now)
     {
         var lease = SystemKeys.Bytes(fence.Lease);
-        if (end.Token != fence.Token || !end.Lease.Span.SequenceEqual(lease))
+        if (!end.Lease.Span.SequenceEqual(lease) || (end.Token != fence.Token && !InheritsClaims))
         {
             var owner =
                 end.Token == 0 ? "nobody" : $"lease '{SystemKeys.Text(end.Lease.Span)}' under token {end.Token}";

@@ -70,7 +70,8 @@ internal sealed class PersistedSnapshots(KeySpace rows, Journals journals)
 
     public IAnswer Find(FindSnapshot question)
     {
-        var newest = All(SystemKeys.Bytes(question.PersistenceId))
+        var id = SystemKeys.Bytes(question.PersistenceId);
+        var newest = All(id)
             .LastOrDefault(h =>
                 h.Complete
                 && Within(
@@ -81,9 +82,13 @@ internal sealed class PersistedSnapshots(KeySpace rows, Journals journals)
                     question.MaxTimestamp
                 )
             );
-        return newest.Chunks == 0
-            ? new SnapshotFound(0, 0, 0)
-            : new SnapshotFound(newest.SequenceNr, newest.Timestamp, newest.Chunks);
+        if (newest.Chunks == 0)
+            return new SnapshotFound(0, 0, 0);
+
+        var found = new SnapshotFound(newest.SequenceNr, newest.Timestamp, newest.Chunks);
+        if (!question.WithBytes || newest.Chunks > 1)
+            return found;
+        return found with { Bytes = rows.Get(SystemKeys.Chunk(id, newest.Version.Span, 0)).GetValueOrDefault() };
     }
 
     public IAnswer Read(ReadSnapshot question)

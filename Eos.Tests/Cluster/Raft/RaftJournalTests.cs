@@ -89,6 +89,30 @@ public sealed class RaftJournalTests
     }
 
     [Fact]
+    public async Task The_next_holder_of_a_shard_recovers_and_writes_without_a_claim()
+    {
+        await using var nodes = await KvNodes.Start(members: 1, hocon: LongSession);
+        var group = nodes[0].Group;
+        group.FenceBy(_ => "shard-1");
+        var format = ImmutableSortedDictionary<string, string?>.Empty.Add(SystemConfiguration.FormatKey, "8");
+        Assert.IsType<ConfigurationSet>(await group.Client.DoAsync(new SetConfiguration(null, format, null)));
+        var lease = LeaseOf(nodes[0], "shard-1");
+        var writer = new Writer(nodes[0], "dir-1");
+        Assert.True(await lease.Acquire());
+        var first = await group.FenceOfAsync("dir-1", Timeout);
+        Assert.Equal(0, await writer.Recover());
+        Assert.IsType<WriteMessageSuccess>(await writer.Write(1));
+        await lease.Release();
+        Assert.True(await lease.Acquire());
+
+        Assert.Equal(1, await writer.Recover());
+
+        var foreign = await group.Client.DoAsync(new TrimJournal("dir-1", new Fence("other", 1), 0));
+        Assert.Contains($"'shard-1' under token {first.Token},", Assert.IsType<Refused>(foreign).Text);
+        Assert.IsType<WriteMessageSuccess>(await writer.Write(2));
+    }
+
+    [Fact]
     public async Task Leases_of_a_node_end_with_its_session_and_their_owners_are_notified()
     {
         await using var nodes = await KvNodes.Start(members: 2, hocon: LongSession);

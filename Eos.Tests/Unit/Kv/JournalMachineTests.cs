@@ -27,6 +27,26 @@ public class JournalMachineTests
             + $" /{page.HighestSequenceNr}{(page.More ? "+" : "")}";
     }
 
+    [Theory]
+    [InlineData("7", false)]
+    [InlineData("8", true)]
+    public void The_next_holder_of_a_lease_inherits_its_claims_from_format_8(string format, bool inherits)
+    {
+        var rows = ImmutableSortedDictionary<string, string?>.Empty.Add(Eos.Kv.SystemConfiguration.FormatKey, format);
+        _kv.Apply(new SetConfiguration(null, rows, null));
+        var old = Lease("shard");
+        _kv.Give<Done>(Append("d", old, 0, "a"));
+        _kv.Give<Done>(new ReleaseLease(old.Lease, old.Token));
+        var next = Lease("shard", "b");
+
+        Assert.Equal(inherits ? "shard" : "", _kv.Ask<JournalEvents>(new ReadJournal("d", 1, 1, 1000)).Lease);
+        _kv.Give<Refused>(Append("d", old, 1, "late"));
+        _kv.Give<Refused>(Append("d", Lease("other"), 1, "foreign"));
+        _kv.Give<Refused>(Append("d", next, 0, "outdated"));
+        Assert.Equal(inherits, _kv.Apply(new TrimJournal("d", next, 0)).Answer is Done);
+        Assert.Equal(inherits, _kv.Apply(Append("d", next, 1, "b")).Answer is Done);
+    }
+
     [Fact]
     public void An_append_claims_only_an_empty_journal_that_has_no_valid_writer()
     {

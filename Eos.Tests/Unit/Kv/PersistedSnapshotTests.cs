@@ -25,6 +25,19 @@ public class PersistedSnapshotTests
         return (found.SequenceNr, found.Timestamp, found.Chunks);
     }
 
+    [Theory]
+    [InlineData(1, "x")]
+    [InlineData(2, "")]
+    public void A_search_returns_the_bytes_of_a_snapshot_with_one_chunk(int chunks, string expected)
+    {
+        for (var chunk = 0; chunk < chunks; chunk++)
+            _kv.Give<Done>(Chunk(5, 1, chunk, chunks));
+
+        var found = _kv.Ask<SnapshotFound>(new FindSnapshot("d", 0, 5, 0, 1) { WithBytes = true });
+
+        Assert.Equal((chunks, expected), (found.Chunks, Encoding.UTF8.GetString(found.Bytes.Span)));
+    }
+
     private string? Read(long number, int chunk) =>
         _kv.Ask<SnapshotBytes>(new ReadSnapshot("d", number, chunk)).Bytes is { } bytes
             ? Encoding.UTF8.GetString(bytes.Span)
