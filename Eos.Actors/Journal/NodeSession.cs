@@ -15,13 +15,13 @@ public sealed record NodeSessionLost(string Holder, string Why);
 
 /// <summary>
 /// The liveness lease of this incarnation of the node, and the leases that are bound to it. Thread-safe and
-/// non-blocking. A lost session is never regained: a restarted node is a new incarnation with its own session.
+/// non-blocking. An expired session resumes unless another node has taken over. A lost one is never regained.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NodeSession
 {
     /// <summary>The prefix of a session's lease name, which is followed by the holder.</summary>
-    public const string Prefix = "node-session/";
+    public const string Prefix = Kv.SystemLeases.SessionPrefix;
 
     /// <summary>The min time without a valid session that counts as an outage. An election is shorter.</summary>
     private static readonly TimeSpan MinOutage = TimeSpan.FromSeconds(5);
@@ -32,6 +32,7 @@ public sealed class NodeSession
     private readonly ConcurrentDictionary<string, ulong> _bound = new(StringComparer.Ordinal);
     private long _heldUntil = long.MinValue;
     private long _upSince;
+    private long _silenceTicks;
 
     /// <param name="place">The node's address, as "host:port".</param>
     /// <param name="uid">The id that distinguishes this incarnation from others at the same address.</param>
@@ -55,6 +56,20 @@ public sealed class NodeSession
 
     /// <summary>The time since the node's start or its last outage, such as a pause or a loss of the quorum.</summary>
     internal TimeSpan Uptime => IsInOutage ? TimeSpan.Zero : _clock.Now - new Instant(Volatile.Read(ref _upSince));
+
+    /// <summary>Whether renewals are repeatedly late; see <see cref="LateRenewals"/>.</summary>
+    internal bool IsStarved
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    /// <summary>How long the node has run without a valid session or a renewal. Pauses do not count.</summary>
+    internal TimeSpan Silence
+    {
+        get => new(Volatile.Read(ref _silenceTicks));
+        set => Volatile.Write(ref _silenceTicks, value.Ticks);
+    }
 
     private bool IsInOutage => Volatile.Read(ref _heldUntil) < (_clock.Now - MinOutage).Nanoseconds;
 

@@ -11,7 +11,11 @@ namespace Eos.Journal;
 /// </summary>
 internal sealed class NodeSessionActor : UntypedActor, IWithTimers
 {
+    /// <summary>The factor by which a starved node lengthens its session, so that it only slows down.</summary>
+    private const int StarvedFactor = 4;
+
     private readonly NodeSession _session;
+    private readonly LateRenewals _late;
     private readonly KvClient _client;
     private readonly SessionSettings _settings;
     private readonly IClock _clock;
@@ -24,6 +28,7 @@ internal sealed class NodeSessionActor : UntypedActor, IWithTimers
         _client = client;
         _settings = settings;
         _clock = clock;
+        _late = new LateRenewals(settings.Believed);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -42,7 +47,7 @@ internal sealed class NodeSessionActor : UntypedActor, IWithTimers
         switch (message)
         {
             case Renew when _token != 0 && !_isLost:
-                Ask(new RenewLease(_session.LeaseName, _token, _settings.Duration), _settings.Duration);
+                RenewSession();
                 break;
             case Renew:
                 break;
@@ -55,13 +60,26 @@ internal sealed class NodeSessionActor : UntypedActor, IWithTimers
         }
     }
 
-    private void Acquire() => Ask(new AcquireLease(_session.LeaseName, _session.Holder, _settings.Duration), null);
+    private void Acquire() =>
+        Ask(new AcquireLease(_session.LeaseName, _session.Holder, _settings.Duration), _settings.Believed, null);
 
-    private void Ask(Kv.KvProtocol.IEntry entry, TimeSpan? within)
+    private void RenewSession()
+    {
+        if (!_session.Holds)
+            _session.Silence += _settings.Renewal;
+        var factor = _session.IsStarved ? StarvedFactor : 1;
+        Ask(
+            new RenewLease(_session.LeaseName, _token, _settings.Duration * factor),
+            _settings.Believed * factor,
+            within: _settings.Duration * StarvedFactor
+        );
+    }
+
+    private void Ask(Kv.KvProtocol.IEntry entry, TimeSpan validity, TimeSpan? within)
     {
         var self = Self;
         var sent = _clock.Now;
-        _client.Do(entry, within, answer => self.Tell(new Answered(sent, answer), ActorRefs.NoSender));
+        _client.Do(entry, within, answer => self.Tell(new Answered(sent, validity, answer), ActorRefs.NoSender));
     }
 
     private void HandleAnswered(Answered m)
@@ -77,7 +95,7 @@ internal sealed class NodeSessionActor : UntypedActor, IWithTimers
             case LeaseGranted granted:
                 var isFirst = _token == 0;
                 _token = granted.Token;
-                _session.ExtendUntil(m.SentAt + _settings.Believed);
+                Extend(m);
                 if (!isFirst)
                     break;
                 Context.GetLogger().Info("session of {0} started with token {1}", _session.Holder, _token);
@@ -99,15 +117,36 @@ internal sealed class NodeSessionActor : UntypedActor, IWithTimers
         }
     }
 
+    private void Extend(Answered grant)
+    {
+        var isLate = _late.Record(grant.SentAt, _clock.Now);
+        _session.IsStarved = _late.IsStarved;
+        _session.Silence = TimeSpan.Zero;
+        _session.ExtendUntil(grant.SentAt + grant.Validity);
+        if (isLate)
+            LogStarvation("the session was renewed late");
+    }
+
+    private void LogStarvation(string symptom) =>
+        Context
+            .GetLogger()
+            .Warning(
+                "{0}. If that recurs without a pause or an outage, this node or the metadata leader is starved of CPU. {1}",
+                symptom,
+                LateRenewals.Remedy
+            );
+
     private void Lose(string why)
     {
         _isLost = true;
         _session.Lose();
         Context.GetLogger().Warning("session of {0} is lost: {1}", _session.Holder, why);
+        LogStarvation("the session was not renewed in time");
         Context.System.EventStream.Publish(new NodeSessionLost(_session.Holder, why));
     }
 
-    private sealed record Answered(Instant SentAt, IAnswer Answer) : INoSerializationVerificationNeeded;
+    private sealed record Answered(Instant SentAt, TimeSpan Validity, IAnswer Answer)
+        : INoSerializationVerificationNeeded;
 
     private sealed class Renew
     {

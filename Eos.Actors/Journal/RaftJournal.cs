@@ -13,8 +13,8 @@ namespace Eos.Journal;
 /// <summary>
 /// The journal plugin <c>eos.persistence.journal.raft</c>. Requests for one persistence id run in order, one at a time.
 /// Different ids run concurrently, and their pending requests are batched. A shard's lease or a claim at recovery
-/// fences off all other writers. A write with an unknown outcome is retried until the outcome is known; it fails only if this
-/// node no longer owns the id.
+/// fences off all other writers. A write with an unknown outcome is retried until the outcome is known; it fails only
+/// if this node no longer owns the id.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftJournal : WriteJournalBase

@@ -54,6 +54,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format in which a journal's claim passes to the next holder of the same lease.</summary>
     public const int InheritedClaimsFormat = 8;
 
+    /// <summary>The first format in which an expired session can be renewed until another node takes over.</summary>
+    public const int ResumedSessionsFormat = 8;
+
     /// <summary>
     /// Each range runs from the highest level of the previous release to this build's own. An instance with an older
     /// format is converted to the lowest one before it serves.

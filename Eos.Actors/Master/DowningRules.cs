@@ -6,7 +6,7 @@ namespace Eos.Master;
 
 /// <summary>
 /// Decides which members to down. A node acquires its session before it joins, and the session names its incarnation.
-/// So a member that was known before the sessions were read, and has no valid session, has lost it permanently.
+/// So a member that was known before the sessions were read, and has no valid session, has let it expire.
 /// Reachability does not matter. Pure.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -8,8 +8,8 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Master;
 
 /// <summary>
-/// Downs the members whose sessions have expired, and its own node if that cannot renew its session for too long. It
-/// runs on every node, since downing is idempotent.
+/// Ends expired sessions and downs their members, and downs its own node if that cannot renew its session for too long.
+/// It runs on every node, since both steps are idempotent.
 /// </summary>
 internal sealed class RaftDowning : ReceiveActor, IWithTimers
 {
@@ -17,7 +17,6 @@ internal sealed class RaftDowning : ReceiveActor, IWithTimers
     private readonly HashSet<Incarnation> _members = [];
     private Cluster _cluster = null!;
     private KvGroup _group = null!;
-    private TimeSpan? _lastHeld;
 
     public RaftDowning(FormationSettings settings)
     {
@@ -30,7 +29,7 @@ internal sealed class RaftDowning : ReceiveActor, IWithTimers
         });
         Receive<Begin>(_ => Initialize());
         Receive<PollSessions>(_ => Poll());
-        Receive<SessionsRead>(seen => DownExpiredMembers(seen));
+        Receive<SessionsRead>(HandleSessions);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -63,16 +62,15 @@ internal sealed class RaftDowning : ReceiveActor, IWithTimers
             return;
         }
 
-        var now = BootClock.Instance.Now - Instant.Epoch;
-        if (_group.Session.Holds)
-            _lastHeld = now;
-        else if (DowningRules.IsIsolated(_lastHeld, now, _settings.Isolation))
+        if (DowningRules.IsIsolated(lastHeld: TimeSpan.Zero, now: _group.Session.Silence, _settings.Isolation))
         {
             Context
                 .GetLogger()
                 .Warning(
-                    "this node could not renew its session for {0}; it is leaving the cluster and restarting",
-                    _settings.Isolation
+                    "this node could not renew its session for {0}; it is leaving the cluster and restarting. "
+                        + "If a majority of the voters is running and reachable, the nodes are starved of CPU. {1}",
+                    _settings.Isolation,
+                    LateRenewals.Remedy
                 );
             _cluster.Down(_cluster.SelfAddress);
         }
@@ -83,12 +81,35 @@ internal sealed class RaftDowning : ReceiveActor, IWithTimers
         }
 
         Incarnation[] known = [.. _members];
-        _group
-            .Client.LookAsync(new LookAtLeases(NodeSession.Prefix), _settings.Patience)
-            .PipeTo(Self, success: answer => new SessionsRead(known, answer as Leases));
+        EndExpiredAsync(known).PipeTo(Self);
     }
 
-    private void DownExpiredMembers(SessionsRead seen)
+    /// <summary>Reads the sessions and ends the expired ones, unless this node's own has expired too.</summary>
+    private async Task<SessionsRead> EndExpiredAsync(Incarnation[] known)
+    {
+        var question = new LookAtLeases(NodeSession.Prefix);
+        var answer = await _group.Client.LookAsync(question, _settings.Patience).ConfigureAwait(false);
+        if (answer is not Leases leases)
+            return new SessionsRead([], null);
+
+        List<Incarnation> ended = [];
+        foreach (var member in DowningRules.Over(known, DowningRules.Holding(leases.Rows)))
+            if (_group.Session.Holds && await TryEndSessionAsync(member).ConfigureAwait(false))
+                ended.Add(member);
+        return new SessionsRead([.. ended], leases);
+    }
+
+    /// <summary>Takes and releases a session's lease, which fails if the member has renewed it meanwhile.</summary>
+    private async Task<bool> TryEndSessionAsync(Incarnation member)
+    {
+        var acquire = new AcquireLease(NodeSession.Prefix + member, "downing", TimeSpan.FromMilliseconds(1));
+        if (await _group.Client.DoAsync(acquire, _settings.Patience).ConfigureAwait(false) is not LeaseGranted taken)
+            return false;
+        _group.Client.Do(new ReleaseLease(taken.Name, taken.Token), _settings.Patience, _ => { });
+        return true;
+    }
+
+    private void HandleSessions(SessionsRead seen)
     {
         if (seen.Leases is not { } leases)
         {
@@ -96,7 +117,7 @@ internal sealed class RaftDowning : ReceiveActor, IWithTimers
             return;
         }
         var holding = DowningRules.Holding(leases.Rows);
-        foreach (var member in DowningRules.Over(seen.Known, holding))
+        foreach (var member in seen.Ended)
         {
             // Down takes only an address, so make sure that it cannot hit another incarnation.
             if (!_members.Contains(member) || _members.Any(other => other.Place == member.Place && other != member))
@@ -132,5 +153,5 @@ internal sealed class RaftDowning : ReceiveActor, IWithTimers
 
     private sealed record PollSessions;
 
-    private sealed record SessionsRead(Incarnation[] Known, Leases? Leases);
+    private sealed record SessionsRead(Incarnation[] Ended, Leases? Leases);
 }

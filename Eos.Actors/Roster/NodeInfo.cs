@@ -67,6 +67,9 @@ internal sealed record NodeInfo(Incarnation Node, string Name, string Version, L
     /// <summary>Whether the group has two voters only on its way from one to three.</summary>
     public bool IsGroupGrowing { get; init; }
 
+    /// <summary>Whether the node's session is repeatedly renewed late.</summary>
+    public bool IsStarved { get; init; }
+
     public string Address => Node.Place;
 
     public string Site => Scheduling.Geotags.SiteOf(Geotag);
@@ -121,6 +124,8 @@ internal sealed record NodeInfo(Incarnation Node, string Name, string Version, L
             fields = [.. fields, ("uncovered", UncoveredNames)];
         if (IsGroupGrowing)
             fields = [.. fields, ("growing", "yes")];
+        if (IsStarved)
+            fields = [.. fields, ("starved", "yes")];
         return string.Join(' ', fields.Select(field => $"{field.Key}={Uri.EscapeDataString($"{field.Value}")}"));
     }
 
@@ -151,6 +156,7 @@ internal sealed record NodeInfo(Incarnation Node, string Name, string Version, L
             Voters = Text("voters"),
             UnreachedVoters = Text("unreached"),
             IsGroupGrowing = Text("growing") == "yes",
+            IsStarved = Text("starved") == "yes",
         };
 
         string Text(string key) => Uri.UnescapeDataString(fields[key].FirstOrDefault(""));

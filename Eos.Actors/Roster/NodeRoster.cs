@@ -39,6 +39,9 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
     /// <summary>Returns the current value of <see cref="NodeInfo.UncoveredNames"/>.</summary>
     public Func<string> UncoveredNames { get; init; } = () => "";
 
+    /// <summary>Returns the current value of <see cref="NodeInfo.IsStarved"/>.</summary>
+    public Func<bool> IsStarved { get; set; } = () => false;
+
     /// <summary>
     /// Checks whether a converted store may get a new id. A restored one must wait, since its disks may have the id.
     /// </summary>
@@ -135,6 +138,7 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
             Problem = _problem,
             CertificateExpires = CertificateExpires(),
             UncoveredNames = UncoveredNames(),
+            IsStarved = IsStarved(),
         };
         if (Member() is { } member)
         {

@@ -116,6 +116,7 @@ internal sealed class Incarnation
                 _ended.Token
             );
             _roster.Member = () => _member;
+            _roster.IsStarved = () => _group.HasSession && _group.Session.IsStarved;
             group = group with { Roster = _roster };
             var admin = new TaskCompletionSource<NodeAdmin>(TaskCreationOptions.RunContinuationsAsynchronously);
             NodeAdmin.Listen(_system, _roster.Self.Address, admin.Task);

@@ -1,3 +1,4 @@
+using Eos.Journal;
 using Eos.Roster;
 
 namespace Eos.Admin;
@@ -29,6 +30,11 @@ internal static class MemberHealthRules
             );
         foreach (var info in roster.Running.Where(info => info.Problem.Length > 0))
             yield return Warning($"{info.Name} can't write to its data folder: {info.Problem}", "Check its disk.");
+        if (roster.Running.Where(info => info.IsStarved).Select(info => info.Name).ToList() is [_, ..] starved)
+            yield return Warning(
+                $"{HealthRules.FormatSubject("node", starved)} probably starved of CPU: sessions are renewed late",
+                LateRenewals.Remedy
+            );
     }
 
     /// <summary>Returns how many more nodes may fail while a voter majority and one gateway remain.</summary>

@@ -50,7 +50,7 @@ internal sealed class StateViews : IDisposable
         _batch.Clear();
     }
 
-    /// <summary>Ends the generation. Call it after the previous flush is committed, and before this one starts.</summary>
+    /// <summary>Ends the generation. Call it once the previous flush is committed, before the next starts.</summary>
     public void BeginFlush() => _layers = new Layers(_layers.Recent, new ChangeLayer());
 
     public void EndFlush() => _layers = _layers with { Flushing = new ChangeLayer() };

@@ -12,8 +12,17 @@ internal readonly record struct Moment(LogIndex Index, TimeSpan Now);
 /// Manages leases in log time. Expiry depends only on a lease's row and the time: there is no cleanup, and an expired
 /// row remains until the next holder overwrites it. A token is never granted twice.
 /// </summary>
-internal sealed class SystemLeases(KeySpace rows)
+/// <remarks>
+/// An expired node session is only suspended: its holder may renew it. Whoever takes one of its leases or roles ends it
+/// in the same entry, so a node that renews its session still has all that it had.
+/// </remarks>
+/// <param name="format">Returns the storage format of the instance.</param>
+internal sealed class SystemLeases(KeySpace rows, Func<int> format)
 {
+    public const string SessionPrefix = "node-session/";
+
+    private static readonly byte[] Sessions = SystemKeys.Bytes(SessionPrefix);
+
     /// <summary>
     /// A lease row. A bound lease stores its session's name and token, and expires with that session.
     /// </summary>
@@ -62,20 +71,23 @@ internal sealed class SystemLeases(KeySpace rows)
     {
         if (!HasSession(entry.Sessions, SystemKeys.Bytes(entry.Holder), at.Now))
             return new Refused(Errno.Stale, $"the session of '{entry.Holder}' is over");
-        var held =
-            Current(SystemKeys.Bytes(entry.Name), at.Now) is { } current
-            && HasSession(entry.Sessions, current.Holder.Span, at.Now)
-                ? current
-                : default(LeaseRecord?);
+        var held = Current(SystemKeys.Bytes(entry.Name), at.Now);
+        if (held is { } current && !HasSession(entry.Sessions, current.Holder.Span, at.Now))
+        {
+            EndSession([.. SystemKeys.Bytes(entry.Sessions), .. current.Holder.Span]);
+            held = null;
+        }
         return Acquire(new AcquireLease(entry.Name, entry.Holder, entry.Duration), held, at);
     }
 
     public IAnswer Renew(RenewLease entry, Moment at)
     {
         var name = SystemKeys.Bytes(entry.Name);
-        if (Current(name, at.Now) is { Bound: false } held && held.Token == entry.Token)
-            return Extend(entry.Name, name, held, at.Now + entry.Duration);
-        return new Refused(Errno.Stale, DescribeStaleFence(new Fence(entry.Name, entry.Token), at.Now));
+        if (Find(name) is not { Bound: false } held || !Holds(name, entry.Token, at.Now))
+            return new Refused(Errno.Stale, DescribeStaleFence(new Fence(entry.Name, entry.Token), at.Now));
+        if (held.Until <= at.Now)
+            ExtendSessions(held.Until - entry.Duration, at.Now + entry.Duration);
+        return Extend(entry.Name, name, held, at.Now + entry.Duration);
     }
 
     /// <summary>Acquires a lease bound to a session. The same holder in the same session keeps its token.</summary>
@@ -89,11 +101,15 @@ internal sealed class SystemLeases(KeySpace rows)
         if (node.Bound)
             return new Refused(Errno.Invalid, $"lease '{entry.Session.Lease}' is bound itself and can't bind others");
         if (Current(name, at.Now) is not { } held)
+        {
+            if (Find(name) is { } expired && SessionOf(expired) is not null)
+                EndSession(expired.Session.Span);
             return Grant(
                 entry.Name,
                 name,
                 new LeaseRecord(at.Index.Value, node.Until, entry.Session.Token, session, holder)
             );
+        }
         var same =
             held.SessionToken == entry.Session.Token
             && held.Session.Span.SequenceEqual(session)
@@ -127,9 +143,15 @@ internal sealed class SystemLeases(KeySpace rows)
             now
         );
 
-    /// <summary>Checks whether the lease is valid with this token at the given log time.</summary>
-    public bool Holds(ReadOnlySpan<byte> lease, ulong token, TimeSpan now) =>
-        Current(lease, now) is { } held && held.Token == token;
+    /// <summary>Checks whether the lease has this token, and is valid or suspended at the given log time.</summary>
+    public bool Holds(ReadOnlySpan<byte> lease, ulong token, TimeSpan now)
+    {
+        if (Find(lease) is not { } held || held.Token != token)
+            return false;
+        if (ExpiryOf(held) > now)
+            return true;
+        return held.Bound ? SessionOf(held) is not null && CanResume(held.Session.Span) : CanResume(lease);
+    }
 
     /// <summary>Returns the error text that explains why a fence may not write.</summary>
     public string DescribeStaleFence(Fence fence, TimeSpan now) =>
@@ -160,6 +182,29 @@ internal sealed class SystemLeases(KeySpace rows)
     private bool HasSession(string sessions, ReadOnlySpan<byte> holder, TimeSpan now) =>
         Current([.. SystemKeys.Bytes(sessions), .. holder], now) is not null;
 
+    private bool CanResume(ReadOnlySpan<byte> name) =>
+        name.StartsWith(Sessions) && format() >= Levels.ResumedSessionsFormat;
+
+    private void EndSession(ReadOnlySpan<byte> name)
+    {
+        if (CanResume(name))
+            rows.Delete(SystemKeys.Lease(name));
+    }
+
+    /// <summary>
+    /// Extends the sessions that were valid at a given time. What delayed one renewal may have delayed all, and the
+    /// first node to recover would otherwise take over from the others.
+    /// </summary>
+    private void ExtendSessions(TimeSpan validAt, TimeSpan until)
+    {
+        foreach (var row in rows.Under([.. SystemKeys.Leases, .. Sessions]).ToList())
+        {
+            var session = LeaseRecord.Parse(row.Value);
+            if (session.Until > validAt && session.Until < until)
+                rows.Put(SystemKeys.Lease([.. Sessions, .. row.Key.Span]), (session with { Until = until }).ToBytes());
+        }
+    }
+
     private LeaseGranted Grant(string text, byte[] name, LeaseRecord held)
     {
         rows.Put(SystemKeys.Lease(name), held.ToBytes());
@@ -184,12 +229,11 @@ internal sealed class SystemLeases(KeySpace rows)
         Find(name) is { } held && ExpiryOf(held) > now ? held : null;
 
     /// <summary>Returns the lease's expiry time, or zero if the session that it is bound to is gone.</summary>
-    private TimeSpan ExpiryOf(LeaseRecord held)
-    {
-        if (!held.Bound)
-            return held.Until;
-        return Find(held.Session.Span) is { Bound: false } session && session.Token == held.SessionToken
-            ? session.Until
-            : TimeSpan.Zero;
-    }
+    private TimeSpan ExpiryOf(LeaseRecord held) => held.Bound ? SessionOf(held)?.Until ?? TimeSpan.Zero : held.Until;
+
+    /// <summary>Returns the session that a lease is bound to, expired or not, or null if there is none.</summary>
+    private LeaseRecord? SessionOf(LeaseRecord held) =>
+        held.Bound && Find(held.Session.Span) is { Bound: false } session && session.Token == held.SessionToken
+            ? session
+            : null;
 }

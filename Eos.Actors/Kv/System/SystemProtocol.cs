@@ -81,7 +81,10 @@ public static partial class SystemProtocol
         [Field(4)] string Sessions
     ) : ILeaseEntry;
 
-    /// <summary>Renews a lease by token. Fails with ESTALE if it has expired or has another holder.</summary>
+    /// <summary>
+    /// Renews a lease by token. Fails with ESTALE if it has expired or has another holder. A node's expired session is
+    /// renewed unless another node has taken over from it.
+    /// </summary>
     [Message("kv.entry.renew-lease")]
     public sealed partial record RenewLease(
         [Field(1)] string Name,

@@ -18,7 +18,7 @@ internal sealed class SystemSpace
     public SystemSpace(KeySpace rows)
     {
         _sessions = new Sessions(rows);
-        _leases = new SystemLeases(rows);
+        _leases = new SystemLeases(rows, () => Format);
         _configuration = new SystemConfiguration(rows, _leases);
         _indexes = new Indexes(rows, _configuration);
         _journals = new Journals(rows, _leases, _indexes, _configuration);

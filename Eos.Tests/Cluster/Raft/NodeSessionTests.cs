@@ -97,6 +97,35 @@ public sealed class NodeSessionTests : ActorTest
     }
 
     [Fact]
+    public void A_node_whose_renewals_are_repeatedly_late_asks_for_a_longer_session()
+    {
+        Grant(NextRequest<AcquireLease>());
+        AwaitAssert(() => Assert.True(_session.Holds), Soon);
+        for (var late = 0; late < 3; late++)
+        {
+            _clock.Advance(TimeSpan.FromSeconds(4));
+            Grant(NextFreshRenewal());
+            AwaitAssert(() => Assert.True(_session.Holds), Soon);
+        }
+
+        Assert.True(_session.IsStarved);
+        Assert.Equal(4 * Settings.Duration, ((RenewLease)NextFreshRenewal().Entry!).Duration);
+    }
+
+    [Fact]
+    public void A_pause_does_not_count_as_time_without_a_response()
+    {
+        Grant(NextRequest<AcquireLease>());
+        AwaitAssert(() => Assert.True(_session.Holds), Soon);
+
+        _clock.Advance(TimeSpan.FromHours(1));
+
+        AwaitAssert(() => Assert.InRange(_session.Silence, Settings.Renewal, TimeSpan.FromMinutes(10)), Soon);
+        Grant(NextFreshRenewal());
+        AwaitAssert(() => Assert.Equal(TimeSpan.Zero, _session.Silence), Soon);
+    }
+
+    [Fact]
     public void A_rejected_renewal_ends_the_session()
     {
         Sys.EventStream.Subscribe(TestActor, typeof(NodeSessionLost));

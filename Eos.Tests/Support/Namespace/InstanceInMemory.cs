@@ -10,7 +10,7 @@ public sealed class InstanceInMemory
 {
     public InstanceInMemory()
     {
-        Configuration = new(Rows, new SystemLeases(Rows));
+        Configuration = new(Rows, new SystemLeases(Rows, format: () => 0));
         Store(Revision.None.Rows.Add(SystemConfiguration.FormatKey, $"{Levels.Current.Formats.Highest}"));
     }
 

@@ -31,6 +31,18 @@ public sealed class RosterVerbsTests
     }
 
     [Fact]
+    public void Health_names_a_starved_node_and_the_timers_to_raise()
+    {
+        var stored = NodeInfo.Parse($"{Info(2) with { IsStarved = true }}")!;
+
+        var problems = MemberHealthRules.Problems(Roster(Info(1), stored));
+
+        var problem = Assert.Single(problems, one => one.Text.Contains("starved", StringComparison.Ordinal));
+        Assert.StartsWith("node node2 is probably starved of CPU", problem.Text, StringComparison.Ordinal);
+        Assert.Contains("eos.journal.session.duration", problem.Advice, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_new_key_is_used_for_signing_only_when_every_running_node_accepts_it()
     {
         var ready = (int n) => Info(n) with { ClusterKeys = new("new old"), SecondKeyId = 2 };
