@@ -12,5 +12,6 @@ switch (args)
             return 0;
         });
     default:
+        ServerCollector.Select();
         return await ServerCommand.RunAsync(args, HostOptions.Usage);
 }

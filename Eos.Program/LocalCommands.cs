@@ -111,8 +111,10 @@ internal static class LocalCommands
     }
 
     /// <summary>Runs a node. A manually started node becomes the default for the user's later commands.</summary>
-    private static Task<int> ServeAsync(Home home, string[] args) =>
-        ServerCommand.RunAsync(
+    private static Task<int> ServeAsync(Home home, string[] args)
+    {
+        ServerCollector.Select();
+        return ServerCommand.RunAsync(
             home.ServerData is { } data ? ["--data", data, .. args] : args,
             $"see {home.Command} server --help",
             options =>
@@ -121,6 +123,7 @@ internal static class LocalCommands
                     home.MakeCurrent(options.Data);
             }
         );
+    }
 
     private static Dictionary<string, string[]> Options() =>
         HelpTexts.ToDictionary(NameOf, command =>

@@ -26,7 +26,7 @@ internal sealed record GlobalOptions
     public bool Silent { get; init; }
     public Form Form { get; init; }
 
-    /// <summary>The gateways as host:port, tried in order.</summary>
+    /// <summary>The gateways as host:port.</summary>
     public IReadOnlyList<string> Endpoints { get; init; } = [DefaultEndpoint];
 
     /// <summary>The gateways as URLs, if they were specified with HTTP or HTTPS. No key is used then.</summary>

@@ -38,7 +38,7 @@ internal sealed class GlobalArguments
     private readonly Option<string?> _mgm = new("--mgm")
     {
         Description =
-            "The nodes to connect to, tried in order (EOS_MGM_URL; default: 127.0.0.1:2552). An "
+            "The nodes to connect to, nearest first (EOS_MGM_URL; default: 127.0.0.1:2552). An "
             + "https://host[:port] or http://… endpoint needs no key; it accepts a token (EOSAUTHZ), "
             + "Kerberos or a certificate (X509_USER_CERT, X509_USER_KEY).",
         HelpName = "host:port[,host:port…]",

@@ -12,7 +12,7 @@ namespace Eos.Client;
 public static class HttpLink
 {
     /// <summary>
-    /// Creates a link that connects at once to the first responding node, and fails over. Without a certificate, the
+    /// Creates a link that connects at once to one of the nearest nodes, and fails over. Without a certificate, the
     /// link uses a Kerberos ticket for <c>host/HOST</c> if the user is logged in.
     /// </summary>
     /// <param name="nodes">The node addresses, such as <c>https://host:8443</c>.</param>

@@ -8,8 +8,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Client;
 
 /// <summary>
-/// Connects to nodes through their HTTP ports and exchanges the Unix socket frames over a WebSocket. Uses the first
-/// node that responds, and fails over to the next if that node dies or stops responding.
+/// Connects to nodes through their HTTP ports and exchanges the Unix socket frames over a WebSocket. Chooses a node
+/// by <see cref="NodeOrder"/>, and fails over to another if that node dies or stops responding.
 /// </summary>
 /// <param name="silence">The time without any data from a node after which it is considered dead.</param>
 /// <param name="notices">Receives a message when no node responds, once for each reason.</param>
@@ -31,6 +31,7 @@ internal sealed class HttpTransport(
     private readonly CancellationTokenSource _closing = new();
     private volatile TaskCompletionSource<SessionCredentials> _credentials = NewCredentialsSource();
     private volatile ChannelWriter<byte[]>? _outbox;
+    private Uri? _lastNode;
 
     /// <summary>The reverse proxy through which the node was reached, or null if there is none.</summary>
     private volatile Uri? _proxy;
@@ -75,11 +76,8 @@ internal sealed class HttpTransport(
         var told = "";
         do
         {
-            var problems = new List<Exception>();
-            foreach (var node in nodes)
-                if (await RunConnectionAsync(node, user).ConfigureAwait(false) is { } problem)
-                    problems.Add(problem);
-            if (problems.Count < nodes.Count || _closing.IsCancellationRequested)
+            var problems = await TryNodesAsync(user).ConfigureAwait(false);
+            if (problems.Count == 0 || _closing.IsCancellationRequested)
                 continue;
 
             var text = string.Join("; ", problems.Select(problem => problem.Message));
@@ -97,6 +95,22 @@ internal sealed class HttpTransport(
                 notices?.Invoke($"no gateway has responded yet: {text}. Still trying.");
             told = text;
         } while (await timer.WaitForNextTickAsync().ConfigureAwait(false));
+    }
+
+    /// <summary>Runs a connection to one node. If none responds, returns their errors in the configured order.</summary>
+    private async Task<List<Exception>> TryNodesAsync(ITransportListener user)
+    {
+        Dictionary<Uri, Exception> problems = [];
+        foreach (var node in await NodeOrder.ChooseAsync(nodes, _lastNode).ConfigureAwait(false))
+        {
+            if (await RunConnectionAsync(node, user).ConfigureAwait(false) is not { } problem)
+            {
+                _lastNode = node;
+                return [];
+            }
+            problems[node] = problem;
+        }
+        return [.. nodes.Select(node => problems[node])];
     }
 
     /// <summary>Runs one connection until it ends. Returns null if the node responded, or else the error.</summary>

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
+using System.Runtime;
 
 namespace Eos.Host.Http;
 
@@ -21,6 +22,7 @@ internal static class ProcessMeter
         Gauge("process_open_fds", "Open file descriptors", () => Read(p => p.HandleCount));
         Gauge("process_threads", "Threads of the process", () => Read(p => p.Threads.Count));
 
+        Gauge("dotnet_gc_server", "1 if the server garbage collector is in use", () => GCSettings.IsServerGC ? 1 : 0);
         Gauge("dotnet_gc_heap_bytes", "Managed heap", () => GC.GetTotalMemory(forceFullCollection: false));
         Counter("dotnet_gc_allocated_bytes", "Bytes allocated on the managed heap", () => GC.GetTotalAllocatedBytes());
         Counter("dotnet_gc_pause_seconds", "Time that garbage collection stopped the process", () =>
