@@ -118,10 +118,15 @@ internal sealed class ServerProcess : IAsyncDisposable
         return output;
     }
 
-    public async ValueTask DisposeAsync()
+    public Task KillAsync()
     {
         _process.Kill();
-        await _process.WaitForExitAsync();
+        return _process.WaitForExitAsync();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await KillAsync();
         _process.Dispose();
     }
 }

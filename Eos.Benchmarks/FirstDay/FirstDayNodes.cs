@@ -1,4 +1,6 @@
 using System.Text.RegularExpressions;
+using Eos.Client;
+using Eos.Gateway;
 
 namespace Eos.Benchmarks;
 
@@ -41,6 +43,11 @@ internal sealed class FirstDayNodes(string folder) : IAsyncDisposable
     /// <summary>The <c>eos</c> command with the user's login.</summary>
     public ExternalCommand User => new(Program, $"XDG_CONFIG_HOME={folder}/user");
 
+    /// <summary>The user's password.</summary>
+    public string Password { get; } = $"{Guid.NewGuid()}";
+
+    public string[] Urls => [.. _ports.Select(ports => $"https://127.0.0.1:{ports["eos.http.ssl.port"]}")];
+
     public string Socket => $"{folder}/node1/socket";
 
     public IEnumerable<int> DataPorts => _ports.Select(ports => ports["eos.http.fst-port"]);
@@ -66,7 +73,7 @@ internal sealed class FirstDayNodes(string folder) : IAsyncDisposable
         var invitation = await Admin.RunAsync(["user", "add", "ann"]);
         string[] allowance = Program == HostNodes.EosCommand ? ["--allowance", "100%"] : []; // The release has none.
         await Admin.RetryAsync(["snapshot", "schedule", "/eos/dev", "hourly=24", "daily=30", .. allowance]);
-        await User.RunAsync(["login", Regex.Match(invitation, @"https://\S+").Value], $"{Guid.NewGuid()}\n");
+        await User.RunAsync(["login", Regex.Match(invitation, @"https://\S+").Value], $"{Password}\n");
     }
 
     public async Task<TlsBucket> CreateBucketAsync()
@@ -94,6 +101,36 @@ internal sealed class FirstDayNodes(string folder) : IAsyncDisposable
         return [$"X509_CERT_DIR={authorities}", $"ROOT_QUERY=?authz={token.Trim()}"];
     }
 
+    /// <summary>Creates a client that acts as root on a node. Nodes are counted from 0.</summary>
+    public EosClient Connect(int node) =>
+        new(
+            SocketLink.To($"{folder}/node{node + 1}/socket"),
+            new GatewayProtocol.Claim(0, 0, "root", "localhost", "bench"),
+            TimeSpan.FromMinutes(2)
+        );
+
+    /// <summary>Waits until all nodes are voters that are up to date, and returns their leader.</summary>
+    public async Task<int> FindLeaderAsync()
+    {
+        await ServerProcess.UntilAsync(
+            async () =>
+                Regex.Count((await Admin.TryAsync(["qdb", "ls"])).Output, "(voter|leader) +up-to-date") == Count,
+            "the voters"
+        );
+        var members = await Admin.RunAsync(["qdb", "ls", "-m"]);
+        var leader = members.Split('\n').Single(line => line.Contains("role=leader", StringComparison.Ordinal));
+        return _ports.FindIndex(ports => Regex.IsMatch(leader, $@":{ports["akka.remote.dot-netty.tcp.port"]}\b"));
+    }
+
+    public Task KillAsync(int node) => _nodes[node].KillAsync();
+
+    /// <summary>Starts a killed node, and waits until it serves.</summary>
+    public async Task RestartAsync(int node)
+    {
+        _nodes[node] = Start(node, []);
+        await ServerProcess.UntilAsync(AreAllOnlineAsync, "the restart");
+    }
+
     public async ValueTask DisposeAsync()
     {
         foreach (var node in _nodes)
@@ -103,14 +140,19 @@ internal sealed class FirstDayNodes(string folder) : IAsyncDisposable
     private Task AddNodeAsync(params string[] options)
     {
         _ports.Add(PortSettings.Zip(ServerProcess.FreePorts(PortSettings.Length)).ToDictionary());
-        var name = $"node{_nodes.Count + 1}";
+        _nodes.Add(Start(_nodes.Count, options));
+        return ServerProcess.UntilAsync(AreAllOnlineAsync, $"node{_nodes.Count}");
+    }
+
+    private ServerProcess Start(int node, string[] options)
+    {
+        var name = $"node{node + 1}";
         string[] server = ["server", "--data", $"{folder}/{name}", "--name", name, "--host", "127.0.0.1"];
-        var settings = _ports[^1].SelectMany(port => (string[])["--set", $"{port.Key}={port.Value}"]);
-        var disks = Disks.Where((_, i) => i % Count == _nodes.Count).SelectMany(disk => (string[])["--disk", disk]);
+        var settings = _ports[node].SelectMany(port => (string[])["--set", $"{port.Key}={port.Value}"]);
+        var disks = Disks.Where((_, i) => i % Count == node).SelectMany(disk => (string[])["--disk", disk]);
         var command = Admin with { Variables = [.. Admin.Variables, .. NodeVariables] };
         var arguments = command.EnvArguments([.. server, .. settings, .. disks, .. options]);
-        _nodes.Add(ServerProcess.Start("env", folder, $"{name}.log", arguments));
-        return ServerProcess.UntilAsync(AreAllOnlineAsync, name);
+        return ServerProcess.Start("env", folder, $"{name}.log", arguments);
     }
 
     private async Task<bool> AreAllOnlineAsync()

@@ -1,0 +1,42 @@
+using System.Globalization;
+using Eos.Kernel;
+
+namespace Eos.Benchmarks;
+
+/// <summary>Times everyday requests on a first-day instance, before and after it is filled like a large site.</summary>
+internal sealed class SiteBench : IBenchmark
+{
+    private const double DefaultMinutes = 3;
+
+    public string Name => "site";
+
+    public string Purpose => "requests on an empty and a filled instance: [minutes to fill each kind of data, 3]";
+
+    public async Task Run(string[] args)
+    {
+        var limit = TimeSpan.FromMinutes(args is [] ? DefaultMinutes : ParseMinutes(string.Join(' ', args)));
+        await using var testbed = new Testbed();
+        var nodes = await testbed.GetNodesAsync();
+        using var requests = new SiteRequests(nodes, testbed.Folder);
+        await requests.PrepareAsync();
+        var empty = await requests.MeasureAsync();
+
+        await using var fill = new SiteFill(nodes, testbed.Folder, limit);
+        await fill.RunAsync();
+        var filled = await requests.MeasureAsync();
+
+        Report.TableHeader("Request", "Empty", "Filled", "Factor");
+        foreach (var (before, after) in empty.Zip(filled))
+            Report.TableRow([
+                before.Name,
+                $"{before.Seconds:f3} s",
+                $"{after.Seconds:f3} s",
+                $"{after.Seconds / before.Seconds:f2}",
+            ]);
+    }
+
+    private static double ParseMinutes(string text) =>
+        double.TryParse(text, CultureInfo.InvariantCulture, out var minutes) && minutes is > 0 and < 100_000
+            ? minutes
+            : throw new EosException(Errno.Invalid, $"the minutes must be a positive number, but are '{text}'");
+}
