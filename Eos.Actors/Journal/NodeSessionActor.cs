@@ -131,7 +131,8 @@ internal sealed class NodeSessionActor : UntypedActor, IWithTimers
         Context
             .GetLogger()
             .Warning(
-                "{0}. If that recurs without a pause or an outage, this node or the metadata leader is starved of CPU. {1}",
+                "{0}. If that recurs without a pause or an outage, this node or the metadata leader is starved of "
+                    + "CPU. {1}",
                 symptom,
                 LateRenewals.Remedy
             );

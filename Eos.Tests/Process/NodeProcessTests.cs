@@ -13,6 +13,17 @@ public sealed class NodeProcessTests(OneNode one) : IClassFixture<OneNode>
         Child.RunAsync("curl", ["-sS", "--noproxy", "*", "--max-time", "60", .. args]);
 
     [CurlFact]
+    public async Task A_node_with_16_cores_uses_the_server_garbage_collector()
+    {
+        await using var large = new EosProcess { Environment = [("DOTNET_PROCESSOR_COUNT", "16")] };
+        await large.StartAsync();
+
+        var metrics = await Curl($"http://{large.Status.Http}/metrics");
+
+        Assert.Contains("\ndotnet_gc_server 1\n", metrics.Output);
+    }
+
+    [CurlFact]
     public async Task The_curl_examples_in_the_readme_work()
     {
         var file = Node.Scratch("file");

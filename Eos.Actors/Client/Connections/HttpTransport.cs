@@ -97,7 +97,7 @@ internal sealed class HttpTransport(
         } while (await timer.WaitForNextTickAsync().ConfigureAwait(false));
     }
 
-    /// <summary>Runs a connection to one node. If none responds, returns their errors in the configured order.</summary>
+    /// <summary>Runs one connection. If no node responds, returns their errors in the configured order.</summary>
     private async Task<List<Exception>> TryNodesAsync(ITransportListener user)
     {
         Dictionary<Uri, Exception> problems = [];

@@ -29,7 +29,7 @@ internal static class NodeOrder
         return [.. others, .. nodes.Where(node => node == failed)];
     }
 
-    /// <summary>Moves the nodes that respond within a margin of the fastest to the front, keeping their order.</summary>
+    /// <summary>Moves the nodes that respond within a margin of the fastest to the front, in their order.</summary>
     /// <param name="probes">For each node, whether it has accepted a connection.</param>
     public static async Task<List<Uri>> NearestFirstAsync(List<Uri> nodes, List<Task<bool>> probes, Func<Task> margin)
     {
