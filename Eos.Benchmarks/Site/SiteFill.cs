@@ -25,7 +25,7 @@ internal sealed class SiteFill(FirstDayNodes nodes, string folder, TimeSpan limi
 
     public async Task RunAsync()
     {
-        var ann = (await _root.StatAsync(FirstDayNodes.Home)).Attributes;
+        var ann = (await _root.StatAsync(FirstDayNodes.Home)).Attributes.Owner;
         var mounts = File.Exists("/dev/fuse") ? MountsPerCore * Environment.ProcessorCount : 0;
 
         Report.TableHeader("Data", "Design", "Created", "Time");
@@ -73,7 +73,7 @@ internal sealed class SiteFill(FirstDayNodes nodes, string folder, TimeSpan limi
     {
         var round = Math.DivRem(number, _users, out var user);
         var home = $"/eos/dev/home/user{user}";
-        var ids = (await _root.StatAsync(home)).Attributes;
+        var ids = (await _root.StatAsync(home)).Attributes.Owner;
         var owner = As(ids.Uid, ids.Gid);
         var path = $"{home}/shared{round}";
         await owner.MakeDirectoryAsync(path);
