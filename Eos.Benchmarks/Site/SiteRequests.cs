@@ -17,7 +17,13 @@ internal sealed class SiteRequests(FirstDayNodes nodes, string folder) : IDispos
 
     private const string BinPage = "bin?limit=200";
 
-    private static readonly string[] PeoplePage = ["users", "teams", "quota/charged", "s3"];
+    private static readonly string[] PeoplePage =
+    [
+        "users?limit=100",
+        "teams?limit=100",
+        "quota/charged?limit=100",
+        "s3?limit=100",
+    ];
 
     private readonly HttpClient _root = CreateBrowser(nodes);
     private readonly HttpClient _ann = CreateBrowser(nodes);
