@@ -9,9 +9,9 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Creates <c>/eos/INSTANCE</c> when a gateway starts. A new instance gets tokens and lifecycle rules enabled and, if
-/// remotely reachable, restricted permissions and redundancy. An existing one is unchanged, with a warning if it lacks
-/// those two.
+/// Creates <c>/eos/INSTANCE</c> when a gateway starts. A new instance gets tokens, lifecycle rules, an allowance for
+/// recycle bins and, if remotely reachable, restricted permissions and redundancy. An existing one is unchanged, with a
+/// warning if it lacks those two.
 /// </summary>
 internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, OperationFacts facts)
     : Operation(head, who, facts)
@@ -58,6 +58,9 @@ internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, Oper
         var lifecycle = KeyOf(LayoutPolicy.DefaultSpace, SpaceKeys.Lifecycle);
         if (Facts.Roster() is not null)
             first = first.And(ViewConfiguration.Section, lifecycle, now[ViewConfiguration.Section, lifecycle] ?? "on");
+        var allowance = now[RecycleBin.Section, RecyclePolicy.AllowanceKey] ?? $"{RecyclePolicy.DefaultAllowance}";
+        if (Facts.Format >= Levels.BinAllowanceFormat)
+            first = first.And(RecycleBin.Section, RecyclePolicy.AllowanceKey, allowance);
         return settings.IsReachable
             ? first.And(ViewConfiguration.Section, KeyOf(settings.Usual.Space, GatewaySettings.RedundantKey), "on")
             : first;

@@ -64,6 +64,8 @@ public sealed record ServiceParts(
     /// <summary>The latest instance health seen by this node.</summary>
     internal LastHealth Health { get; init; } = new();
 
+    internal OversizedBins OversizedBins { get; } = new();
+
     /// <summary>Runs workflow actions. Null if this node runs none.</summary>
     internal Workflows.WorkflowRunner? Workflows { get; init; }
 
@@ -83,6 +85,7 @@ public static class ServiceTable
         [
             new(SweepOrders.Name, token => SweepOrders.Props(parts.Views, token, parts.Holds)),
             new(ProcMaker.Name, _ => ProcMaker.Props(settings.Instance, parts.Holds, settings.RetryInterval)),
+            new(QuotaWatch.Name, _ => QuotaWatch.Props(parts.OversizedBins, parts.Holds, settings.RecycleInterval)),
             Runner(parts, settings),
             .. parts.Workflows is { } runner
                 ?
@@ -128,7 +131,7 @@ public static class ServiceTable
     /// <summary>Returns the services that process files, in start order.</summary>
     private static IEnumerable<IService> Jobs(ServiceParts parts, GatewaySettings settings)
     {
-        yield return new RecycleService(settings.RecycleInterval, parts.Clock);
+        yield return new RecycleService(settings.RecycleInterval, parts.OversizedBins, parts.Clock);
         foreach (
             var service in parts.Rows is null
                 ? []

@@ -71,6 +71,10 @@ internal sealed class QuotaLeftOperation(AdminFacts admin, OperationFacts facts)
                 $"snapshots hold {ByteCount.Format(history.Held)} of changed and deleted files; "
                     + $"the allowance is {ByteCount.Format(history.Allowed)}"
             );
+        var bin = await MeasureBinAsync($"{place.DeepestQuotaPath}");
+        var charged = left.Bytes?.Bin ?? default;
+        if (bin > 0)
+            _lines.Add(DescribeBin(bin, charged));
         _records.Add(
             AdminRecord
                 .Empty.Add("kind", kind)
@@ -84,7 +88,32 @@ internal sealed class QuotaLeftOperation(AdminFacts admin, OperationFacts facts)
                 .Add("buckets", left.Bytes?.InBuckets ?? 0)
                 .Add("history", history.Held)
                 .Add("excess", history.Excess)
+                .Add("bin", bin)
+                .Add("binallowance", charged.Allowed)
+                .Add("binexcess", charged.Excess)
         );
         return null;
+    }
+
+    /// <summary>Returns the size of the files in the bin of the caller's home or team at a path, or else 0.</summary>
+    private async Task<ulong> MeasureBinAsync(string path)
+    {
+        var accounts = admin.Users.Accounts;
+        var own = accounts.TeamsOf(Who.Uid).Select(gid => HistoryHolder.Of(accounts.Team(gid)!)).ToList();
+        if (accounts.User(Who.Uid) is { } user)
+            own.Add(HistoryHolder.Of(user));
+        if (own.Find(one => one.Path == path) is not { } holder)
+            return 0;
+
+        var usage = await new BinMeter(Facts, Context).MeasureAsync(holder);
+        return usage?.Logical ?? 0;
+    }
+
+    private string DescribeBin(ulong bytes, HistoryUse charged)
+    {
+        var lifetime = RecycleBin.PolicyOf(admin.Instance).Lifetime;
+        var time = lifetime.Days >= 2 ? $"{lifetime.Days} days" : $"{(long)lifetime.TotalMinutes} min";
+        return $"the recycle bin holds {ByteCount.Format(bytes)}; entries expire after {time}"
+            + (charged.Held > 0 ? $", or earlier beyond the allowance of {ByteCount.Format(charged.Allowed)}" : "");
     }
 }

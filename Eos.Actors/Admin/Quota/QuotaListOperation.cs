@@ -128,7 +128,7 @@ internal sealed class QuotaListOperation(AdminFacts admin, bool isPersonal, Oper
             {
                 var isProject = subject == QuotaSubject.Project;
                 var usage = node.Book.UsageOf(subject, node.Usage, buckets);
-                var excess = ShowsCharges ? HistoryUse.Of(node.Book, subject).Excess : 0;
+                var excess = ShowsCharges ? HistoryUse.ExcessOf(node.Book, subject) : 0;
                 usage += default(Usage) with { Physical = excess, Logical = layout.LogicalOf(excess) };
                 var limit = node.Book.Limits.GetValueOrDefault(subject);
                 var row = Row(kind.Key, isProject ? "project" : NameOf(subject), path, usage, limit, layout);

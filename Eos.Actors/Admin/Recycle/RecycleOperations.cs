@@ -149,6 +149,8 @@ internal sealed class RecycleListOperation(
     OperationFacts facts
 ) : RecycleBinsOperation(admin, selection, facts)
 {
+    private readonly long _lifetime = (long)RecycleBin.PolicyOf(admin.Instance).Lifetime.TotalSeconds;
+
     protected override async Task<IFinal> RunAsync()
     {
         var (bins, end) = await SelectBinsAsync(EntryAction.List);
@@ -217,7 +219,8 @@ internal sealed class RecycleListOperation(
             .Add("dtrace", item.Trace)
             .Add("bin", BinOf(item).Kind)
             .Add("bin-name", BinOf(item).Name)
-            .Add("may-purge", MayPurge(item) ? "1" : "0");
+            .Add("may-purge", MayPurge(item) ? "1" : "0")
+            .Add("expiry-time", (ulong)(item.Deleted + _lifetime));
 
     private (string Kind, string Name) BinOf(RecycleItem item) =>
         item.Origin.Bin switch

@@ -19,6 +19,7 @@ internal static class RecycleVerbs
         ("ratio", "ratio"),
         ("size", "size"),
         ("inodes", "inodes"),
+        (RecyclePolicy.AllowanceKey, "allowance"),
         ("collect-interval", "collect interval"),
         ("remove-interval", "remove interval"),
         ("dry-run", "dry run"),
@@ -140,13 +141,21 @@ internal static class RecycleVerbs
         foreach (var (key, _) in wanted)
             if (RecyclePolicy.Usual.With(key, f.Option(key)).Refusal is { } bad)
                 return Refuse(bad.Why, bad.Text);
-        return Change(
+        var change = Change(
             _ =>
                 wanted.Aggregate(Revision.None, (revision, setting) =>
                     revision.And(RecycleBin.Section, setting.Key, f.Option(setting.Key))
                 ),
             wanted.Select(s => $"success: recycle bin {s.Says} configured!")
         );
+        if (!f.Has(RecyclePolicy.AllowanceKey))
+            return change;
+
+        return Run(facts =>
+        {
+            var early = Levels.Require(Levels.BinAllowanceFormat, facts.Format, "an allowance for recycle bins");
+            return new AdminOperation(f.Request, early is null ? change : Refuse(early.Why, early.Text), f.Who, facts);
+        });
     }
 }
 

@@ -22,7 +22,8 @@ internal enum HealthLevel
 
 /// <summary>One problem in a health report.</summary>
 /// <param name="Section">
-/// <c>files</c>, <c>nodes</c>, <c>drain</c>, <c>placement</c>, <c>deletion</c>, <c>buckets</c> or <c>backup</c>.
+/// <c>files</c>, <c>nodes</c>, <c>drain</c>, <c>placement</c>, <c>deletion</c>, <c>buckets</c>, <c>quota</c> or
+/// <c>backup</c>.
 /// </param>
 internal sealed record HealthProblem(HealthLevel Level, string Section, string Text, string Advice)
 {

@@ -2,7 +2,7 @@ using Eos.Kernel;
 
 namespace Eos.Api;
 
-/// <summary>How much snapshots may hold for a home or team before the excess counts against its quota.</summary>
+/// <summary>How much snapshots or a bin may hold for a home or team before it counts against the quota.</summary>
 /// <param name="Bytes">A physical size, like that of a quota.</param>
 /// <param name="Percent">A share of the quota. At most one of the two values is above 0.</param>
 internal sealed record HistoryAllowance(ulong Bytes, uint Percent)

@@ -58,7 +58,7 @@ public sealed record QuotaNode
     public ImmutableSortedDictionary<QuotaSubject, QuotaCorrection> Corrections { get; init; } =
         ImmutableSortedDictionary<QuotaSubject, QuotaCorrection>.Empty;
 
-    /// <summary>The charges of the trees that have an allowance, ordered by mark.</summary>
+    /// <summary>The charges of the recycle bin and the trees that have an allowance, ordered by mark.</summary>
     internal ImmutableArray<HistoryCharge> History { get; init; } = [];
 
     internal QuotaNode WithHistory(HistoryCharge charge)

@@ -97,6 +97,9 @@ public static partial class QuotaProtocol
         /// <summary>Usage outside the node's tree that also counts against its limits.</summary>
         internal ImmutableArray<OwnerUsage> Outside { get; init; } = [];
 
+        /// <summary>Whether the bytes leave the recycle bin, whose excess then does not count.</summary>
+        internal bool IsRestore { get; init; }
+
         IEnumerable<string> IQuery.NamesIn(DirectoryState directory) => [];
 
         IReply IQuery.Answer(DirectoryState directory) => QuotaRules.AskQuota(directory, this);

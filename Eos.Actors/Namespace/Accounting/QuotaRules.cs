@@ -108,7 +108,8 @@ public static class QuotaRules
         {
             var limit = s.Quota.Limits[subject];
             var usage = Without(s.Quota.UsageOf(subject, s.Totals.Own, s.Totals.Below.Usage, q.Outside), q.Share);
-            usage = usage with { Physical = usage.Physical + HistoryUse.Of(s.Quota, subject).Excess };
+            var excess = q.IsRestore ? HistoryUse.Of(s.Quota, subject).Excess : HistoryUse.ExcessOf(s.Quota, subject);
+            usage = usage with { Physical = usage.Physical + excess };
             if (Exceeded(subject, limit, usage, q) is { } what)
                 return new QuotaSaid(
                     q.Directory,
@@ -156,6 +157,9 @@ public static class QuotaRules
             return "exceeded";
         return used > limit * WarningThreshold ? "warning" : "ok";
     }
+
+    /// <summary>Checks whether <see cref="StatusOf"/> is "warning" or "exceeded".</summary>
+    internal static bool IsNearlyReached(ulong used, ulong limit) => limit > 0 && used > limit * WarningThreshold;
 
     /// <summary>Subtracts a share, clamping at zero, because the totals lag and may not include it yet.</summary>
     private static Usage Without(Usage usage, Usage share) =>

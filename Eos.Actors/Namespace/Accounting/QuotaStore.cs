@@ -63,6 +63,7 @@ public static class QuotaStore
                     w.Value(6, OwnerUsage.Codec, new OwnerUsage(m.Owner, m.Share));
                     w.Flag(7, m.AllowsUnlimited);
                     w.Parts(8, OwnerUsage.Codec, m.Outside);
+                    w.Flag(9, m.IsRestore);
                 },
                 r => new AskQuota(
                     new DirectoryId(r.UInt(1)),
@@ -75,6 +76,7 @@ public static class QuotaStore
                 {
                     AllowsUnlimited = r.Flag(7),
                     Outside = r.Parts(8, OwnerUsage.Codec),
+                    IsRestore = r.Flag(9),
                 }
             ),
         ];

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Globalization;
+using Eos.Api;
 using Eos.Kernel;
 
 namespace Eos.Namespace;
@@ -19,6 +20,11 @@ public sealed record RecyclePolicy
 
     /// <summary>The distance between the ratio at which purging starts and the low mark at which it stops.</summary>
     private const double LowMarkGap = 0.1;
+
+    internal const string AllowanceKey = "allowance";
+
+    /// <summary>The allowance that a new instance stores: as much as the quota.</summary>
+    internal static readonly HistoryAllowance DefaultAllowance = new(0, 100);
 
     public static readonly RecyclePolicy Usual = new();
 
@@ -41,6 +47,9 @@ public sealed record RecyclePolicy
 
     /// <summary>The max number of entries in the bin, or 0 for unlimited.</summary>
     public ulong Inodes { get; init; }
+
+    /// <summary>How much the bin of each home and team may hold, or null for unlimited.</summary>
+    internal HistoryAllowance? Allowance { get; init; }
 
     /// <summary>The interval between scans for expired entries.</summary>
     public TimeSpan CollectInterval { get; init; } = TimeSpan.FromDays(1);
@@ -81,6 +90,11 @@ public sealed record RecyclePolicy
                 return ByteCount.Parse(value) is { } size
                     ? (this with { Size = size }, null)
                     : Bad("a number of bytes");
+            case AllowanceKey:
+                var allowance = HistoryAllowance.Parse(value);
+                return allowance is not null || value == "off"
+                    ? (this with { Allowance = allowance }, null)
+                    : Bad($"a size, a percentage of up to {HistoryAllowance.MaxPercent}%, or 'off'");
             case "inodes":
                 return ByteCount.Parse(value) is { } inodes ? (this with { Inodes = inodes }, null) : Bad("a number");
             case "ratio":
@@ -109,6 +123,7 @@ public sealed record RecyclePolicy
             new("low_inode_watermark", FormatLowMark(Inodes)),
             new("collect_interval_sec", Seconds(CollectInterval)),
             new("remove_interval_sec", Seconds(RemoveInterval)),
+            new(AllowanceKey, Allowance?.ToString() ?? "off"),
         ];
 
     private static bool? OnOff(string text) =>

@@ -80,6 +80,33 @@ internal sealed class QuotaRequests(DirectorySession session)
         return (null, left);
     }
 
+    /// <summary>Returns EDQUOT if files from the recycle bin, which keep their owners, exceed a limit.</summary>
+    public async Task<Refusal?> CheckRestoreAsync(KnownPlace place, ImmutableArray<OwnerUsage> load)
+    {
+        var space = ChooseLayout(place).Space;
+        foreach (var (owner, usage) in load)
+        foreach (var charge in await FindChargesAsync(place, space, owner))
+        {
+            var query = new QuotaProtocol.AskQuota(
+                charge.Node,
+                Facts.NewOp(),
+                owner,
+                usage.Physical,
+                usage.Files,
+                default
+            )
+            {
+                AllowsUnlimited = charge.AllowsUnlimited || owner.Uid != session.Who.Uid,
+                Outside = charge.Buckets.AddRange(load.RemoveAll(row => row.Owner == owner)),
+                IsRestore = true,
+            };
+            if (await session.AskAsync(query) is QuotaProtocol.QuotaSaid { Refusal.Length: > 0 } said)
+                return new Refusal(Errno.QuotaExceeded, said.Refusal);
+        }
+
+        return null;
+    }
+
     /// <summary>Returns the physical bytes that an owner may still use, or null if there is no limit.</summary>
     public async Task<ulong?> AskVolumeLeftAsync(KnownPlace place, string space, Owner owner)
     {
@@ -198,13 +225,15 @@ internal sealed class QuotaRequests(DirectorySession session)
             var limit = read.Book.Limits[subject];
             var used = read.Book.UsageOf(subject, read.Usage, charge.Buckets);
             var history = HistoryUse.Of(read.Book, subject);
-            used = used with { Physical = used.Physical + history.Excess };
+            var bin = HistoryUse.OfBin(read.Book, subject);
+            used = used with { Physical = used.Physical + history.Excess + bin.Excess };
             if (limit.Volume > 0)
                 bytes.Add(
                     new(layout.LogicalOf(limit.Volume), SizeOf(used))
                     {
                         InBuckets = SizeOf(QuotaNode.Empty.UsageOf(subject, charge.Buckets)),
                         History = history.In(layout),
+                        Bin = bin.In(layout),
                     }
                 );
             if (limit.Inodes > 0)
@@ -235,9 +264,12 @@ internal sealed class QuotaRequests(DirectorySession session)
             (_, { Max: > 0, Left: <= 1 } full) => $"{full.Used} of {full.Max} files used",
             _ => null,
         };
-        var advice = bytes is { History.Excess: > 0 }
-            ? "delete files and wait for snapshots to expire"
-            : "delete files";
+        var advice = bytes switch
+        {
+            { Bin.Excess: > 0 } => "purge deleted files with 'eos recycle purge'",
+            { History.Excess: > 0 } => "delete files and wait for snapshots to expire",
+            _ => "delete files",
+        };
         return use is null ? null : $"{name} is full: {use}; {advice}, or ask an administrator for a larger quota";
     }
 

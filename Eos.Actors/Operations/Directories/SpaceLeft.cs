@@ -14,6 +14,9 @@ internal sealed record QuotaUse(ulong Max, ulong Used)
     /// <summary>What snapshots hold. The excess is part of <see cref="Used"/>.</summary>
     public HistoryUse History { get; init; }
 
+    /// <summary>What is charged for the recycle bin. The excess is part of <see cref="Used"/>.</summary>
+    public HistoryUse Bin { get; init; }
+
     public ulong Left => Max - Math.Min(Max, Used);
 
     public Allowance ToAllowance() => new(Max, Left);
@@ -22,7 +25,8 @@ internal sealed record QuotaUse(ulong Max, ulong Used)
     public string DescribeBytes() =>
         $"{ByteCount.Format(Used)} of {ByteCount.Format(Max)} used"
         + (InBuckets > 0 ? $" ({ByteCount.Format(InBuckets)} in buckets)" : "")
-        + (History.Excess > 0 ? $", including {ByteCount.Format(History.Excess)} over the snapshot allowance" : "");
+        + (History.Excess > 0 ? $", including {ByteCount.Format(History.Excess)} over the snapshot allowance" : "")
+        + (Bin.Excess > 0 ? $", including {ByteCount.Format(Bin.Excess)} over the recycle bin's allowance" : "");
 }
 
 /// <summary>What a caller can still store in a directory. Sizes are file sizes in the directory's layout.</summary>

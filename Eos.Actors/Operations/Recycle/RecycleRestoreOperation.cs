@@ -32,6 +32,9 @@ public sealed class RecycleRestoreOperation(
     private readonly List<string> _lines = [];
     private string? _restored;
 
+    /// <summary>The contents of the requested directory, from the check of the quota until their restore.</summary>
+    private RecycleListing? _contents;
+
     internal override string? RealNameOf(string text) => text.Length > 0 ? _restored : null;
 
     private sealed record Recycled(
@@ -73,6 +76,8 @@ public sealed class RecycleRestoreOperation(
         var (path, bad) = await ParseAsync(text);
         if (bad is not null)
             return bad;
+        if (wanted == key && await CheckQuotaAsync(path, recycled) is { } exceeded)
+            return exceeded;
         var (home, end) = await FindTargetDirectoryAsync(path, recycled, origin);
         if (end is not null)
             return end;
@@ -195,17 +200,33 @@ public sealed class RecycleRestoreOperation(
             ShareTable.Of(instance).All.Where(share => share.Entry == removed);
     }
 
+    private Task<Refused?> CheckQuotaAsync(EosPath path, Recycled entry) =>
+        entry.Attributes.ContainsKey(RecycleNames.EmptiedKey)
+            ? ReadContentsAsync(path, entry.Trace)
+            : new RestoreQuota(request.Head, Who, Facts, Context).CheckAsync(path, [entry.Entry], versions);
+
+    /// <summary>Sets <see cref="_contents"/>. Returns an error if they can't be read or exceed the quota.</summary>
+    private async Task<Refused?> ReadContentsAsync(EosPath directory, string trace)
+    {
+        var (listing, end) = await ListAsync(item => item.Path.StartsWith($"{directory}/", StringComparison.Ordinal));
+        if (end is Refused unread)
+            return unread;
+
+        _contents = listing;
+        var entries = RemovedTree.ContentsOf(trace, listing.Items).Select(item => item.Entry);
+        return await new RestoreQuota(request.Head, Who, Facts, Context).CheckAsync(directory, entries, true);
+    }
+
     /// <returns>The error that has stopped the restore, or null.</returns>
     private async Task<Refused?> RestoreContentsAsync(EosPath directory, string trace)
     {
         for (var isCut = true; isCut; )
         {
-            var (listing, end) = await ListAsync(item =>
-                item.Path.StartsWith($"{directory}/", StringComparison.Ordinal)
-            );
-            if (end is Refused stopped)
+            if (_contents is null && await ReadContentsAsync(directory, trace) is { } stopped)
                 return stopped;
 
+            var listing = _contents!;
+            _contents = null;
             isCut = false;
             foreach (var item in RemovedTree.ContentsOf(trace, listing.Items))
             {

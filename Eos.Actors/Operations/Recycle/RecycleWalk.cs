@@ -60,7 +60,7 @@ internal abstract class RecycleWalk(
     protected bool IsDone { get; set; }
 
     /// <summary>The first error of a directory that could not be read, or null. The walk continues.</summary>
-    private Refused? _readError;
+    protected Refused? ReadError { get; private set; }
 
     /// <returns>An error if any part of the bin cannot be read, otherwise null.</returns>
     public async Task<Refused?> RunAsync()
@@ -70,7 +70,7 @@ internal abstract class RecycleWalk(
             return end as Refused ?? Refuse(Errno.TryAgain, "the recycle bin does not respond");
         if (bin is not null)
             await DescendAsync(bin.Directory, []);
-        return _readError;
+        return ReadError;
     }
 
     protected abstract Task VisitAsync(RecycleFolder folder);
@@ -141,7 +141,7 @@ internal abstract class RecycleWalk(
             return true;
 
         var cause = (reply as DirectoryProtocol.Refused)?.Text ?? "it does not respond";
-        _readError ??= Refuse(Errno.TryAgain, $"a directory of the recycle bin cannot be read: {cause}");
+        ReadError ??= Refuse(Errno.TryAgain, $"a directory of the recycle bin cannot be read: {cause}");
         return false;
     }
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Eos.Admin;
 using Eos.Identity;
 using Eos.Instance;
@@ -8,13 +9,23 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Services;
 
-/// <summary>Purges expired entries from the recycle bin, at the intervals set by <c>recycle config</c>.</summary>
+/// <summary>
+/// Purges expired entries from the recycle bin, at the intervals set by <c>recycle config</c>, and the oldest entries
+/// of the bins that exceed their allowance.
+/// </summary>
 /// <param name="interval">How often to check whether a purge is due.</param>
-internal sealed class RecycleService(TimeSpan interval, IClock clock) : IService
+internal sealed class RecycleService(TimeSpan interval, OversizedBins oversized, IClock clock) : IService
 {
+    private const int MaxTrimsPerJob = 64;
+
+    /// <summary>The time in which the totals of a trimmed bin reach the census.</summary>
+    private static readonly TimeSpan TotalsLag = TimeSpan.FromSeconds(30);
+
     /// <summary>The time until a move of entries to the bins of teams and homes is retried after a timeout.</summary>
     private static readonly TimeSpan SortInterval = TimeSpan.FromMinutes(1);
 
+    /// <summary>The earliest time of the next trim, for the holders that have had one recently.</summary>
+    private readonly Dictionary<HistoryHolder, Instant> _nextTrim = [];
     private (Instant At, bool HasRemoved)? _lastCleaning;
     private bool _isSorted;
     private Instant _nextSort;
@@ -31,7 +42,7 @@ internal sealed class RecycleService(TimeSpan interval, IClock clock) : IService
     private Job? Plan(ServiceContext facts)
     {
         if (!IsCleaningDue(RecycleBin.PolicyOf(facts.Instance), facts.Now))
-            return PlanSort(facts);
+            return PlanSort(facts) ?? PlanTrim(facts);
 
         return new Job("remove expired entries", start =>
             AdminOperation.Create(
@@ -63,6 +74,31 @@ internal sealed class RecycleService(TimeSpan interval, IClock clock) : IService
             {
                 _isSorted = answer is Report;
                 _nextSort = clock.Now + (answer is Refused ? RecyclePolicy.Usual.RemoveInterval : SortInterval);
+            },
+        };
+    }
+
+    private Job? PlanTrim(ServiceContext facts)
+    {
+        foreach (var past in _nextTrim.Where(next => next.Value <= facts.Now).ToList())
+            _nextTrim.Remove(past.Key);
+        var policy = RecycleBin.PolicyOf(facts.Instance);
+        var due = oversized.Holders.Where(one => !_nextTrim.ContainsKey(one)).Take(MaxTrimsPerJob).ToImmutableArray();
+        if (due.IsEmpty || policy.Allowance is null || policy.DryRun)
+            return null;
+
+        return new Job("purge bins beyond their allowance", start => new RecycleTrimOperation(
+            start.Head,
+            due,
+            start.Facts
+        ))
+        {
+            Ended = answer =>
+            {
+                // A bin that still does not fit has only young entries left.
+                if (answer is Report report)
+                    foreach (var (holder, record) in due.Zip(report.Records))
+                        _nextTrim[holder] = clock.Now + (record["fits"] == "1" ? TotalsLag : policy.RemoveInterval);
             },
         };
     }

@@ -115,6 +115,7 @@ internal static class RecycleCommand
             ),
             Setting("size", "The capacity of the bin in bytes, such as 10G, or 0 for no limit."),
             Setting("inodes", "The maximum number of files and directories in the bin, or 0 for no limit."),
+            Setting("allowance", "What the bin of each home and team may hold: a share of its quota, a size, or off."),
             Setting("collect-interval", "The interval between scans for expired entries (minimum: 10 s)."),
             Setting("remove-interval", "The interval between purge runs (minimum: 10 s)."),
             Setting("dry-run", "Set to yes to log expired entries instead of purging them."),

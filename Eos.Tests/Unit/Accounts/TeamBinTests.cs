@@ -55,6 +55,7 @@ public sealed class TeamBinTests
         Assert.Equal(["link"], Memory.Ls(Home));
         Memory.Must(h => new RemoveFile(h, $"{Home}/link"), Ann);
         _lab.Run(Ann, "recycle purge");
+        _lab.Run(Root, $"quota set --g=99 --v=100 --p={Lab}");
         _lab.Run(Bob, $"recycle restore {Assert.Single(_lab.Run(Bob, "recycle ls").Records)["restore-key"]}");
         Assert.True(_lab.Reads(Bob, $"{Lab}/f"));
         Assert.Equal(new(owner, Gid), _lab.OwnerOf($"{Lab}/f"));

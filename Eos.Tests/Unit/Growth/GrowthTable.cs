@@ -1,3 +1,4 @@
+using Eos.Operations;
 using Eos.Services;
 using static Eos.Tests.Support.LabInMemory;
 using static Eos.Tests.Unit.Growth.GrowthLimit;
@@ -86,6 +87,11 @@ internal static class GrowthTable
             {
                 Subject = nameof(RecycleService),
             },
+            new(nameof(QuotaWatch), "the first quota census", Linear, site =>
+                Task.FromResult(
+                    site.Eos.Do(new QuotaCensusOperation(site.Eos.Head(), new QuotaCensus(), site.Eos.Facts).RunAsync)
+                )
+            ),
         ];
 
     private static GrowthCase Command(GrowthLimit limit, uint uid, string noun, string verb, string arguments = "")

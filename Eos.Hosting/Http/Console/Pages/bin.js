@@ -53,6 +53,7 @@ export function bin(query) {
             ["Owner", (item) => name(item.user), "minor"],
             ["Deleted by", (item) => name(item["deleted-by"]), "minor"],
             ["Deleted", (item) => time(item["deletion-time"]), "minor"],
+            ["Expires", (item) => item["expiry-time"] && time(item["expiry-time"]), "minor"],
             ["", rowActions, "actions"],
         ];
         return [

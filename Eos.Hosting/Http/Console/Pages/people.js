@@ -70,7 +70,7 @@ function quota(all) {
     const volume = (row) => [
         of(row.usedbytes, row.maxbytes, bytes),
         part(row.buckets, "buckets"),
-        part(row.excess, "snapshots"),
+        part(row.excess, "snapshots and the bin"),
     ];
     const rowActions = (row) => {
         const given = {

@@ -18,6 +18,8 @@ import { baseName, isWithin, join, namesOf } from "./paths.js";
  * @property {number} files
  * @property {number} maxfiles
  * @property {number} buckets
+ * @property {number} bin The size of the recycle bin.
+ * @property {number} binexcess The part of the recycle bin that counts as used.
  */
 
 const PAUSE_MS = 10_000;
@@ -133,7 +135,9 @@ export function usage(space) {
         space.limit > 0 && bar(space.used, space.limit),
         h("small.quiet", bytes(space.used), space.limit > 0 && ` of ${bytes(space.limit)}`, " used"),
         space.buckets > 0 && h("small.quiet", `${bytes(space.buckets)} of that in buckets`),
+        space.binexcess > 0 && h("small.problem", `${bytes(space.binexcess)} of that over the bin's allowance`),
         h("small.quiet", `${bytes(space.left)} left`, isLimitedByDisks && " on the disks"),
+        space.bin > 0 && h("small.quiet", `${bytes(space.bin)} in the recycle bin`),
         isOutOfFiles && h("small.problem", `The limit of ${number(space.maxfiles)} files is reached.`),
     );
 }

@@ -1,0 +1,51 @@
+using Eos.Instance;
+using Eos.Operations;
+
+namespace Eos.Admin;
+
+/// <summary>Turns the names that the <see cref="QuotaCensus"/> has stored into warnings.</summary>
+internal static class QuotaHealth
+{
+    private const string AllowanceCommand = "'eos recycle config --allowance 100%'";
+
+    public static async Task<List<HealthProblem>> ReadAsync(IOperationContext context, OperationFacts facts)
+    {
+        var problems = new List<HealthProblem>();
+        var reply = await context.AskInstanceAsync(new InstanceProtocol.ReadRows(QuotaCensus.RowPrefix));
+        if (reply is not InstanceProtocol.Rows rows)
+            return problems;
+
+        var hasAllowance = RecycleBin.PolicyOf(facts.Instance()).Allowance is not null;
+        Add(
+            QuotaCensus.FullRow,
+            "homes or team directories are full or nearly full",
+            "See 'eos quota ls --charged'. Have files deleted, or raise the limit with 'eos quota set'."
+        );
+        if (hasAllowance)
+            Add(
+                QuotaCensus.OversizedRow,
+                "recycle bins exceed their allowance, and the excess counts against the quota",
+                "Entries are purged once they are a day old. Purge them now with 'eos recycle purge', "
+                    + "or raise the limit with 'eos recycle config --allowance'."
+            );
+        else
+            Add(
+                QuotaCensus.OversizedRow,
+                "recycle bins hold more than the quota",
+                $"Limit them with {AllowanceCommand}."
+            );
+        Add(
+            QuotaCensus.UnlimitedRow,
+            $"recycle bins without a limit hold more than {QuotaCensus.MaxDiskPercent}% of the disks each",
+            (hasAllowance ? "" : $"Limit those of homes and teams with {AllowanceCommand}. ")
+                + "Limit all bins with 'eos recycle config --size SIZE', or shorten their '--lifetime'."
+        );
+        return problems;
+
+        void Add(string row, string text, string advice)
+        {
+            if (rows.Values.TryGetValue(row, out var names))
+                problems.Add(new(HealthLevel.Warning, "quota", $"{text}: {names}", advice));
+        }
+    }
+}
