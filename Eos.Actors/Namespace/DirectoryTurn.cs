@@ -45,7 +45,7 @@ internal static class DirectoryTurn
         {
             var rows = last.Rows;
             rows = rows.AddRange(TreeRules.RowsFor(before, message, decision, after, facts));
-            rows = rows.AddRange(UndoRules.RowsFor(before, message, decision, after));
+            rows = rows.AddRange(UndoRules.RowsFor(before, message, decision, after, facts));
             rows = rows.AddRange(DepartureRules.RowsFor(before, message, decision, after));
             stored[^1] = last with { Rows = rows };
         }

@@ -24,7 +24,7 @@ internal sealed class Indexes(KeySpace rows, SystemConfiguration configuration)
 
     public Feeds Feeds { get; } = new(rows);
 
-    public UndoRows Undo { get; } = new(rows);
+    public UndoRows Undo { get; } = new(rows, configuration);
 
     private bool MayHaveLong => _mayHaveLong ??= rows.Under(LongIndexForm.Mark).Any();
 

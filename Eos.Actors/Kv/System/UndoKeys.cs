@@ -18,6 +18,8 @@ namespace Eos.Kv;
 ///   mark, p, //inode, 0, row                      nothing: the row shows this file
 ///   mark, g, the rest of a p key                  nothing: the row has purged what it showed
 ///   mark, m, operation                            the epoch at which a pending move was committed
+///   mark, x, epoch, the rest of the row           nothing: the row has this epoch
+///   mark, q, shard, name                          the log index at which this file or its references last changed
 /// </code>
 /// In a reference, "row" is the key of the undo row without the mark.
 /// </summary>
@@ -27,7 +29,9 @@ internal static class UndoKeys
 
     public const byte RowKind = (byte)'u',
         LocationKind = (byte)'p',
-        MoveKind = (byte)'m';
+        MoveKind = (byte)'m',
+        EpochIndexKind = (byte)'x',
+        QueueKind = (byte)'q';
 
     private const int EpochLength = sizeof(ulong),
         NameStart = MarkLength + 2 + sizeof(ulong);
@@ -81,6 +85,35 @@ internal static class UndoKeys
 
     public static byte[] Move(DirectoryId mark, OpId op) =>
         [.. Tree(mark), MoveKind, .. op.Client.ToByteArray(bigEndian: true), .. Keys.Number(op.Number)];
+
+    public static byte[] EpochIndex(DirectoryId mark) => [.. Tree(mark), EpochIndexKind];
+
+    /// <summary>Returns the key under which the index by epoch lists a row.</summary>
+    public static byte[] IndexKeyOf(ReadOnlySpan<byte> row) =>
+        [.. row[..MarkLength], EpochIndexKind, .. row[^EpochLength..], .. row[MarkLength..^EpochLength]];
+
+    /// <summary>The inverse of <see cref="IndexKeyOf"/>.</summary>
+    public static byte[] RowKeyOf(ReadOnlySpan<byte> key) =>
+        [.. key[..MarkLength], .. key[(MarkLength + 1 + EpochLength)..], .. key.Slice(MarkLength + 1, EpochLength)];
+
+    /// <summary>Returns the prefix of the queue of preserved files that the tree's worker must check.</summary>
+    public static byte[] Queue(DirectoryId mark) => [.. Tree(mark), QueueKind];
+
+    public static byte[] Queued(DirectoryId mark, int shard, string name) =>
+        [.. Queue(mark), (byte)shard, .. Encoding.UTF8.GetBytes(name)];
+
+    /// <summary>Returns the key in the queue for a reference to contents, or null for another reference.</summary>
+    public static byte[]? QueuedFor(ReadOnlySpan<byte> reference)
+    {
+        if (reference[MarkLength..] is not [(byte)'c', var shard, .. var rest])
+            return null;
+
+        var name = new PreservedName(new(Keys.Number(rest[..sizeof(ulong)])), (uint)Keys.Number(rest[sizeof(ulong)..]));
+        return Queued(new(Keys.Number(reference[..MarkLength])), shard, $"{name}");
+    }
+
+    public static (int Shard, string Name) ParseQueued(ReadOnlySpan<byte> key) =>
+        (key[MarkLength + 1], Encoding.UTF8.GetString(key[(MarkLength + 2)..]));
 
     public static ulong EpochOf(ReadOnlySpan<byte> key) => Keys.Number(key[^EpochLength..]);
 

@@ -62,9 +62,10 @@ internal sealed record UndoEpochs(ulong Last, ImmutableArray<ulong> Snapshots)
 /// <summary>
 /// Stores what directories contained before they changed. A directory sends an undo row with every change. The store
 /// keeps only the first after each snapshot, under that snapshot's epoch, so a snapshot reads an item's first row with
-/// at least its own epoch, or else the live item. <see cref="UndoKeys"/> lists the keys.
+/// at least its own epoch, or else the live item. <see cref="UndoKeys"/> lists the keys. For the tree's
+/// worker, the store also indexes the rows by epoch, and queues the preserved files whose references change.
 /// </summary>
-internal sealed class UndoRows(KeySpace rows)
+internal sealed class UndoRows(KeySpace rows, SystemConfiguration configuration)
 {
     public const string Index = "undo";
 
@@ -72,9 +73,21 @@ internal sealed class UndoRows(KeySpace rows)
 
     private (byte[] Text, UndoEpochs Epochs) _lastParsed = ([], new(0, []));
 
+    /// <summary>The log index of the change that is being applied.</summary>
+    private ulong _logIndex;
+
+    private bool HasWorkIndexes => configuration.Format >= Levels.WorkIndexesFormat;
+
     /// <summary>Returns an operation that rejects its append if the tree has a snapshot after the epoch.</summary>
     public static IndexOp RequireEpoch(DirectoryId mark, ulong epoch) =>
         new(Index, UndoKeys.Tree(mark), IndexChange.Set, default, (long)epoch);
+
+    /// <summary>Returns an operation that puts a key into the queue or the index by epoch.</summary>
+    public static IndexOp Note(byte[] key) => new(Index, key, IndexChange.Set, default, 0);
+
+    /// <summary>Returns an operation that deletes a row of the queue, unless it has been queued again.</summary>
+    public static IndexOp Dequeue(KvRow row) =>
+        new(Index, row.Key, IndexChange.Delete, default, (long)Keys.Number(row.Value.Span));
 
     public Refused? Validate(ImmutableArray<IndexOp> changes)
     {
@@ -93,10 +106,18 @@ internal sealed class UndoRows(KeySpace rows)
         if (key.Length == UndoKeys.MarkLength)
             return;
 
+        _logIndex = logIndex;
         if (change.Change == IndexChange.Delete)
-            Delete(key);
+        {
+            if (!IsQueuedAgain(change))
+                Delete(key);
+        }
         else if (ReadEpochs(key) is not { IsEmpty: false } text)
             return;
+        else if (key[UndoKeys.MarkLength] == UndoKeys.QueueKind)
+            rows.Put(RowOf(key), Keys.Number(logIndex));
+        else if (key[UndoKeys.MarkLength] == UndoKeys.EpochIndexKind)
+            AddToIndex(UndoKeys.RowKeyOf(key));
         else if (key[UndoKeys.MarkLength] == UndoKeys.MoveKind)
             rows.Put(RowOf(key), Keys.Number(EpochsOf(text).Latest));
         else if (UndoKeys.IsDeparture(key))
@@ -116,6 +137,23 @@ internal sealed class UndoRows(KeySpace rows)
 
     private static byte[] ReferenceOf(ReadOnlyMemory<byte> prefix, ReadOnlySpan<byte> key) =>
         [Tag, .. prefix.Span, .. key[UndoKeys.MarkLength..]];
+
+    private bool IsQueuedAgain(IndexOp deletion) =>
+        deletion.Number > 0
+        && rows.Get(RowOf(deletion.Key.Span)) is { } queued
+        && Keys.Number(queued.Span) > (ulong)deletion.Number;
+
+    private void AddToIndex(byte[] key)
+    {
+        if (HasWorkIndexes && rows.Has(RowOf(key)))
+            rows.Put(RowOf(UndoKeys.IndexKeyOf(key)), []);
+    }
+
+    private void Enqueue(ReadOnlyMemory<byte> reference)
+    {
+        if (HasWorkIndexes && UndoKeys.QueuedFor(reference.Span) is { } key)
+            rows.Put(RowOf(key), Keys.Number(_logIndex));
+    }
 
     private void Add(ReadOnlySpan<byte> item, ReadOnlyMemory<byte> value, UndoEpochs epochs)
     {
@@ -150,8 +188,12 @@ internal sealed class UndoRows(KeySpace rows)
     private void Insert(byte[] key, UndoRow row, ReadOnlySpan<byte> encoded)
     {
         rows.Add(RowOf(key), encoded);
+        AddToIndex(key);
         foreach (var prefix in row.References)
+        {
             rows.Put(ReferenceOf(prefix, key), []);
+            Enqueue(prefix);
+        }
     }
 
     /// <summary>Keeps only the last row of an item, which thus serves all snapshots up to the latest.</summary>
@@ -163,7 +205,9 @@ internal sealed class UndoRows(KeySpace rows)
         )
         {
             DeleteRange(item, 0, ulong.MaxValue);
-            rows.Add(RowOf(UndoKeys.At(item, latest)), UndoRow.Codec.Encode(row with { Conditions = [] }));
+            var key = UndoKeys.At(item, latest);
+            rows.Add(RowOf(key), UndoRow.Codec.Encode(row with { Conditions = [] }));
+            AddToIndex(key);
         }
     }
 
@@ -213,8 +257,17 @@ internal sealed class UndoRows(KeySpace rows)
     private void Delete(ReadOnlySpan<byte> key)
     {
         if (key[UndoKeys.MarkLength] == UndoKeys.RowKind && rows.Get(RowOf(key)) is { } value)
+        {
             foreach (var prefix in UndoRow.Codec.Decode(value).References)
+            {
                 rows.Delete(ReferenceOf(prefix, key));
+                Enqueue(prefix);
+            }
+
+            if (HasWorkIndexes)
+                rows.Delete(RowOf(UndoKeys.IndexKeyOf(key)));
+        }
+
         rows.Delete(RowOf(key));
     }
 

@@ -214,7 +214,7 @@ public static class IndexRules
             yield return new Row(Replicas, Key(fs, file.Id), Key(self));
     }
 
-    /// <summary>Returns the rows that list the directory itself as due, a quota node, or having lifecycle rules.</summary>
+    /// <summary>Returns the rows that list the directory itself.</summary>
     private static IEnumerable<Row> OwnRows(DirectoryState s)
     {
         if (s.Totals.IsDue || !s.Outbox.IsEmpty)

@@ -25,7 +25,13 @@ internal static class UndoRules
         EntryRoles.OfName(name) is var role && (role.HasKey() || role == EntryRole.HardLinkTarget);
 
     /// <summary>Returns the rows that are stored with the last event of a decision.</summary>
-    public static List<IndexOp> RowsFor(DirectoryState before, object message, Decision decision, DirectoryState after)
+    public static List<IndexOp> RowsFor(
+        DirectoryState before,
+        object message,
+        Decision decision,
+        DirectoryState after,
+        Facts facts
+    )
     {
         if (message is TreeSnapshotProtocol.PurgeEntries purge && decision.Reply is DirectoryProtocol.Done)
             return [.. purge.Entries.Select(entry => PurgeRow(purge.Directory, entry))];
@@ -34,10 +40,16 @@ internal static class UndoRules
             ? [UndoRows.RequireEpoch(tree, epoch)]
             : [];
         rows.AddRange(PreservationRules.ConditionsFor(before, decision, after));
-        if (before.Self is not { Snapshots: { Value: > 0 } mark } self || TreeSnapshotIds.IsStore(mark, self.Id))
+        if (before.Self is not { Snapshots: { Value: > 0 } mark } self)
             return rows;
 
-        foreach (var name in decision.Events.SelectMany(e => e.TouchedIn(before).Names).Distinct().Where(IsRecorded))
+        var names = decision.Events.SelectMany(e => e.TouchedIn(before).Names).Distinct();
+        if (TreeSnapshotIds.IsStore(mark, self.Id))
+            return facts.Format >= Levels.WorkIndexesFormat
+                ? [.. rows, .. QueueRows(mark, names, before, after)]
+                : rows;
+
+        foreach (var name in names.Where(IsRecorded))
         {
             // A move happens at its commit in the source. In an exchange, the previous entry has left before that.
             var move = before.Prepared.GetValueOrDefault(name);
@@ -75,6 +87,23 @@ internal static class UndoRules
 
     public static IndexOp Row(byte[] item, UndoRow row) =>
         new(UndoRows.Index, item, IndexChange.Set, UndoRow.Codec.Encode(row), 0);
+
+    /// <summary>Queues the preserved files that have arrived, have left or take another amount of space.</summary>
+    private static IEnumerable<IndexOp> QueueRows(
+        DirectoryId mark,
+        IEnumerable<string> names,
+        DirectoryState before,
+        DirectoryState after
+    )
+    {
+        var shard = (int)(before.Self!.Id.Value - mark.Value) - 1;
+        return from name in names
+            where Describe(before, name) != Describe(after, name)
+            select UndoRows.Note(UndoKeys.Queued(mark, shard, name));
+
+        static (FileId, Usage)? Describe(DirectoryState s, string name) =>
+            s.Entries.Find(name) is FileEntry { File: var file } ? (file.Id, Usage.Measure(file)) : null;
+    }
 
     /// <summary>Subdirectories are always recorded, as a hard link's reader needs its target's ancestors.</summary>
     private static TreeSnapshotExclusion ExclusionOf(DirectoryState after, string name, DirectoryEntry? old) =>

@@ -6,6 +6,7 @@ using Eos.Api;
 using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
+using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Operations;
 
@@ -20,6 +21,8 @@ namespace Eos.Operations;
 ///   tree, f, source directory, name    why it was not copied; empty if it waits for its turn
 ///   bucket, n                    a <see cref="NotifierStatus"/>
 ///   snapshot mark, s             a <see cref="HistoryReport"/>
+///   snapshot mark, c             a <see cref="SweepProgress"/>
+///   snapshot mark, p, h, u or x  see <see cref="HistoryLedger"/>
 /// </code>
 /// </summary>
 internal static class TreeRows
@@ -32,6 +35,11 @@ internal static class TreeRows
         Links = 'l',
         Failures = 'f',
         History = 's',
+        Sweep = 'c',
+        CountedFiles = 'p',
+        Holders = 'h',
+        Uncharged = 'u',
+        Exclusive = 'x',
         Notifier = 'n';
 
     public static byte[] Key(DirectoryId top, char kind) => [.. NamespaceIndex.Key(top), (byte)kind];
@@ -42,9 +50,18 @@ internal static class TreeRows
     public static TreeName NameOf(ReadOnlySpan<byte> key) =>
         new(NamespaceIndex.DirectoryOf(key[9..]), Encoding.UTF8.GetString(key[17..^1]));
 
-    public static async Task<T?> ReadAsync<T>(IOperationContext context, DirectoryId top, char kind)
+    /// <summary>Returns an operation that stores a row, or deletes it if the value is null.</summary>
+    public static IndexOp Write<T>(byte[] key, T? value) =>
+        value is null
+            ? new(Index, key, IndexChange.Delete, default, 0)
+            : new(Index, key, IndexChange.Set, ServiceRows.Encode(value), 0);
+
+    public static Task<T?> ReadAsync<T>(IOperationContext context, DirectoryId top, char kind)
+        where T : class => ReadAsync<T>(context, Key(top, kind));
+
+    public static async Task<T?> ReadAsync<T>(IOperationContext context, byte[] key)
         where T : class =>
-        await context.ReadRowsAsync(Index, Key(top, kind), default, 1) is { Rows: [var row] }
+        await context.ReadRowsAsync(Index, key, default, 1) is { Rows: [var row] } && row.Key.Length == key.Length
             ? ServiceRows.Decode<T>(row)
             : null;
 }

@@ -49,6 +49,8 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
 
     public HistoryMeter HistoryMeter(DirectoryId mark) => new(mark, Facts, Context);
 
+    public Task<List<Kv.SystemProtocol.IndexOp>> CleanAsync(CleanupStep cleanup) => cleanup(Facts, Context);
+
     public LostFileFinder LostFiles => new(Facts, Context);
 
     public SetAsideSteps Aside => new(this, Session);

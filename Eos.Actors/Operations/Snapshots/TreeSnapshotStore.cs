@@ -9,6 +9,16 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
+/// <summary>Whether snapshots need a preserved file.</summary>
+internal enum PreservedUse
+{
+    Unused,
+    Referenced,
+
+    /// <summary>The file is the copy for an update that may still commit, and then add a reference.</summary>
+    Pending,
+}
+
 /// <summary>
 /// The directories of a tree's preserved files, <c>proc/snapshots/MARK/SHARD</c>. They form a quota node, so the files
 /// do not count for their owners.
@@ -90,49 +100,72 @@ internal sealed class TreeSnapshotStore(DirectoryId mark, OperationFacts facts, 
         return await RemoveAsync(self.Parent, Name);
     }
 
-    /// <summary>Returns the keys in a page of undo rows that serve no snapshot.</summary>
+    /// <summary>Divides the keys in a page of undo rows by whether they serve a snapshot.</summary>
     /// <param name="after">The key of the row before the page, or empty.</param>
-    /// <returns>Also the key to continue after, which is empty after the last page.</returns>
-    public async Task<(List<ReadOnlyMemory<byte>> Unused, ReadOnlyMemory<byte> Next)> FindUnusedRowsAsync(
-        ReadOnlyMemory<byte> after
-    )
+    /// <returns>Also the key to continue after, or null after the last page.</returns>
+    public async Task<(List<byte[]> Unused, List<byte[]> Used, byte[]? Next)> FindUnusedRowsAsync(byte[] after)
     {
         var page = await UndoPage.ReadAsync(Context, UndoKeys.Rows(mark), after);
-        var unused = new List<ReadOnlyMemory<byte>>();
-        foreach (var key in page.Rows.Select(row => row.Key))
+        List<byte[]> unused = [],
+            used = [];
+        foreach (var key in page.Rows.Select(row => row.Key.ToArray()))
         {
             // A row serves the snapshots after the previous row of its item, up to its own epoch.
             var isSameItem =
-                !after.IsEmpty
-                && !UndoKeys.IsDeparture(key.Span)
-                && UndoKeys.ItemOf(after.Span).SequenceEqual(UndoKeys.ItemOf(key.Span));
-            var (previous, own) = (isSameItem ? UndoKeys.EpochOf(after.Span) : 0, UndoKeys.EpochOf(key.Span));
-            if (!page.Epochs.Snapshots.Any(epoch => epoch > previous && epoch <= own))
-                unused.Add(key);
+                after.Length > 0
+                && !UndoKeys.IsDeparture(key)
+                && UndoKeys.ItemOf(after).SequenceEqual(UndoKeys.ItemOf(key));
+            var (previous, own) = (isSameItem ? UndoKeys.EpochOf(after) : 0, UndoKeys.EpochOf(key));
+            (page.Epochs.Snapshots.Any(epoch => epoch > previous && epoch <= own) ? used : unused).Add(key);
             after = key;
         }
 
-        return (unused, page.More ? after : default);
+        return (unused, used, page.More ? after : null);
     }
+
+    /// <summary>Reads a page of a shard.</summary>
+    /// <returns>Also the name to continue after, or null after the last page.</returns>
+    public async Task<(List<FileEntry> Files, string? Next)> ReadFilesAsync(int shard, string after) =>
+        await AskAsync(new DirectoryProtocol.Peek(DirectoryOf(shard), Facts.NewOp(), after, EntryPages.MaxEntries))
+            is DirectoryProtocol.Page page
+            ? ([.. page.Entries.OfType<FileEntry>()], page.NextCursor())
+            : ([], null);
+
+    public async Task<FileEntry?> FindFileAsync(int shard, string name) =>
+        (await AskAsync(Lookup(DirectoryOf(shard), name)) as DirectoryProtocol.Found)?.Entry as FileEntry;
+
+    public async Task<PreservedUse> ReadUseAsync(FileEntry entry)
+    {
+        if (PreservedName.Parse(entry.Name) is not { } name)
+            return PreservedUse.Unused; // A copy with the same contents had the name when this file arrived.
+        if (await IsReferencedAsync(name))
+            return PreservedUse.Referenced;
+        if (entry.File.Id == name.File)
+            return PreservedUse.Unused;
+        if (await MayCommitAsync(name, entry.File))
+            return PreservedUse.Pending;
+
+        // The update may have committed since the references were read.
+        return await IsReferencedAsync(name) ? PreservedUse.Referenced : PreservedUse.Unused;
+    }
+
+    public Task RemoveFilesAsync(IEnumerable<(int Shard, FileEntry Entry)> files) =>
+        ChangeEachAsync(files, (file, call) =>
+            new DirectoryProtocol.RemoveFile(DirectoryOf(file.Shard), call, file.Entry.Name)
+            {
+                Only = file.Entry.File.Id,
+            }
+        );
 
     /// <summary>Removes the files in a page of a shard that no snapshot needs.</summary>
     /// <param name="removesAll">Whether the tree is ending, so that it needs none.</param>
     /// <returns>The name to continue after, or null after the last page, and the number of removals.</returns>
     public async Task<(string? Next, int Removed)> RemoveUnusedFilesAsync(int shard, string after, bool removesAll)
     {
-        var directory = TreeSnapshotIds.StoreDirectory(mark, shard);
-        if (
-            await AskAsync(new DirectoryProtocol.Peek(directory, Facts.NewOp(), after, EntryPages.MaxEntries))
-            is not DirectoryProtocol.Page { Entries.IsEmpty: false } page
-        )
-            return (null, 0);
-
-        var files = page.Entries.OfType<FileEntry>().ToList();
-        var unused = removesAll ? files : await FindUnusedAsync((byte)shard, files);
-        await ChangeEachAsync(unused, (file, call) =>
-            new DirectoryProtocol.RemoveFile(directory, call, file.Name) { Only = file.File.Id }
-        );
-        return (page.NextCursor(), unused.Count);
+        var (files, next) = await ReadFilesAsync(shard, after);
+        var unused = removesAll ? files : await FindUnusedAsync(files);
+        await RemoveFilesAsync(unused.Select(file => (shard, file)));
+        return (next, unused.Count);
     }
 
     /// <summary>
@@ -155,57 +188,30 @@ internal sealed class TreeSnapshotStore(DirectoryId mark, OperationFacts facts, 
 
     private static string NameOf(int shard) => shard.ToString("x", CultureInfo.InvariantCulture);
 
-    private async Task<List<FileEntry>> FindUnusedAsync(byte shard, List<FileEntry> files)
+    private DirectoryId DirectoryOf(int shard) => TreeSnapshotIds.StoreDirectory(mark, shard);
+
+    private async Task<List<FileEntry>> FindUnusedAsync(List<FileEntry> files)
     {
-        var named = new Dictionary<PreservedName, FileEntry>();
         var unused = new List<FileEntry>();
-        foreach (var file in files)
+        foreach (var some in files.Chunk(Facts.Settings.WalkWidth))
         {
-            if (PreservedName.Parse(file.Name) is { } name)
-                named[name] = file;
-            else
-                unused.Add(file); // A copy with the same contents had the name when this file arrived.
+            var uses = await Task.WhenAll(some.Select(ReadUseAsync));
+            unused.AddRange(some.Where((_, at) => uses[at] == PreservedUse.Unused));
         }
 
-        if (named.Count > 0)
-            await RemoveReferencedAsync(shard, named);
-        foreach (var (name, file) in named)
-            if (file.File.Id == name.File || await IsUnusedCopyAsync(name, file.File))
-                unused.Add(file);
         return unused;
     }
 
-    /// <summary>Removes the names that an undo row refers to, with one scan over their range of references.</summary>
-    private async Task RemoveReferencedAsync(byte shard, Dictionary<PreservedName, FileEntry> named)
-    {
-        var byKey = named.Keys.ToDictionary(name => Convert.ToHexString(UndoKeys.Contents(mark, name)));
-        var (first, last) = (byKey.Keys.Min(StringComparer.Ordinal)!, byKey.Keys.Max(StringComparer.Ordinal)!);
-        await foreach (
-            var page in UndoPage.ReadAllAsync(Context, UndoKeys.Shard(mark, shard), Convert.FromHexString(first))
-        )
-        {
-            foreach (var key in page.Rows.Select(row => Convert.ToHexString(row.Key.Span[..(first.Length / 2)])))
-            {
-                if (string.CompareOrdinal(key, last) > 0)
-                    return;
-                if (byKey.TryGetValue(key, out var name))
-                    named.Remove(name);
-            }
-        }
-    }
+    private async Task<bool> IsReferencedAsync(PreservedName name) =>
+        !(await UndoPage.ReadAsync(Context, UndoKeys.Contents(mark, name), limit: 1)).Rows.IsEmpty;
 
-    /// <summary>
-    /// Checks a copy that an update has made. It is needed as long as that update can commit, which then adds the
-    /// reference, so the references are read after the file.
-    /// </summary>
-    private async Task<bool> IsUnusedCopyAsync(PreservedName name, FileRecord copy)
+    /// <summary>Checks whether the update that has made a copy can still commit.</summary>
+    private async Task<bool> MayCommitAsync(PreservedName name, FileRecord copy)
     {
         var live = await new PreservedFiles(mark, Facts, Context).LocateAsync(name.File);
         var isUnchanged =
             live.File is { } file && PreservedName.Of(file) == name && file.Content.Size <= copy.Content.Size;
-        return !live.IsInTransit
-            && (!isUnchanged || TreeSnapshotIds.IsStore(mark, live.Directory))
-            && (await UndoPage.ReadAsync(Context, UndoKeys.Contents(mark, name), limit: 1)).Rows.IsEmpty;
+        return live.IsInTransit || (isUnchanged && !TreeSnapshotIds.IsStore(mark, live.Directory));
     }
 
     private async Task<Refusal?> MakeAsync(DirectoryId parent, string name, DirectoryId id)

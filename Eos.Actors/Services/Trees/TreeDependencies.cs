@@ -43,8 +43,7 @@ internal sealed class TreeDependencies(ServiceParts node, KvClient store, ulong 
     public EosClient Client { get; } =
         LocalRootClient.Connect(node.System, TreeRules.MirrorApp, typeof(TreeService), node.Clock);
 
-    public static IndexOp Set<T>(byte[] key, T value) =>
-        new(TreeRows.Index, key, IndexChange.Set, ServiceRows.Encode(value), 0);
+    public static IndexOp Set<T>(byte[] key, T value) => TreeRows.Write(key, value);
 
     public static IndexOp Delete(string index, ReadOnlyMemory<byte> key) =>
         new(index, key, IndexChange.Delete, default, 0);
@@ -128,6 +127,13 @@ internal sealed class TreeDependencies(ServiceParts node, KvClient store, ulong 
             if (await store.DoAsync(new AppendJournal(Journal, _fence, 0, [], [.. some]), Timeout) is not Done)
                 throw Unavailable();
         }
+    }
+
+    /// <summary>Commits an entry, so that later reads see the effect of writes whose outcome was unknown.</summary>
+    public async Task FlushAsync()
+    {
+        if (await store.DoAsync(new ClaimJournal(Journal, _fence), Timeout) is not Claimed)
+            throw Unavailable();
     }
 
     public async Task DeleteAllAsync(string index, byte[] prefix)

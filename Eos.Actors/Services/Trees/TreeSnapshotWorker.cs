@@ -2,6 +2,7 @@ using Eos.Api;
 using Eos.Instance;
 using Eos.Kernel;
 using Eos.Kv;
+using Eos.Namespace;
 using Eos.Operations;
 
 namespace Eos.Services;
@@ -14,17 +15,14 @@ internal sealed class TreeSnapshotWorker(TreeDependencies dependencies, Director
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    private readonly CleanupPacer _pacer = new();
-    private readonly HistoryAccountant _accountant = new(dependencies, mark);
+    /// <summary>The pause after cleaning has run out of work, in which changes of the same holders add up.</summary>
+    private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(5);
 
-    /// <summary>
-    /// The number of removed snapshots when the last pass over the rows began, or null before the first.
-    /// </summary>
-    private ulong? _cleanedRemovals;
+    private readonly ScanningCleaner _format7 = new(dependencies, mark);
 
-    /// <summary>The positions of the running passes, or null if none is running.</summary>
-    private ReadOnlyMemory<byte>? _rowCursor;
-    private (int Shard, string After)? _fileCursor;
+    /// <summary>Null before the first round, and after one has failed.</summary>
+    private TreeSnapshotCleaner? _cleaner;
+    private (TreeSnapshotSettings? Tree, Instant Since) _idle;
 
     public async Task<TimeSpan> RunRoundAsync(CancellationToken cancel)
     {
@@ -43,10 +41,7 @@ internal sealed class TreeSnapshotWorker(TreeDependencies dependencies, Director
         else if (tree.State == TreeSnapshotState.Ready)
         {
             await RunScheduleAsync(tree, cancel);
-            var isCleaning = dependencies.Pause.Allows(DeletionKind.Cleanup) && await CleanAsync(tree, cancel);
-            // A census would count the rows that are about to be deleted.
-            var isMeasuring = !(isCleaning && _rowCursor is not null) && await _accountant.StepAsync(tree, cancel);
-            if (isCleaning || isMeasuring)
+            if (await CleanAsync(tree, cancel))
                 return TimeSpan.Zero;
         }
 
@@ -109,7 +104,7 @@ internal sealed class TreeSnapshotWorker(TreeDependencies dependencies, Director
         // The first row of a scan holds the epochs.
         while ((await dependencies.ScanAsync(UndoRows.Index, UndoKeys.Tree(mark))).Rows is [_, _, ..] rows)
             await dependencies.WriteAsync(rows.Skip(1).Select(row => TreeDependencies.Delete(UndoRows.Index, row.Key)));
-        await _accountant.ClearAsync(cancel);
+        await ClearChargesAsync(cancel);
         await dependencies.ChangeInstanceAsync(
             now =>
                 ExcludedDirectories
@@ -149,49 +144,36 @@ internal sealed class TreeSnapshotWorker(TreeDependencies dependencies, Director
             TreeSnapshotChanges.CreateIfDue(now, mark, time, mirror?.CompleteAt ?? 0, held);
     }
 
-    /// <summary>
-    /// Cleans one page: rows after a snapshot was removed, and files after that or after new ones came.
-    /// </summary>
     /// <returns>Whether more work is waiting.</returns>
     private async Task<bool> CleanAsync(TreeSnapshotSettings tree, CancellationToken cancel)
     {
-        if (_rowCursor is null && _cleanedRemovals != tree.Removals)
-            (_cleanedRemovals, _rowCursor) = (tree.Removals, ReadOnlyMemory<byte>.Empty);
-
-        if (_rowCursor is { } row)
-        {
-            var (unused, next) = await InStoreAsync(store => store.FindUnusedRowsAsync(row), cancel);
-            await dependencies.WriteAsync(unused.Select(key => TreeDependencies.Delete(UndoRows.Index, key)));
-            _rowCursor = next.IsEmpty ? default(ReadOnlyMemory<byte>?) : next;
-            _pacer.RequirePass(); // A purge frees files without leaving unused rows.
-            return true;
-        }
-
-        if (_fileCursor is not var (shard, after))
-            return await BeginFilePassAsync(cancel);
-
-        var began = dependencies.Now;
-        var (last, removed) = await InStoreAsync(
-            store => store.RemoveUnusedFilesAsync(shard, after, removesAll: false),
-            cancel
-        );
-        _fileCursor =
-            last is not null ? (shard, last)
-            : shard + 1 < TreeSnapshotIds.StoreDirectories ? (shard + 1, "")
-            : null;
-        _pacer.RecordPage(began, dependencies.Now, removed > 0);
-        return true;
-    }
-
-    private async Task<bool> BeginFilePassAsync(CancellationToken cancel)
-    {
-        var now = dependencies.Now;
-        if (
-            _pacer.IsPaused(now) || !_pacer.TryBeginPass(now, await InStoreAsync(store => store.MeasureAsync(), cancel))
-        )
+        var mayDelete = dependencies.Pause.Allows(DeletionKind.Cleanup);
+        if (dependencies.Node.Format() < Levels.WorkIndexesFormat)
+            return await _format7.StepAsync(tree, mayDelete, cancel);
+        if (ReferenceEquals(tree, _idle.Tree) && (dependencies.Now - _idle.Since).Duration() < IdleInterval)
             return false;
 
-        _fileCursor = (0, "");
-        return true;
+        if (_cleaner is null)
+            await dependencies.FlushAsync();
+
+        var cleaner = _cleaner ?? new(mark);
+        _cleaner = null;
+        var hasMore = await cleaner.RunRoundAsync(tree, mayDelete, async step =>
+            await dependencies.WriteAsync(await dependencies.RunAsync(steps => steps.CleanAsync(step), cancel))
+        );
+        _cleaner = cleaner;
+        _idle = hasMore ? default : (tree, dependencies.Now);
+        return hasMore;
+    }
+
+    private async Task ClearChargesAsync(CancellationToken cancel)
+    {
+        var holders = await InQuotaAsync(quota => Task.FromResult(quota.Holders.ToList()));
+        foreach (var holder in holders)
+            await InQuotaAsync(quota => quota.ChargeAsync(new(holder, 0, 0, 0), allowance: null));
+        await dependencies.DeleteAllAsync(TreeRows.Index, NamespaceIndex.Key(mark));
+
+        Task<T> InQuotaAsync<T>(Func<HistoryQuota, Task<T>> step) =>
+            dependencies.RunAsync(steps => step(steps.HistoryMeter(mark).Quota), cancel);
     }
 }

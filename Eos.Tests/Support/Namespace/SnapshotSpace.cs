@@ -1,5 +1,4 @@
 using Eos.Operations;
-using Eos.Services;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Support;
@@ -14,17 +13,29 @@ internal static class SnapshotSpace
         return (Report)answer;
     }
 
-    /// <summary>Runs a census and stores its report, as the worker would.</summary>
+    /// <summary>Lets the worker finish, and returns its report.</summary>
     public static HistoryReport Measure(this SnapshotsInMemory tree)
     {
+        tree.Eos.Settle();
+        Assert.True(tree.Clean());
+        return tree.Eos.Do(context => HistoryReport.ReadAsync(context, tree.Mark));
+    }
+
+    /// <summary>Asserts that the worker's report equals a census of all preserved files.</summary>
+    public static void AssertReportIsComplete(this SnapshotsInMemory tree)
+    {
         var (eos, mark) = (tree.Eos, tree.Mark);
-        eos.Settle();
+        var report = tree.Measure();
         var census = new HistoryCensus(tree.Settings.Allowance, null, eos.Now);
-        HistoryReport? report = null;
-        while (report is null)
-            report = eos.Do(context => census.StepAsync(new(mark, eos.Facts, context)));
-        eos.Rows.Apply(default, [TreeDependencies.Set(TreeRows.Key(mark, TreeRows.History), report)]);
-        return report;
+        HistoryReport? expected = null;
+        while (expected is null)
+            expected = eos.Do(context => census.StepAsync(new(mark, eos.Facts, context)));
+
+        Assert.Equal(
+            expected.Holders.OrderBy(held => held.Holder.Path),
+            report.Holders.OrderBy(held => held.Holder.Path)
+        );
+        Assert.Equal(expected.Exclusive.OrderBy(one => one.Key), report.Exclusive.OrderBy(one => one.Key));
     }
 
     /// <summary>Deletes the preserved files that no snapshot needs, and returns the size of the others.</summary>

@@ -101,30 +101,28 @@ internal sealed class SnapshotsInMemory
         return Eos.Do(context => step(new(mark, Eos.Facts, context)));
     }
 
-    /// <summary>Deletes the rows and files that no snapshot needs.</summary>
-    public void Clean()
+    /// <summary>Deletes what no snapshot needs, and counts the rest, as a new master would.</summary>
+    /// <param name="rounds">The number of rounds after which the master fails.</param>
+    /// <returns>Whether all work is done.</returns>
+    public bool Clean(int rounds = 10_000, bool mayDelete = true)
     {
-        var after = ReadOnlyMemory<byte>.Empty;
-        do
+        var cleaner = new TreeSnapshotCleaner(Mark);
+        var hasMore = true;
+        while (hasMore && rounds-- > 0)
         {
-            (var unused, after) = InStore(store => store.FindUnusedRowsAsync(after));
-            Eos.Rows.Apply(
-                default,
-                [
-                    .. unused.Select(key => new SystemProtocol.IndexOp(
-                        UndoRows.Index,
-                        key,
-                        SystemProtocol.IndexChange.Delete,
-                        default,
-                        0
-                    )),
-                ]
-            );
-        } while (!after.IsEmpty);
+            var writes = 0;
+            var commits = Eos.Commits;
+            var round = cleaner.RunRoundAsync(Settings, mayDelete, step =>
+            {
+                var changes = Eos.Do(context => step(Eos.Facts, context));
+                writes += changes.Count;
+                Eos.Rows.Apply(default, [.. changes]);
+                return Task.CompletedTask;
+            });
+            hasMore = round.GetAwaiter().GetResult() || writes > 0 || Eos.Commits > commits;
+        }
 
-        for (var shard = 0; shard < TreeSnapshotIds.StoreDirectories; shard++)
-        for (var name = ""; name is not null; )
-            name = InStore(store => store.RemoveUnusedFilesAsync(shard, name, removesAll: false)).Next;
+        return !hasMore;
     }
 
     /// <summary>Commits an update in place. Returns false if the directory rejects it.</summary>

@@ -77,6 +77,7 @@ public class SnapshotSpaceProperties
             _model.Remove(name);
             Assert.Equal(held, report.Holders.Aggregate(0ul, (sum, one) => sum + one.Bytes));
             Assert.Equal(predicted, held - _tree.CleanAndCount());
+            _tree.AssertReportIsComplete();
         }
 
         /// <summary>Makes a random change. If there is a name, that snapshot is created during or after it.</summary>

@@ -26,20 +26,15 @@ internal sealed class HistoryMeter(DirectoryId mark, OperationFacts facts, IOper
     /// <returns>Also the name to continue after, or null after the last page.</returns>
     public async Task<(List<MeasuredFile> Files, string? Next)> MeasureAsync(int shard, string after)
     {
-        var directory = TreeSnapshotIds.StoreDirectory(mark, shard);
-        var reply = await _session.AskAsync(
-            new DirectoryProtocol.Peek(directory, facts.NewOp(), after, EntryPages.MaxEntries)
-        );
-        if (reply is not DirectoryProtocol.Page page)
-            return ([], null);
-
+        var (entries, next) = await new TreeSnapshotStore(mark, facts, context).ReadFilesAsync(shard, after);
         var files = new List<MeasuredFile>();
-        foreach (var some in page.Entries.OfType<FileEntry>().Chunk(facts.Settings.WalkWidth))
+        foreach (var some in entries.Chunk(facts.Settings.WalkWidth))
             files.AddRange((await Task.WhenAll(some.Select(MeasureAsync))).OfType<MeasuredFile>());
-        return (files, page.NextCursor());
+        return (files, next);
     }
 
-    private async Task<MeasuredFile?> MeasureAsync(FileEntry entry)
+    /// <summary>Measures a file. Returns null if it only awaits its removal.</summary>
+    public async Task<MeasuredFile?> MeasureAsync(FileEntry entry)
     {
         if (PreservedName.Parse(entry.Name) is not { } name)
             return null;
@@ -54,6 +49,16 @@ internal sealed class HistoryMeter(DirectoryId mark, OperationFacts facts, IOper
         var owner = isCopy ? await ReadOwnerAsync(latest) : entry.File.Owner;
         var holder = await FindHolderAsync(latest.At.Directory, LastUpTo(epochs, latest.Epoch), owner);
         return new(holder, usage, await FindOnlyEpochAsync(references, epochs));
+    }
+
+    /// <summary>Returns the holder that an update has charged for a copy, or null if there is none to find.</summary>
+    public async Task<HistoryHolder?> FindPayerAsync(FileEntry entry)
+    {
+        if (PreservedName.Parse(entry.Name) is not { } name || entry.File.Id == name.File)
+            return null;
+
+        var live = await new PreservedFiles(mark, facts, context).LocateAsync(name.File);
+        return live.File is { } file ? await FindHolderAsync(live.Directory, ulong.MaxValue, file.Owner) : null;
     }
 
     /// <summary>Measures the copy for an update that has not committed, to which no row refers yet.</summary>

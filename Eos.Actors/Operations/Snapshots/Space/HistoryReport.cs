@@ -29,8 +29,8 @@ internal sealed record HeldHistory(HistoryHolder Holder, ulong Files, ulong Byte
     public ulong Node { get; init; }
 }
 
-/// <summary>The result of the last <see cref="HistoryCensus"/> of a tree.</summary>
-/// <param name="MeasuredAt">The start of the census, in Unix seconds.</param>
+/// <summary>The space that a tree's snapshots hold.</summary>
+/// <param name="MeasuredAt">The time of the figures, in Unix seconds.</param>
 /// <param name="Holders">The holders with an excess, and then the largest.</param>
 /// <param name="Exclusive">By epoch, the size of the preserved files that only that snapshot shows.</param>
 internal sealed record HistoryReport(
@@ -42,6 +42,15 @@ internal sealed record HistoryReport(
     public const int MaxHolders = 500;
 
     private static readonly HistoryReport Empty = new(0, [], ImmutableDictionary<ulong, ulong>.Empty);
+
+    /// <summary>Selects the holders that a report lists.</summary>
+    public static ImmutableArray<HeldHistory> Largest(IEnumerable<HeldHistory> holders) =>
+        [
+            .. holders
+                .Where(held => held.Files > 0)
+                .OrderByDescending(held => (held.Excess, held.Bytes))
+                .Take(MaxHolders),
+        ];
 
     public static async Task<HistoryReport> ReadAsync(IOperationContext context, DirectoryId mark) =>
         await TreeRows.ReadAsync<HistoryReport>(context, mark, TreeRows.History) ?? Empty;

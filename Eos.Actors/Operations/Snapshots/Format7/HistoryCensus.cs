@@ -6,7 +6,7 @@ namespace Eos.Operations;
 
 /// <summary>
 /// One pass that adds up a tree's preserved files, and then charges the homes and teams. It runs in short steps, and a
-/// step that fails can be repeated.
+/// step that fails can be repeated. Only format 7, which has no <see cref="HistoryLedger"/>, needs it.
 /// </summary>
 /// <param name="charged">The holders that may have a charge, or null if any may.</param>
 internal sealed class HistoryCensus(HistoryAllowance? allowance, IEnumerable<HistoryHolder>? charged, Instant began)
@@ -42,8 +42,7 @@ internal sealed class HistoryCensus(HistoryAllowance? allowance, IEnumerable<His
         if (_uncharged.Count > 0)
             return null;
 
-        var largest = _held.Values.OrderByDescending(held => (held.Excess, held.Bytes)).Take(HistoryReport.MaxHolders);
-        return new(began.Seconds, [.. largest], _exclusive.ToImmutableDictionary());
+        return new(began.Seconds, HistoryReport.Largest(_held.Values), _exclusive.ToImmutableDictionary());
     }
 
     private HeldHistory HeldBy(HistoryHolder holder) => _held.GetValueOrDefault(holder) ?? new(holder, 0, 0, 0);

@@ -22,31 +22,20 @@ internal sealed class HistoryAccountant(TreeDependencies dependencies, Directory
     public async Task<bool> StepAsync(TreeSnapshotSettings tree, CancellationToken cancel)
     {
         _census ??= await BeginIfDueAsync(tree, cancel);
-        if (_census is null)
+        if (_census is not { } census)
             return false;
 
         var began = dependencies.Now;
-        var report = await RunStepAsync(_census, cancel);
+        var report = await dependencies.RunAsync(steps => census.StepAsync(steps.HistoryMeter(mark)), cancel);
         _pacer.RecordPage(began, dependencies.Now, hasRemoved: false);
         if (report is null)
             return true;
 
         await dependencies.WriteAsync(TreeDependencies.Set(ReportKey, report));
-        _charged = [.. _census.Charged];
+        _charged = [.. census.Charged];
         _census = null;
         return false;
     }
-
-    /// <summary>Removes the charges and the report of a tree whose snapshots are being disabled.</summary>
-    public async Task ClearAsync(CancellationToken cancel)
-    {
-        var census = new HistoryCensus(allowance: null, charged: null, dependencies.Now);
-        while (await RunStepAsync(census, cancel) is null) { }
-        await dependencies.DeleteAllAsync(TreeRows.Index, ReportKey);
-    }
-
-    private Task<HistoryReport?> RunStepAsync(HistoryCensus census, CancellationToken cancel) =>
-        dependencies.RunAsync(steps => census.StepAsync(steps.HistoryMeter(mark)), cancel);
 
     private async Task<HistoryCensus?> BeginIfDueAsync(TreeSnapshotSettings tree, CancellationToken cancel)
     {
