@@ -53,6 +53,8 @@ internal sealed class LeaseRenewals(MountContext mount, Func<Task> reportOpens, 
             var renewed = await SendRenewalAsync(mount.Client, renewal);
             terms = renewed.Terms;
             mount.Leases.HasOpenState |= renewed.HasOpenState;
+            if (terms.Epoch != 0 && !mount.Callers.HasOwnLogins) // A process with its own login may be anybody.
+                mount.Leases.Rights = renewed.Rights;
             mount.Leases.Accept(terms, now);
             if (terms.Eviction.Length > 0)
                 evicted(terms.Eviction);

@@ -155,7 +155,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
         Timers.StartPeriodicTimer("report", new ReportTick(), _settings.ReportInterval);
         Timers.StartPeriodicTimer("retry", new RetryTick(), _settings.RetryInterval);
         Timers.StartSingleTimer("tend", new MaintenanceTick(), MaintenanceInterval);
-        _dependencies.Instance.Tell(new InstanceProtocol.Subscribe());
+        _dependencies.Instance.Tell(new InstanceProtocol.Subscribe { SkipsAccounts = true });
         if (_dependencies.Restorer is { } restorer)
             _restorer = Context.ActorOf(restorer(Self), "restorer");
         if (_dependencies.Scanner is { } scanner)

@@ -92,7 +92,7 @@ internal sealed class AccountLog(IClock clock, ILoggingAdapter log)
         {
             "accept" => (invited, "accept invitation"),
             "change" => (command.Arguments.FirstOrDefault(), "password change"),
-            "bind" when accounts.Users.All(one => one.Subject != Option("subject")) => (
+            "bind" when accounts.UserOfSubject(Option("subject")) is null => (
                 invited ?? Option("email"),
                 $"bind single sign-on {Option("subject")}"
             ),

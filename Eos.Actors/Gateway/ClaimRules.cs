@@ -107,7 +107,7 @@ public static class ClaimRules
         {
             var id = LoginText.IdOf(credentials.Token);
             return
-                AccountTable.Of(instance).Logins.GetValueOrDefault(id) is { } login
+                CredentialTable.Of(instance).Logins.GetValueOrDefault(id) is { } login
                 && login.Expires > facts.Now.Seconds
                 && Passwords.HasDigest(credentials.Token, login.Digest)
                 ? Stored(

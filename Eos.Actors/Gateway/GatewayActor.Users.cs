@@ -51,7 +51,7 @@ public sealed partial class GatewayActor
         var mapped = Identify(request.Head.Claim);
         if (
             mapped is { Who.Proof: Proof.Login, Refusal: null }
-            && _renewals.RenewIfDue(request.Head.Claim.Token, _users!.Accounts, _parts.Clock.Now) is { } renewal
+            && _renewals.RenewIfDue(request.Head.Claim.Token, _instance!, _parts.Clock.Now) is { } renewal
         )
             _parts.Instance.Tell(renewal);
         return mapped;

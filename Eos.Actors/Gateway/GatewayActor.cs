@@ -91,17 +91,15 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             Volatile.Write(ref _view, p.View.AtLeast(_view.Configuration));
             _hasView = true;
         });
+        var recalls = Context.ActorOf(RightsRecallActor.Props(parts.Mounts.Gate, _operationContext.Users, parts.Clock));
+        Receive<RightsRecallActor.AwaitRecalls>(recalls.Forward);
         Receive<InstanceProtocol.Published>(p =>
         {
             Volatile.Write(ref _instance, p.State);
-            // The caller that made the change must see it in its next request.
-            Volatile.Write(ref _view, _view.AtLeast(ViewConfiguration.Parse(p.State)));
-            _vid = VidBook.Parse(p.State.Section(VidBook.Section));
-            _access = AccessBook.Parse(p.State);
-            _ = parts.Mounts.NoteConfigurationChange();
             Volatile.Write(ref _users, _users?.With(AccountTable.Of(p.State)));
-            foreach (var (counter, (stock, _)) in _idPools)
-                stock.Reserved = ReservedIds.FindHighest(p.State, counter);
+            if (p.HasSettings)
+                AdoptSettings(p.State);
+            recalls.Tell(new RightsRecallActor.Adopted(p, _vid));
         });
         Receive<IFinal>(made =>
         {
@@ -150,7 +148,6 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         _parts.Views.Tell(new ViewProtocol.Subscribe());
         _parts.Instance.Tell(new InstanceProtocol.Subscribe());
         _parts.Master.Tell(new MasterProtocol.Follow());
-        Context.ActorOf(ShareExpiryActor.Props(_parts.Instance, _parts.Mounts, _parts.Clock), "share-expiry");
         RefillIdPools();
         CreateNextTopDirectory();
     }
@@ -181,6 +178,16 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             IsAudited = parts.Audit is not null,
             Traffic = parts.Meter,
         };
+
+    private void AdoptSettings(InstanceState state)
+    {
+        // The caller that made the change must see it in its next request.
+        Volatile.Write(ref _view, _view.AtLeast(ViewConfiguration.Parse(state)));
+        _vid = VidBook.Parse(state.Section(VidBook.Section));
+        _access = AccessBook.Parse(state);
+        foreach (var (counter, (stock, _)) in _idPools)
+            stock.Reserved = ReservedIds.FindHighest(state, counter);
+    }
 
     private void HandleRequest(IRequest request, IActorRef client)
     {

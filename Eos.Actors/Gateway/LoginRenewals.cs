@@ -13,19 +13,19 @@ internal sealed class LoginRenewals(Func<OpId> newOp)
     private readonly HashSet<string> _pending = [];
 
     /// <summary>Returns the change that renews the login, or null if no renewal is due.</summary>
-    public InstanceProtocol.Change? RenewIfDue(string token, AccountTable accounts, Instant now)
+    public InstanceProtocol.Change? RenewIfDue(string token, InstanceState known, Instant now)
     {
         var id = LoginText.IdOf(token);
-        return FindDue(accounts) is not null && _pending.Add(id) ? new(newOp(), Renew) : null;
+        return FindDue(known) is not null && _pending.Add(id) ? new(newOp(), Renew) : null;
 
-        StoredLogin? FindDue(AccountTable book) =>
-            book.Logins.GetValueOrDefault(id) is { } login
+        StoredLogin? FindDue(InstanceState instance) =>
+            CredentialTable.Of(instance).Logins.GetValueOrDefault(id) is { } login
             && login.Expires < now.Seconds + StoredLogin.LifeSeconds - Day
                 ? login
                 : null;
 
         Revision Renew(InstanceState instance) =>
-            FindDue(AccountTable.Of(instance)) is { } login
+            FindDue(instance) is { } login
                 ? AccountTable.Store(
                     Revision.None with
                     {

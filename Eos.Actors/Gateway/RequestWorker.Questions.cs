@@ -71,14 +71,9 @@ internal sealed partial class RequestWorker : IOperationContext
     public async Task<InstanceProtocol.IReply> AskInstanceAsync(InstanceProtocol.IRequest request)
     {
         var reply = await AskOtherAsync<InstanceProtocol.IReply>(_parts.Instance, request);
-        if (
-            reply is not InstanceProtocol.Changed
-            || _parts.Mounts.NoteConfigurationChange() is not { IsCompleted: false } recall
-        )
-            return reply;
-
-        _ = recall.PipeTo(Self, success: () => reply);
-        return await ReceiveAsync<InstanceProtocol.IReply>(again => ReferenceEquals(again, reply));
+        return reply is InstanceProtocol.Changed
+            ? await AskOtherAsync<InstanceProtocol.IReply>(Context.Parent, new RightsRecallActor.AwaitRecalls(reply))
+            : reply;
     }
 
     public async Task<MoverProtocol.IReply> MoveDirectoryAsync(MoverProtocol.MoveDirectory order)

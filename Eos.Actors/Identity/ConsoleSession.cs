@@ -13,7 +13,7 @@ namespace Eos.Identity;
 /// <param name="Digest">The digest of the secret.</param>
 internal sealed record ConsoleSession(uint Uid, uint Gid, long Ends, string Digest)
 {
-    public const string Section = "console";
+    public const string Section = AccountSections.Console;
     public const string Ended = "the login has ended: log in again, or run 'eos console' for a new link";
     public const long LifeSeconds = 12 * 3600;
 
@@ -36,11 +36,15 @@ internal sealed record ConsoleSession(uint Uid, uint Gid, long Ends, string Dige
 
     public static string CredentialOf(string id) => CredentialIds.Console + FamilyOf(id);
 
-    public static IEnumerable<(string Id, ConsoleSession Session)> In(InstanceState instance) =>
-        from pair in instance.Section(Section)
-        let session = Parse(pair.Value)
+    /// <param name="ids">The ids of the sessions to return, or null for all.</param>
+    public static IEnumerable<(string Id, ConsoleSession Session)> In(
+        InstanceState instance,
+        IEnumerable<string>? ids = null
+    ) =>
+        from id in ids ?? instance.Section(Section).Keys
+        let session = Parse(instance[Section, id])
         where session is not null
-        select (pair.Key, session);
+        select (id, session);
 
     /// <summary>Parses the output of <see cref="Write"/>. Returns null if it is malformed.</summary>
     public static ConsoleSession? Parse(string? text) =>

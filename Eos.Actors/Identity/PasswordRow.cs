@@ -1,5 +1,6 @@
 using System.Globalization;
 using Eos.Api;
+using Eos.Instance;
 
 namespace Eos.Identity;
 
@@ -8,7 +9,7 @@ namespace Eos.Identity;
 /// <param name="Label">The name that the user gave the password.</param>
 internal sealed record PasswordRow(uint Uid, uint Gid, string Digest, long Made, string Label)
 {
-    public const string Section = "password";
+    public const string Section = AccountSections.Password;
 
     /// <summary>Parses the output of <see cref="Write"/>. Returns null if it is malformed.</summary>
     public static PasswordRow? Parse(string text) =>

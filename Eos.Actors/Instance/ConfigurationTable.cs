@@ -19,8 +19,8 @@ public sealed record ConfigurationTable(ulong Version, ImmutableSortedDictionary
             ? new ConfigurationRead(Version, null)
             : new ConfigurationRead(
                 Version,
-                Rows.Where(r => r.Key.StartsWith(question.Prefix, StringComparison.Ordinal))
-                    .ToImmutableSortedDictionary(StringComparer.Ordinal)
+                Rows.Keys.Where(question.Filter())
+                    .ToImmutableSortedDictionary(key => key, key => Rows[key], StringComparer.Ordinal)
             );
 
     /// <summary>Returns ESTALE if a change expects another version, or null if it can be applied.</summary>

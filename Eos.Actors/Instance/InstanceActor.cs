@@ -19,7 +19,7 @@ public sealed class InstanceActor : ReceiveActor, IWithTimers
     private readonly InstanceSettings _settings;
     private readonly IClock _clock;
     private readonly IActorRef _mediator;
-    private readonly HashSet<IActorRef> _subscribers = [];
+    private readonly Dictionary<IActorRef, InstanceProtocol.Subscribe> _subscribers = [];
     private readonly Queue<(Change Change, IActorRef Asker)> _waiting = new();
     private (Change Change, IActorRef Asker)? _current;
     private InstanceState? _state;
@@ -33,9 +33,9 @@ public sealed class InstanceActor : ReceiveActor, IWithTimers
         _settings = settings;
         _clock = clock;
         _mediator = mediator;
-        Receive<InstanceProtocol.Subscribe>(_ =>
+        Receive<InstanceProtocol.Subscribe>(subscription =>
         {
-            if (_subscribers.Add(Sender))
+            if (_subscribers.TryAdd(Sender, subscription))
                 Context.Watch(Sender);
             if (_state is not null)
                 Sender.Tell(new Published(_state));
@@ -65,10 +65,13 @@ public sealed class InstanceActor : ReceiveActor, IWithTimers
         Receive<Written>(x => HandleWriteResult(x.Answer));
         Receive<ReadRows>(x =>
             _store
-                .ReadAsync(new ReadConfiguration(x.Prefix, null), _settings.ChangeTimeout)
+                .ReadAsync(
+                    new ReadConfiguration(x.Prefix, x.Known?.Version) { AcceptsChanges = x.Known is not null },
+                    _settings.ChangeTimeout
+                )
                 .PipeTo(Sender, success: answer =>
-                    answer is ConfigurationRead { Values: { } rows }
-                        ? (IReply)new Rows(rows)
+                    answer is ConfigurationRead read
+                        ? (IReply)new Rows(read.Values ?? read.ApplyTo(x.Known!.Values)) { Version = read.Version }
                         : new NotKnown("the metadata store does not respond")
                 )
         );
@@ -107,27 +110,25 @@ public sealed class InstanceActor : ReceiveActor, IWithTimers
         ReadLatest(answer => new Polled(answer));
     }
 
-    /// <summary>Reads the configuration, unless it still has the known version.</summary>
+    /// <summary>Reads what has changed since the known version.</summary>
     private void ReadLatest(Func<IAnswer, object> wrap) =>
-        _store
-            .ReadAsync(new ReadConfiguration(InstanceRows.Live, _state?.Version), _settings.ChangeTimeout)
-            .PipeTo(Self, success: wrap);
+        _store.ReadAsync(InstanceRows.ChangesAfter(_state), _settings.ChangeTimeout).PipeTo(Self, success: wrap);
 
     /// <summary>Adopts a newly read configuration and notifies subscribers. Ignores stale responses.</summary>
     private void UpdateState(IAnswer answer)
     {
-        if (
-            answer is not ConfigurationRead { Values: { } rows } read
-            || read.Version <= (_state?.Version ?? 0) && _state is not null
-        )
+        if (answer is not ConfigurationRead read || read.Version <= _state?.Version)
             return;
-        var next = InstanceRows.Read(read.Version, rows);
-        var isNew = _state is null || next.Changes != _state.Changes;
-        _state = next;
-        if (!isNew)
+        var before = _state;
+        (_state, var edits) = InstanceRows.Update(before ?? InstanceState.Empty, read);
+        if (_state.Changes == before?.Changes && edits.IsEmpty)
             return;
-        foreach (var reader in _subscribers)
-            reader.Tell(new Published(next));
+
+        var published = new Published(_state) { Edits = before is null ? [] : edits };
+        var hasSettings = published.HasSettings;
+        foreach (var (reader, subscription) in _subscribers)
+            if (hasSettings || !subscription.SkipsAccounts)
+                reader.Tell(published);
     }
 
     private void StartNextChange()

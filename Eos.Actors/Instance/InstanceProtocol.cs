@@ -22,10 +22,21 @@ public static partial class InstanceProtocol
     // Local messages, which never leave the process.
 
     /// <summary>Subscribes the sender to all future <see cref="Published"/> messages.</summary>
-    public sealed record Subscribe;
+    public sealed record Subscribe
+    {
+        /// <summary>Whether the sender only needs messages with <see cref="Published.HasSettings"/>.</summary>
+        internal bool SkipsAccounts { get; init; }
+    }
 
     /// <summary>Carries the whole configuration to a subscriber.</summary>
-    public sealed record Published(InstanceState State);
+    public sealed record Published(InstanceState State)
+    {
+        /// <summary>The edits since the previous state that was published. If empty, anything may differ.</summary>
+        internal ImmutableArray<RowEdit> Edits { get; init; } = [];
+
+        /// <summary>Whether anything but the <see cref="AccountSections"/> may have changed.</summary>
+        internal bool HasSettings => Edits.IsEmpty || !Edits.All(edit => edit.IsOfAccount);
+    }
 
     public interface IRequest;
 
@@ -39,7 +50,11 @@ public static partial class InstanceProtocol
     /// Reads auxiliary rows under <see cref="InstanceRows.Log"/>, <see cref="InstanceRows.Saved"/> or
     /// <see cref="InstanceRows.Backup"/>. The reply is <see cref="Rows"/> or <see cref="NotKnown"/>.
     /// </summary>
-    public sealed record ReadRows(string Prefix) : IRequest;
+    public sealed record ReadRows(string Prefix) : IRequest
+    {
+        /// <summary>An earlier reply for the same prefix, so that only changes are read, or null.</summary>
+        internal Rows? Known { get; init; }
+    }
 
     /// <summary>
     /// Writes auxiliary rows without an entry in the change log. The reply is <see cref="RowWritten"/> or
@@ -64,7 +79,10 @@ public static partial class InstanceProtocol
     /// <summary>The metadata store timed out. The change may have been applied, or may still be.</summary>
     public sealed record NotKnown(string Why) : IReply;
 
-    public sealed record Rows(ImmutableSortedDictionary<string, string> Values) : IReply;
+    public sealed record Rows(ImmutableSortedDictionary<string, string> Values) : IReply
+    {
+        internal ulong Version { get; init; }
+    }
 
     // Messages between nodes.
 

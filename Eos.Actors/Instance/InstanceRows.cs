@@ -2,13 +2,14 @@ using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Globalization;
 using Eos.Kernel;
+using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Instance;
 
 /// <summary>
 /// Defines the keys of the instance configuration in the metadata store. Every node tracks the keys under
-/// <c>instance/</c>; the change log and saved copies are read on demand. Other keys (capability keys, cluster, master)
-/// belong to other components and are not shown. Pure.
+/// <c>instance/</c> and the S3 keys; the change log and saved copies are read on demand. Other keys (capability keys,
+/// cluster, master) belong to other components and are not shown. Pure.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class InstanceRows
@@ -31,6 +32,9 @@ public static class InstanceRows
     /// </summary>
     public const string Text = "instance-text/";
 
+    /// <summary>The prefix of S3 keys. They are not values, so that the change log never shows a secret.</summary>
+    internal const string AccessKeys = "s3-key/";
+
     private const string ValuePrefix = Live + "v/",
         ChangeCountKey = Live + "changes",
         RecentOperationsKey = Live + "recent",
@@ -43,25 +47,48 @@ public static class InstanceRows
     private const int MaxRecentOperations = 64;
 
     /// <summary>Builds the state from the rows under <see cref="Live"/>.</summary>
-    public static InstanceState Read(ulong version, ImmutableSortedDictionary<string, string> rows)
+    public static InstanceState Read(ulong version, ImmutableSortedDictionary<string, string> rows) =>
+        Update(InstanceState.Empty, new ConfigurationRead(version, rows)).State;
+
+    /// <summary>Creates the query for <see cref="Update"/>. The state is null if nothing was read yet.</summary>
+    internal static ReadConfiguration ChangesAfter(InstanceState? state) =>
+        ReadConfiguration.Since(state?.Version, Live, AccessKeys);
+
+    /// <summary>Applies a response, which has either all rows or the changes since this or an earlier state.</summary>
+    internal static (InstanceState State, ImmutableArray<RowEdit> Edits) Update(
+        InstanceState state,
+        ConfigurationRead read
+    )
     {
-        var state = InstanceState.Empty with { Version = version };
+        var rows = read.Changes;
+        if (read.Values is { } all)
+            rows = all!;
+        var values = new Dictionary<(string Section, string Key), string?>();
+        foreach (var (section, keys) in read.Values is null ? InstanceState.Empty.Sections : state.Sections)
+        foreach (var key in keys.Keys)
+            values[(section, key)] = null;
         foreach (var (row, text) in rows)
+            if (TrackedNameOf(row) is { } name)
+                values[name] = text;
+
+        var edits = state.EditsFor(values.Select(value => (value.Key.Section, value.Key.Key, value.Value)));
+        var next = state.With(edits) with
         {
-            if (row == ChangeCountKey)
-                state = state with { Changes = ulong.Parse(text, CultureInfo.InvariantCulture) };
-            else if (row == NameKey)
-                state = state with { Name = text };
-            else if (row == RecentOperationsKey)
-                state = state with { Recent = [.. text.Split(' ')] };
-            else if (
-                row.StartsWith(ValuePrefix, StringComparison.Ordinal)
-                && Split(row[ValuePrefix.Length..]) is var (section, key)
-            )
-                state = state.With(section, key, text);
-        }
-        return state;
+            Version = read.Version,
+            SettingsVersion = edits.All(edit => edit.IsOfAccount)
+                ? state.SettingsVersion ?? read.Version
+                : read.Version,
+            Changes = rows.GetValueOrDefault(ChangeCountKey) is { } count
+                ? ulong.Parse(count, CultureInfo.InvariantCulture)
+                : state.Changes,
+            Name = rows.GetValueOrDefault(NameKey) ?? state.Name,
+            Recent = rows.GetValueOrDefault(RecentOperationsKey) is { } recent ? [.. recent.Split(' ')] : state.Recent,
+        };
+        return (next, edits);
     }
+
+    /// <summary>Returns the prefix of a section's rows in the metadata store.</summary>
+    internal static string PrefixOf(string section) => $"{ValuePrefix}{section}:";
 
     /// <summary>Extracts the keys and values of one section from rows of the metadata store.</summary>
     internal static IEnumerable<KeyValuePair<string, string>> ReadSection(
@@ -69,7 +96,7 @@ public static class InstanceRows
         string section
     )
     {
-        var prefix = $"{ValuePrefix}{section}:";
+        var prefix = PrefixOf(section);
         return rows.Where(row => row.Key.StartsWith(prefix, StringComparison.Ordinal))
             .Select(row => KeyValuePair.Create(row.Key[prefix.Length..], row.Value));
     }
@@ -144,6 +171,12 @@ public static class InstanceRows
         var colon = name.IndexOf(':', StringComparison.Ordinal);
         return colon < 0 ? (name, "") : (name[..colon], name[(colon + 1)..]);
     }
+
+    /// <summary>Returns the section and key under which a state holds a row, or null if it does not.</summary>
+    private static (string Section, string Key)? TrackedNameOf(string row) =>
+        row.StartsWith(ValuePrefix, StringComparison.Ordinal) ? NameOf(row)
+        : row.StartsWith(AccessKeys, StringComparison.Ordinal) ? (AccountSections.AccessKey, row[AccessKeys.Length..])
+        : null;
 
     private static string LogRow(ulong number) => $"{Log}{number.ToString("x16", CultureInfo.InvariantCulture)}";
 

@@ -37,6 +37,9 @@ public sealed record InstanceState(
     /// <summary>The name under which the configuration was last saved or loaded.</summary>
     public string Name { get; init; } = "default";
 
+    /// <summary>The version at which a value outside the <see cref="AccountSections"/> changed, if known.</summary>
+    internal ulong? SettingsVersion { get; init; }
+
     /// <summary>Gets a value, or null if it is not set.</summary>
     public string? this[string section, string key] => Section(section).GetValueOrDefault(key);
 
@@ -51,10 +54,38 @@ public sealed record InstanceState(
             .SelectMany(s => s.Value.Select(v => KeyValuePair.Create($"{s.Key}:{v.Key}", v.Value)));
 
     /// <summary>Returns a state with one value set, or removed if null. Takes logarithmic time.</summary>
-    public InstanceState With(string section, string key, string? value)
+    public InstanceState With(string section, string key, string? value) => With(EditsFor([(section, key, value)]));
+
+    /// <summary>Returns the edits that set the values. Each key may occur only once.</summary>
+    internal ImmutableArray<RowEdit> EditsFor(IEnumerable<(string Section, string Key, string? Value)> values) =>
+        [
+            .. values
+                .Select(row => new RowEdit(row.Section, row.Key, this[row.Section, row.Key], row.Value))
+                .Where(edit => edit.Before != edit.After),
+        ];
+
+    /// <summary>Applies the result of <see cref="EditsFor"/>. Other sections remain the same objects.</summary>
+    internal InstanceState With(ImmutableArray<RowEdit> edits)
     {
-        var keys = value is null ? Section(section).Remove(key) : Section(section).SetItem(key, value);
-        return this with { Sections = keys.IsEmpty ? Sections.Remove(section) : Sections.SetItem(section, keys) };
+        if (edits.IsEmpty)
+            return this;
+
+        var sections = Sections;
+        foreach (var section in edits.GroupBy(edit => edit.Section))
+        {
+            var keys = Section(section.Key).ToBuilder();
+            foreach (var edit in section)
+                if (edit.After is null)
+                    keys.Remove(edit.Key);
+                else
+                    keys[edit.Key] = edit.After;
+            sections =
+                keys.Count == 0 ? sections.Remove(section.Key) : sections.SetItem(section.Key, keys.ToImmutable());
+        }
+
+        var next = this with { Sections = sections };
+        InstanceIndex.UpdateAll(this, next, edits);
+        return next;
     }
 
     internal static bool IsAccountSection(string key) => key.StartsWith(AccountPrefix, StringComparison.Ordinal);

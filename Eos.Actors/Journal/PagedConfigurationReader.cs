@@ -4,8 +4,8 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Journal;
 
 /// <summary>
-/// Reads the configuration in pages, because with many disks it does not fit in one message. Restarts if the version
-/// changes between pages. A member of an earlier release returns all keys at once.
+/// Reads the configuration in pages, because it may not fit in one message. If the version changes between pages, it
+/// then reads the changes since the first page, and starts again only if the metadata store does not have them.
 /// </summary>
 /// <param name="ask">Requests one page from the metadata store.</param>
 /// <param name="answered">Called once, with all keys or with an error.</param>
@@ -19,39 +19,48 @@ internal sealed class PagedConfigurationReader(
 
     private const int MaxTries = 16;
 
-    private ImmutableSortedDictionary<string, string>.Builder? _rows;
     private ulong _version;
     private int _tries;
 
-    public void Begin()
-    {
-        _rows = null;
-        if (_tries++ < MaxTries)
-            ask(question with { MaxBytes = PageBytes }, HandlePage);
-        else
-            answered(new KvClient.Unknown("the configuration changes faster than it can be read"));
-    }
+    public void Begin() => ask(question with { MaxBytes = PageBytes }, HandleFirstPage);
 
-    private void HandlePage(IAnswer answer)
+    private void HandleFirstPage(IAnswer answer)
     {
-        if (answer is not ConfigurationRead { Values: { } rows } page || (_rows is null && !page.More))
+        if (answer is not ConfigurationRead { Values: { } rows, More: true } page)
             answered(answer);
-        else if (_rows is not null && page.Version != _version)
-            Begin();
+        else if (_tries++ >= MaxTries)
+            answered(new KvClient.Unknown("the configuration changes faster than it can be read"));
         else
-            Add(page, rows);
+        {
+            _version = page.Version;
+            Continue(page, rows);
+        }
     }
 
-    private void Add(ConfigurationRead page, ImmutableSortedDictionary<string, string> rows)
+    /// <param name="rows">The rows of all pages so far.</param>
+    private void Continue(ConfigurationRead page, ImmutableSortedDictionary<string, string> rows)
     {
-        _version = page.Version;
-        _rows ??= rows.ToBuilder();
-        foreach (var (key, value) in rows)
-            _rows[key] = value;
-
         if (page.More)
             ask(question with { UnlessVersion = null, MaxBytes = PageBytes, After = page.Last }, HandlePage);
+        else if (page.Version != _version)
+            ask(question with { UnlessVersion = _version, MaxBytes = PageBytes, AcceptsChanges = true }, HandleChanges);
         else
-            answered(new ConfigurationRead(_version, _rows.ToImmutable()));
+            answered(new ConfigurationRead(_version, rows));
+
+        void HandlePage(IAnswer answer)
+        {
+            if (answer is ConfigurationRead { Values: { } more } next)
+                Continue(next, rows.SetItems(more));
+            else
+                answered(answer);
+        }
+
+        void HandleChanges(IAnswer answer)
+        {
+            if (answer is ConfigurationRead { Values: null } changes)
+                answered(new ConfigurationRead(changes.Version, changes.ApplyTo(rows)));
+            else
+                HandleFirstPage(answer);
+        }
     }
 }

@@ -146,7 +146,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
 
     private async Task<bool> IsForTeamAsync(EosPath to)
     {
-        if (Facts.Users().Accounts.Teams.Any(team => team.Directory == $"{to}"))
+        if (Facts.Users().Accounts.TeamOfDirectory($"{to}") is not null)
             return true;
         if (to.IsRoot)
             return false;

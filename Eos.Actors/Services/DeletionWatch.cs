@@ -23,6 +23,7 @@ internal sealed class DeletionWatch : ReceiveActor, IWithTimers
     private readonly string _name;
     private readonly string _key;
     private ViewState _view = ViewState.Empty;
+    private InstanceProtocol.Rows? _rows;
     private bool _isRequestPending;
     private bool _wasPaused;
 
@@ -43,6 +44,7 @@ internal sealed class DeletionWatch : ReceiveActor, IWithTimers
         Receive<InstanceProtocol.IReply>(reply =>
         {
             _isRequestPending = false;
+            _rows = reply as InstanceProtocol.Rows ?? _rows;
             if (reply is InstanceProtocol.Rows rows && CountRestores() is { } restores)
                 Update(rows.Values, restores);
         });
@@ -63,7 +65,7 @@ internal sealed class DeletionWatch : ReceiveActor, IWithTimers
     protected override void PreStart()
     {
         _node.Views.Tell(new ViewProtocol.Subscribe());
-        _node.Instance.Tell(new InstanceProtocol.Subscribe());
+        _node.Instance.Tell(new InstanceProtocol.Subscribe { SkipsAccounts = true });
         Timers.StartPeriodicTimer(nameof(Poll), new Poll(), TimeSpan.Zero, _settings.Tick);
     }
 
@@ -73,7 +75,7 @@ internal sealed class DeletionWatch : ReceiveActor, IWithTimers
         if (_isRequestPending)
             return;
         _isRequestPending = true;
-        _node.Instance.Tell(new InstanceProtocol.ReadRows(DeletionRows.Prefix));
+        _node.Instance.Tell(new InstanceProtocol.ReadRows(DeletionRows.Prefix) { Known = _rows });
     }
 
     /// <summary>

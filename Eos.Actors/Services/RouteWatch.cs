@@ -48,7 +48,7 @@ public sealed class RouteWatch : ReceiveActor, IWithTimers
     protected override void PreStart()
     {
         Timers.StartPeriodicTimer("poll", new Poll(), _settings.PollInterval);
-        _instance.Tell(new InstanceProtocol.Subscribe());
+        _instance.Tell(new InstanceProtocol.Subscribe { SkipsAccounts = true });
     }
 
     protected override void PostStop() => _probe.Dispose();

@@ -58,7 +58,7 @@ internal sealed class TrafficActor : ReceiveActor, IWithTimers
     protected override void PreStart()
     {
         WithFiles(files => files.ReadTotals(_statistics.Ledger));
-        _dependencies.Instance.Tell(new InstanceProtocol.Subscribe());
+        _dependencies.Instance.Tell(new InstanceProtocol.Subscribe { SkipsAccounts = true });
         _dependencies.Mediator.Tell(new Subscribe(Name, Self));
         Timers.StartPeriodicTimer(nameof(Tick), new Tick(), Step);
         Timers.StartPeriodicTimer(nameof(Save), new Save(), SaveInterval);

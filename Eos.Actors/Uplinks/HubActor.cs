@@ -101,7 +101,7 @@ internal sealed class HubActor : ReceiveActor, IWithTimers
 
     protected override void PreStart()
     {
-        _dependencies.Instance.Tell(new InstanceProtocol.Subscribe());
+        _dependencies.Instance.Tell(new InstanceProtocol.Subscribe { SkipsAccounts = true });
         _dependencies.Mediator.Tell(new PubSub.Subscribe(TrafficProtocol.Name, Self));
         Timers.StartSingleTimer(nameof(Tick), new Tick(), _dependencies.Settings.Interval);
     }
@@ -301,7 +301,10 @@ internal sealed class HubActor : ReceiveActor, IWithTimers
             return;
         var gateways = GatewayList.From(RosterState.From(picture));
         if (_shares?.IsBuiltFrom(picture, gateways) == true)
+        {
+            _shares.Version = picture.Version;
             return;
+        }
 
         _shares = new NodeRowPartitioner(picture, gateways);
         foreach (var node in _nodes.Values)

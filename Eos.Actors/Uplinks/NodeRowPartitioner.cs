@@ -14,7 +14,7 @@ namespace Eos.Uplinks;
 
 /// <summary>
 /// Splits one version of the configuration among the disk-only nodes. All get the format, keys, members of the metadata
-/// store, spaces, drains and traffic shaping; each also gets its own node info and filesystems. Immutable.
+/// store, spaces, drains and traffic shaping; each also gets its own node info and filesystems.
 /// </summary>
 internal sealed class NodeRowPartitioner
 {
@@ -27,6 +27,7 @@ internal sealed class NodeRowPartitioner
     public NodeRowPartitioner(ClusterPicture picture, GatewayList gateways)
     {
         _picture = picture;
+        Version = picture.Version;
         _gateways = gateways;
         foreach (var row in picture.Values)
         {
@@ -43,14 +44,17 @@ internal sealed class NodeRowPartitioner
         _commonDigest = DigestOf(_common.Append(new Row($"{gateways.HasOld}", string.Join(' ', gateways.Places))));
     }
 
+    /// <summary>The latest version of the configuration that is known to have these rows.</summary>
+    public ulong Version { get; set; }
+
     public bool IsBuiltFrom(ClusterPicture picture, GatewayList gateways) =>
-        picture.Version == _picture.Version && gateways.Places.SequenceEqual(_gateways.Places);
+        ReferenceEquals(picture.Values, _picture.Values) && gateways.Places.SequenceEqual(_gateways.Places);
 
     public ulong DigestFor(DiskLedger node) => unchecked(_commonDigest + DigestOf(OwnRowsOf(node)));
 
     public UplinkProtocol.NodeRows For(DiskLedger node) =>
         new(
-            _picture.Version,
+            Version,
             DigestFor(node),
             _common.Concat(OwnRowsOf(node)).ToImmutableSortedDictionary(StringComparer.Ordinal),
             _gateways

@@ -99,7 +99,7 @@ public sealed class ViewActor : ReceiveActor, IWithTimers
 
     protected override void PreStart()
     {
-        _instance.Tell(new InstanceProtocol.Subscribe());
+        _instance.Tell(new InstanceProtocol.Subscribe { SkipsAccounts = true });
         Timers.StartPeriodicTimer("publish", new ViewProtocol.Publish(), _publishInterval);
     }
 

@@ -13,7 +13,7 @@ namespace Eos.Views;
 /// stored in the section `global` under keys such as `/config/eos&lt;instance&gt;/space/default#quota`, or with `group`
 /// or `node` instead of `space`. <see cref="FsConfiguration"/> describes the keys of filesystems.
 /// </summary>
-/// <param name="Version">The version of the whole configuration.</param>
+/// <param name="Version">The version of the whole configuration at which the settings last changed.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ViewConfiguration(
     ImmutableSortedDictionary<string, ImmutableSortedDictionary<string, string>> Spaces,
@@ -96,7 +96,7 @@ public sealed record ViewConfiguration(
             things.GetValueOrDefault(Group, NoObjects),
             things.GetValueOrDefault(Node, NoObjects),
             ConfiguredFilesystems.All(instance),
-            instance.Version
+            instance.SettingsVersion ?? instance.Version
         )
         {
             Drained = [.. NodeDrain.ParseAll(instance.Section(NodeDrain.Section)).Values.Select(d => d.DataAddress)],

@@ -34,16 +34,20 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
     private readonly Dictionary<string, AccountSummary> _written = [];
     private InstanceState _state = InstanceState.Empty;
     private AccountSummary? _summary;
+    private bool _isOutdated;
 
     /// <param name="disks">Null if the node does not have the fst role.</param>
     public AccountSummaryWriter(string dataFolder, NodeDisks? disks)
     {
         _dataFolder = dataFolder;
         _disks = disks;
-        ReceiveAsync<InstanceProtocol.Published>(published =>
+        Receive<InstanceProtocol.Published>(published =>
         {
-            Adopt(published.State);
-            return WriteAllAsync();
+            _state = published.State.Version < _state.Version ? _state : published.State;
+            if (_isOutdated || (!published.Edits.IsEmpty && _summary?.Survives(published.Edits) == true))
+                return;
+            _isOutdated = true;
+            Self.Tell(new Poll()); // Changes that arrive during a write share the next one.
         });
         ReceiveAsync<Poll>(_ => WriteAllAsync());
     }
@@ -59,18 +63,16 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
         Timers.StartPeriodicTimer(nameof(Poll), new Poll(), PollInterval); // Finds new disks, and retries.
     }
 
-    private void Adopt(InstanceState state)
+    private void Summarize()
     {
-        if (state.Version < _state.Version)
-            return;
-        _state = state;
-        var summary = AccountSummary.Of(state, _cluster, SystemClock.Instance.Now);
-        if (_summary?.HasSameAccounts(summary) != true)
-            _summary = summary;
+        _summary = AccountSummary.Of(_state, _cluster, SystemClock.Instance.Now);
+        _isOutdated = false;
     }
 
     private async Task WriteAllAsync()
     {
+        if (_isOutdated)
+            Summarize();
         if (_summary is null)
             return;
 
@@ -122,7 +124,10 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
         var change = new InstanceProtocol.Change(_ops.Next(), now => earlier.ReapplyTo(now, cluster));
         if (await _instance.Ask<InstanceProtocol.IReply>(change, Timeout) is not InstanceProtocol.Changed changed)
             throw new IOException("the metadata store does not respond");
-        Adopt(changed.State);
+        if (changed.State.Version < _state.Version || changed.State.Changes == _summary!.Changes)
+            return;
+        _state = changed.State;
+        Summarize();
     }
 
     private sealed record Poll;

@@ -257,7 +257,7 @@ internal sealed class NodeDisks(
             ReceiveAsync<InstanceProtocol.Published>(published => disks.ApplyConfigurationAsync(published.State));
         }
 
-        protected override void PreStart() => _instance.Tell(new InstanceProtocol.Subscribe());
+        protected override void PreStart() => _instance.Tell(new InstanceProtocol.Subscribe { SkipsAccounts = true });
 
         /// <summary>Does not subscribe again. After a failure, the next configuration change is the retry.</summary>
         protected override void PostRestart(Exception reason) { }

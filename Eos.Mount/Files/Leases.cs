@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
 using static Eos.Api.LeaseProtocol;
@@ -59,6 +61,18 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
     /// <inheritdoc cref="Renewed.HasOpenState"/>
     public bool HasOpenState { get; set; }
 
+    /// <summary>The leases on the rights of the mount's user. If empty, anybody's rights count.</summary>
+    public ImmutableArray<ulong> Rights
+    {
+        get;
+        set
+        {
+            if (!field.SequenceEqual(value))
+                InvalidateAll();
+            field = value;
+        }
+    } = [];
+
     /// <summary>The last time that a lookup used a lease or could have used one.</summary>
     public Instant LastUsedAt { get; private set; } = clock.Now;
 
@@ -87,7 +101,9 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
 
     /// <summary>Returns how long a lease covers the attributes of a directory's files, or null if none does.</summary>
     public TimeSpan? TtlOfFiles(Node directory, RequestStamp asked, EosClient caller) =>
-        TtlOf(Node.IsInSnapshot(directory) ? Configuration : directory.Stored.Id, asked, caller);
+        !Node.IsInSnapshot(directory) ? TtlOf(directory, asked, caller)
+        : CoversRights(asked) ? TtlOf(RightsOf(caller)[0], asked, caller)
+        : null;
 
     /// <summary>
     /// Checks whether prefetched files may be opened. Access to a snapshot depends on directories that the mount does
@@ -114,7 +130,7 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
         TtlOf(directory, asked, caller) is not null
         && AreBinding
         && clock.Now - _confirmedAt < BindingTime
-        && Covers(Configuration, asked)
+        && CoversRights(asked)
         && (
             CoversPath(directory, asked)
             || (
@@ -135,7 +151,6 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
 
         if (!(directory.LastPathRequest?.Tick > asked.Tick))
             directory.LastPathRequest = asked;
-        Acquire(Configuration, null, asked);
         var ancestors = NodeTable.AncestorsOf(directory) ?? [];
         foreach (var above in ancestors)
             Acquire(above, asked);
@@ -160,8 +175,7 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
         if (!TryObserve(node, asked))
             return;
 
-        if (HasOpenState)
-            Acquire(Configuration, null, asked);
+        AcquireRights(asked);
         if (node.LastLookup!.Parent is { } parent)
             Acquire(parent, asked);
         if (node.IsDirectory)
@@ -286,7 +300,7 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
                 _dependencyChangedAt = clock.Now;
             if (_toAcquire.Remove(id))
                 _toRelease.Add(id);
-            if (id == Configuration)
+            if (id == Configuration || RightsLeases.Contains(id))
                 InvalidateAll(); // A share or a membership may have ended.
         }
 
@@ -300,14 +314,35 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
     }
 
     /// <summary>Acquires a lease even if the directory has just changed.</summary>
-    /// <param name="directory">The leased directory, or null for the configuration and if it has no node.</param>
+    /// <param name="directory">The leased directory, or null if it has no node.</param>
     public bool Acquire(ulong id, Node? directory, RequestStamp asked)
+    {
+        AcquireRights(asked);
+        return !TreeSnapshotIds.IsVirtual(id) && Hold(id, directory, asked);
+    }
+
+    /// <summary>Returns the leases on the rights of a caller, which may be a role of the user who mounted.</summary>
+    private ImmutableArray<ulong> RightsOf(EosClient caller) =>
+        Rights.IsEmpty ? [Configuration]
+        : caller.Claim is { RoleUid: { } uid, RoleGid: { } gid }
+            ? [.. Rights, RightsLeases.OfUser(uid), RightsLeases.OfGroup(gid)]
+        : Rights;
+
+    private bool CoversRights(RequestStamp asked) => RightsOf(asked.Caller).All(id => Covers(id, asked));
+
+    private void AcquireRights(RequestStamp asked)
+    {
+        foreach (var id in HasOpenState ? RightsOf(asked.Caller) : [])
+            Hold(id, null, asked);
+    }
+
+    private bool Hold(ulong id, Node? directory, RequestStamp asked)
     {
         if (_held.ContainsKey(id))
             return true;
 
         var at = _positions.FindLastIndex(answer => answer.Tick < asked.Tick);
-        if (at < 0 || asked.Tick < ChangedAt || cache == TimeSpan.Zero || Api.TreeSnapshotIds.IsVirtual(id))
+        if (at < 0 || asked.Tick < ChangedAt || cache == TimeSpan.Zero)
             return false;
 
         if (_held.Count >= MaxHeld)

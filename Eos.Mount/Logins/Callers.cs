@@ -46,6 +46,8 @@ internal sealed class Callers(
     private readonly Dictionary<(uint Uid, uint Gid), EosClient> _roles = [];
     private readonly ConditionalWeakTable<EosClient, Login> _loginsOfClients = [];
 
+    public bool HasOwnLogins => logins is not null;
+
     public async ValueTask<EosClient> FindAsync(FuseRequest request)
     {
         var found = logins is null ? null : await ProcessLoginClients.ReadAsync(request.Pid, request.Uid);

@@ -2,8 +2,10 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Eos.Instance;
 using Eos.Kernel;
+using Eos.Master;
 using Eos.Tests.Support;
 using static Eos.Instance.InstanceProtocol;
+using SetConfiguration = Eos.Kv.SystemProtocol.SetConfiguration;
 
 namespace Eos.Tests.Cluster;
 
@@ -88,6 +90,29 @@ public sealed class InstanceTests
         await second.Heard.Next<Published>();
         await first.Actor.Ask<Changed>(new Change(_ops.Next(), _ => Revision.Set("test", "key", "new")), Timeout);
         while ((await second.Heard.Next<Published>()).State["test", "key"] != "new") { }
+    }
+
+    [Fact]
+    public async Task A_change_of_credentials_reaches_neither_cluster_pictures_nor_subscribers_to_settings()
+    {
+        await using var nodes = await KvNodes.Start(members: 1);
+        var format = Roster.RosterState.WriteFormat(Levels.ConfigurationDeltasFormat);
+        await nodes[0].Client.DoAsync(new SetConfiguration(null, format, null), Timeout);
+        var (actor, heard) = Follow(nodes[0]);
+        var settings = new Collector(nodes[0].System);
+        actor.Tell(new Subscribe { SkipsAccounts = true }, settings.Ref);
+        await heard.Next<Published>();
+        await settings.Next<Published>();
+        var before = await new ClusterLook(nodes[0].Client).TakeAsync(Timeout);
+
+        await actor.Ask<Changed>(new Change(_ops.Next(), _ => Revision.Set("password", "id", "row")), Timeout);
+        await actor.Ask<Changed>(new Change(_ops.Next(), _ => Revision.Set("test", "key", "new")), Timeout);
+
+        Assert.Equal(new RowEdit("password", "id", null, "row"), Assert.Single((await heard.Next<Published>()).Edits));
+        Assert.Equal("new", (await settings.Next<Published>()).State["test", "key"]);
+        var after = await new ClusterLook(nodes[0].Client).TakeAsync(Timeout);
+        Assert.Same(before!.Values, after!.Values);
+        Assert.Equal(before.Version + 2, after.Version);
     }
 
     [Fact]

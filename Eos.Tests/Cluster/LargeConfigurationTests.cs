@@ -25,7 +25,7 @@ public sealed class LargeConfigurationTests
         var picture = await new ClusterLook(reader).TakeAsync(Soon);
         Assert.Equal(rows.ToList(), picture?.Values.ToList());
 
-        // The first and the last disk change together, after the first page is read.
+        // The first and the last disk change together, after the first page. Without a format, the read restarts.
         var pages = 0;
         var answer = new TaskCompletionSource<IAnswer>();
         new PagedConfigurationReader(
@@ -57,13 +57,13 @@ public sealed class LargeConfigurationTests
     }
 
     [Fact]
-    public void Reading_a_configuration_that_changes_constantly_ends_with_Unknown()
+    public void Reading_a_constantly_changing_configuration_without_deltas_ends_with_Unknown()
     {
         var (version, answer) = (0ul, default(IAnswer));
         var rows = ImmutableSortedDictionary<string, string>.Empty.Add("a", "b");
         new PagedConfigurationReader(
             new("", null),
-            (_, take) => take(new ConfigurationRead(++version, rows) { Last = "a" }),
+            (page, take) => take(new ConfigurationRead(++version, rows) { Last = page.After == "" ? "a" : "" }),
             last => answer = last
         ).Begin();
 

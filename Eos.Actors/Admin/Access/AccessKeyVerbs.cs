@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Globalization;
 using Eos.Identity;
 using Eos.Instance;
@@ -16,7 +15,7 @@ internal static class AccessKeyVerbs
 {
     public const int MaxPerUser = 100;
 
-    public const string Rows = "s3-key/";
+    public const string Rows = InstanceRows.AccessKeys;
 
     /// <summary>An S3 access key, with its owner and its creation time in Unix seconds.</summary>
     internal sealed record AccessKey(string Id, uint Uid, uint Gid, long Made, string Secret)
@@ -26,11 +25,11 @@ internal static class AccessKeyVerbs
         public string Text =>
             string.Create(CultureInfo.InvariantCulture, $"{Uid} {Gid} {Made} {Secret} {Scope.Write()}").TrimEnd();
 
-        public static AccessKey Parse(KeyValuePair<string, string> row)
+        public static AccessKey Parse(string id, string row)
         {
-            var args = row.Value.Split(' ');
+            var args = row.Split(' ');
             var numbers = args[..3].Select(arg => long.Parse(arg, CultureInfo.InvariantCulture)).ToList();
-            return new(row.Key[Rows.Length..], (uint)numbers[0], (uint)numbers[1], numbers[2], args[3])
+            return new(id, (uint)numbers[0], (uint)numbers[1], numbers[2], args[3])
             {
                 Scope = KeyScope.Parse(args[4..]),
             };
@@ -41,15 +40,22 @@ internal static class AccessKeyVerbs
                 ? Refuse(Errno.NotPermitted, "managing keys requires a full login; a token or password is not enough")
                 : f.Word(0) switch
                 {
-                    "add" => Look(Rows, rows => Add(f, [.. rows.Select(AccessKey.Parse)])),
-                    "ls" => Look(Rows, rows => List(f, rows.Select(AccessKey.Parse))),
+                    "add" => Add(f),
+                    "ls" => List(f),
                     "show" => WithKey(f, key => Show(f, key)),
                     "rm" => WithKey(f, Remove),
                     var other => Refuse(Errno.Invalid, $"unknown subcommand 's3 key {other}'; use add, ls, show or rm"),
                 })];
 
+    /// <param name="uid">The user whose keys to return, or null for all.</param>
+    public static IEnumerable<AccessKey> KeysOf(InstanceState state, uint? uid) =>
+        from id in uid is { } user
+            ? CredentialTable.Of(state).AccessKeyIds[user]
+            : state.Section(AccountSections.AccessKey).Keys
+        select Find(state, id)!;
+
     /// <summary>Adds a key. The client chooses the id and secret, so that a retry creates the same key.</summary>
-    private static AdminVerdict Add(AdminFacts f, ImmutableArray<AccessKey> known)
+    private static AdminVerdict Add(AdminFacts f)
     {
         var (id, secret) = (f.Option("id"), f.Option("secret"));
         if (id.Length is < 3 or > 128 || !id.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.'))
@@ -77,23 +83,32 @@ internal static class AccessKeyVerbs
             return Refuse(Errno.Invalid, "a prefix requires a bucket, and the expiry time must be in the future");
 
         var key = new AccessKey(id, uid, gid, f.Now.Seconds, secret) { Scope = scope };
-        if (known.FirstOrDefault(other => other.Id == id) is { } there)
-            return there with { Made = key.Made } == key
-                ? Show(f, there)
-                : Refuse(Errno.Exists, $"key {id} already exists");
-        if (known.Count(other => other.Uid == uid) >= MaxPerUser)
-            return Refuse(Errno.QuotaExceeded, $"a user can have at most {MaxPerUser} keys");
-        var note = $"add s3 key {id} of uid {uid}";
-        var added = Revision.None.AndRow(Rows + id, key.Text) with { Note = note };
-        return Change(
-            _ => CredentialRules.Record(added, CredentialIds.AccessKey + id, CredentialRules.OriginOf(f, uid)),
-            EnvironmentLines(key)
-        );
+        return Find(f.Instance, id) is { } there && there with { Made = key.Made } == key
+            ? Show(f, there)
+            : Change(now => Store(now, key, CredentialRules.OriginOf(f, uid)), EnvironmentLines(key));
     }
 
-    private static AdminVerdict List(AdminFacts f, IEnumerable<AccessKey> keys)
+    private static AccessKey? Find(InstanceState state, string id) =>
+        state[AccountSections.AccessKey, id] is { } row ? AccessKey.Parse(id, row) : null;
+
+    private static Revision Store(InstanceState now, AccessKey key, string origin)
     {
-        var seen = keys.Where(key => f.Who.IsRoot || key.Uid == f.Who.Uid).ToList();
+        if (Find(now, key.Id) is { } there)
+            return there with { Made = key.Made } == key
+                ? Revision.None
+                : Revision.Refuse(Errno.Exists, $"key {key.Id} already exists");
+        if (CredentialTable.Of(now).AccessKeyIds[key.Uid].Count() >= MaxPerUser)
+            return Revision.Refuse(Errno.QuotaExceeded, $"a user can have at most {MaxPerUser} keys");
+        var added = Revision.None.AndRow(Rows + key.Id, key.Text) with
+        {
+            Note = $"add s3 key {key.Id} of uid {key.Uid}",
+        };
+        return CredentialRules.Record(added, CredentialIds.AccessKey + key.Id, origin);
+    }
+
+    private static AdminVerdict List(AdminFacts f)
+    {
+        var seen = KeysOf(f.Instance, f.Who.IsRoot ? null : f.Who.Uid).ToList();
         return AdminVerdict.Rows(
             seen.Select(key => RecordOf(f, key)),
             seen.Select(key =>
@@ -122,9 +137,11 @@ internal static class AccessKeyVerbs
         );
 
     /// <summary>Finds the requested key. Only root can see the keys of other users.</summary>
+    /// <remarks>It reads the metadata store, so that a new key works at once on every node.</remarks>
     private static AdminVerdict WithKey(AdminFacts f, Func<AccessKey, AdminVerdict> decide) =>
         Look(Rows + f.Word(1), rows =>
-            rows.Select(AccessKey.Parse).FirstOrDefault(key => key.Id == f.Word(1)) is { } key
+            rows.GetValueOrDefault(Rows + f.Word(1)) is { } row
+            && AccessKey.Parse(f.Word(1), row) is var key
             && (f.Who.IsRoot || key.Uid == f.Who.Uid)
                 ? decide(key)
                 : Refuse(Errno.NoEntry, $"no such key: '{f.Word(1)}'")

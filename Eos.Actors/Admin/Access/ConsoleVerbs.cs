@@ -90,21 +90,22 @@ internal static class ConsoleVerbs
     {
         if (Lineage.Validate(origin.Length > 0 ? origin : Lineage.OfUser(session.Uid), instance) is { } revoked)
             return Revision.Refuse(revoked.Why, revoked.Text);
-        if (In(instance).Any(row => row.Id == id || (row.Session.IsLoggedOut && FamilyOf(row.Id) == FamilyOf(id))))
+        var table = CredentialTable.Of(instance);
+        if (In(instance, table.Families[CredentialOf(id)]).Any(row => row.Id == id || row.Session.IsLoggedOut))
             return Revision.Refuse(Errno.KeyExpired, LinkUsedMessage);
 
         // Keep expired sessions for a while: a node with a slow clock would accept their links again.
-        var isOver = In(instance).ToLookup(row => row.Session.Ends + ConsoleLink.LifeSeconds <= now.Seconds);
-        if (isOver[false].Count(row => row.Session.Uid == session.Uid) >= MaxPerUser)
+        var keptAfter = now.Seconds - ConsoleLink.LifeSeconds;
+        if (In(instance, table.SessionIds[session.Uid]).Count(row => row.Session.Ends > keptAfter) >= MaxPerUser)
             return Revision.Refuse(
                 Errno.QuotaExceeded,
                 $"a user can have at most {MaxPerUser} logins; run 'eos console logout' and wait twenty minutes"
             );
-        var pruned = isOver[true]
-            .Aggregate(Revision.None, (revision, row) => revision.And(ConsoleSession.Section, row.Id, null));
-        pruned = isOver[true]
-            .Select(row => CredentialOf(row.Id))
-            .Except(isOver[false].Select(row => CredentialOf(row.Id)))
+        var ended = table.SessionsEndedBy(keptAfter).ToHashSet();
+        var pruned = ended.Aggregate(Revision.None, (revision, old) => revision.And(ConsoleSession.Section, old, null));
+        pruned = ended
+            .Select(CredentialOf)
+            .Where(family => table.Families[family].All(ended.Contains))
             .Aggregate(pruned, (revision, family) => revision.And(Lineage.OriginSection, family, null));
         return CredentialRules.Record(
             pruned.And(ConsoleSession.Section, id, session.Write()),
@@ -127,16 +128,16 @@ internal static class ConsoleVerbs
         var own = FamilyOf(ConsoleSession.IdOf(f.Request.Head.Claim.Login));
         return Change(
             now =>
-                In(now)
+                In(now, f.Has("all") ? null : ChosenIn(CredentialTable.Of(now)))
                     .Where(row => !row.Session.IsLoggedOut)
-                    .Where(row =>
-                        f.Has("all") || (own.Length > 0 ? FamilyOf(row.Id) == own : row.Session.Uid == f.Who.Uid)
-                    )
                     .Aggregate(Revision.None, (revision, row) =>
                         revision.And(ConsoleSession.Section, row.Id, row.Session.LogOut(f.Now).Write())
                     ),
             "success: logged out"
         );
+
+        IEnumerable<string> ChosenIn(CredentialTable table) =>
+            own.Length > 0 ? table.Families[CredentialOf(own)] : table.SessionIds[f.Who.Uid];
     }
 
     /// <summary>Returns the caller's identity and the nodes. Works even if the metadata store is down.</summary>

@@ -63,7 +63,7 @@ internal static class PasswordVerbs
     {
         if (now[PasswordRow.Section, id] is not null)
             return Revision.Refuse(Errno.Exists, $"a password with the id {id} already exists");
-        return RowsOf(now).Count(other => other.Row.Uid == row.Uid) >= MaxPerUser
+        return RowsOf(now, row.Uid).Count() >= MaxPerUser
             ? Revision.Refuse(Errno.QuotaExceeded, $"a user can have at most {MaxPerUser} passwords; remove one first")
             : CredentialRules.Record(
                 Revision.Set(PasswordRow.Section, id, row.Write()),
@@ -77,8 +77,7 @@ internal static class PasswordVerbs
 
     private static AdminVerdict List(AdminFacts f) =>
         Rows(
-            from one in RowsOf(f.Instance)
-            where MayManage(f.Who, one.Row)
+            from one in RowsOf(f.Instance, f.Who.IsRoot ? null : f.Who.Uid)
             let made = Instant.Epoch + TimeSpan.FromSeconds(one.Row.Made)
             select AdminRecord
                 .Empty.Add("id", one.Id)
@@ -90,7 +89,8 @@ internal static class PasswordVerbs
     private static AdminVerdict Remove(AdminFacts f) =>
         Change(
             now =>
-                RowsOf(now).Any(one => one.Id == f.Word(0) && MayManage(f.Who, one.Row))
+                PasswordRow.Parse(now[PasswordRow.Section, f.Word(0)] ?? "") is { } row
+                && (f.Who.IsRoot || f.Who.Uid == row.Uid)
                     ? CredentialRules.Remove(Revision.None, now, CredentialIds.Password + f.Word(0), f.Now) with
                     {
                         Note = $"remove password {f.Word(0)}",
@@ -99,11 +99,12 @@ internal static class PasswordVerbs
             $"success: removed password {f.Word(0)}"
         );
 
-    private static bool MayManage(VirtualIdentity who, PasswordRow row) => who.IsRoot || who.Uid == row.Uid;
-
-    internal static IEnumerable<(string Id, PasswordRow Row)> RowsOf(InstanceState state) =>
-        from pair in state.Section(PasswordRow.Section)
-        let row = PasswordRow.Parse(pair.Value)
+    /// <param name="uid">The user whose passwords to return, or null for all.</param>
+    internal static IEnumerable<(string Id, PasswordRow Row)> RowsOf(InstanceState state, uint? uid) =>
+        from id in uid is { } user
+            ? CredentialTable.Of(state).PasswordIds[user]
+            : state.Section(PasswordRow.Section).Keys
+        let row = PasswordRow.Parse(state[PasswordRow.Section, id]!)
         where row is not null
-        select (pair.Key, row);
+        select (id, row);
 }

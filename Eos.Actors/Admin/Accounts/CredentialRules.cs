@@ -25,10 +25,9 @@ internal static class CredentialRules
 
     /// <summary>Removes a credential and all stored credentials that were derived from it.</summary>
     public static Revision Remove(Revision revision, InstanceState instance, string id, Instant now) =>
-        instance
-            .Section(Lineage.OriginSection)
-            .Where(row => Lineage.Ids(row.Value).Contains(id))
-            .Select(row => row.Key)
+        CredentialTable
+            .Of(instance)
+            .Derived[id]
             .Append(id)
             .Aggregate(revision, (all, one) => Drop(all, instance, one, now));
 
@@ -51,17 +50,14 @@ internal static class CredentialRules
     public static Revision RevokeAll(InstanceState instance, uint uid, IEnumerable<string> listed, Instant now)
     {
         var next = $"{Lineage.GenerationOf(uid, instance) + 1}";
-        var revision = RevokedOf(instance, uid)
+        var revision = CredentialTable
+            .Of(instance)
+            .RevokedIds[uid]
             .Aggregate(Revision.None, (all, id) => all.And(Lineage.RevokedSection, id, null))
             .And(Lineage.RevokedSection, $"{CredentialIds.User}{uid}", next);
         revision = listed.Aggregate(revision, (all, id) => Drop(all, instance, id, now));
         return Remove(revision, instance, Lineage.OfUser(uid, instance), now);
     }
-
-    public static IEnumerable<string> RevokedOf(InstanceState instance, uint uid) =>
-        from row in instance.Section(Lineage.RevokedSection)
-        where row.Value == $"{uid}" && !row.Key.StartsWith(CredentialIds.User, StringComparison.Ordinal)
-        select row.Key;
 
     /// <summary>Logs out the console sessions that do not derive from a password or single sign-on.</summary>
     public static Revision EndLinkedSessions(Revision revision, InstanceState instance, Instant now) =>
@@ -82,8 +78,8 @@ internal static class CredentialRules
             CredentialIds.Login => revision.And(AccountTable.LoginSection, id[colon..], null),
             CredentialIds.AccessKey => revision.AndRow(AccessKeyVerbs.Rows + id[colon..], null),
             CredentialIds.Console => ConsoleSession
-                .In(instance)
-                .Where(row => ConsoleSession.CredentialOf(row.Id) == id && !row.Session.IsLoggedOut)
+                .In(instance, CredentialTable.Of(instance).Families[id])
+                .Where(row => !row.Session.IsLoggedOut)
                 .Aggregate(revision, (all, row) =>
                     all.And(ConsoleSession.Section, row.Id, row.Session.LogOut(now).Write())
                 ),

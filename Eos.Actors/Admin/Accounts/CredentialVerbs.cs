@@ -30,28 +30,25 @@ internal static class CredentialVerbs
 
     /// <summary>Reads all currently valid credentials of a user.</summary>
     public static AdminVerdict Read(AdminFacts f, uint uid, Func<ImmutableArray<Credential>, AdminVerdict> decide) =>
-        Look(AccessKeyVerbs.Rows, keys =>
-            Look(IssuedToken.RowsOf(uid), tokens =>
-                decide([
-                    .. OfAccount(f.Users.Accounts.User(uid)),
-                    .. Stored(f, uid),
-                    .. from key in keys.Select(AccessKeyVerbs.AccessKey.Parse)
-                    where key.Uid == uid
-                    select new Credential(
-                        CredentialIds.AccessKey + key.Id,
-                        key.Made,
-                        key.Scope.Expires,
-                        $"{key.Scope with { Expires = 0 }}"
-                    ),
-                    .. from token in tokens.Select(IssuedToken.Parse)
-                    where
-                        token.Expires > f.Now.Seconds
-                        && token.IsSignedBy(f.TokenSigners())
-                        && Lineage.Validate(token.Lineage, f.Instance) is var error
-                        && (error is null || error == Lineage.Disabled)
-                    select new Credential(token.Id, token.Created, token.Expires, token.Label),
-                ])
-            )
+        Look(IssuedToken.RowsOf(uid), tokens =>
+            decide([
+                .. OfAccount(f.Users.Accounts.User(uid)),
+                .. Stored(f, uid),
+                .. from key in AccessKeyVerbs.KeysOf(f.Instance, uid)
+                select new Credential(
+                    CredentialIds.AccessKey + key.Id,
+                    key.Made,
+                    key.Scope.Expires,
+                    $"{key.Scope with { Expires = 0 }}"
+                ),
+                .. from token in tokens.Select(IssuedToken.Parse)
+                where
+                    token.Expires > f.Now.Seconds
+                    && token.IsSignedBy(f.TokenSigners())
+                    && Lineage.Validate(token.Lineage, f.Instance) is var error
+                    && (error is null || error == Lineage.Disabled)
+                select new Credential(token.Id, token.Created, token.Expires, token.Label),
+            ])
         );
 
     /// <summary>
@@ -93,20 +90,19 @@ internal static class CredentialVerbs
 
     private static IEnumerable<Credential> Stored(AdminFacts f, uint uid) =>
         [
-            .. from row in f.Users.Accounts.Logins
-            where row.Value.Uid == uid && row.Value.Expires > f.Now.Seconds
-            orderby row.Value.Created
-            select new Credential(CredentialIds.Login + row.Key, row.Value.Created, row.Value.Expires, row.Value.Label),
+            .. from id in CredentialTable.Of(f.Instance).LoginIds[uid]
+            let login = CredentialTable.Of(f.Instance).Logins[id]
+            where login.Expires > f.Now.Seconds
+            orderby login.Created
+            select new Credential(CredentialIds.Login + id, login.Created, login.Expires, login.Label),
             .. ConsoleSession
-                .In(f.Instance)
-                .Where(row => row.Session.Uid == uid && !row.Session.IsLoggedOut && row.Session.Ends > f.Now.Seconds)
+                .In(f.Instance, CredentialTable.Of(f.Instance).SessionIds[uid])
+                .Where(row => !row.Session.IsLoggedOut && row.Session.Ends > f.Now.Seconds)
                 .Select(row => new Credential(ConsoleSession.CredentialOf(row.Id), 0, row.Session.Ends, "browser"))
                 .DistinctBy(one => one.Id),
-            .. from one in PasswordVerbs.RowsOf(f.Instance)
+            .. from one in PasswordVerbs.RowsOf(f.Instance, uid)
             let id = CredentialIds.Password + one.Id
-            where
-                one.Row.Uid == uid
-                && Lineage.Validate(Lineage.OfStored(id, uid, f.Instance), f.Instance) != Lineage.Revoked
+            where Lineage.Validate(Lineage.OfStored(id, uid, f.Instance), f.Instance) != Lineage.Revoked
             select new Credential(id, one.Row.Made, 0, one.Row.Label),
         ];
 
@@ -126,7 +122,7 @@ internal static class CredentialVerbs
         {
             if (!all.Any(one => one.Id == id))
                 return Revision.Refuse(Errno.NoEntry, $"{name} has no credential '{id}'");
-            if (CredentialRules.RevokedOf(now, uid).Count() >= MaxRevoked)
+            if (CredentialTable.Of(now).RevokedIds[uid].Count() >= MaxRevoked)
                 return Revision.Refuse(
                     Errno.QuotaExceeded,
                     $"{name} has reached the limit of {MaxRevoked} revoked credentials; use --all"

@@ -28,7 +28,8 @@ internal sealed class FollowedAccounts(PeerSite site, UserBook system, string in
         var closed = new ClosedIds(site, users, hasFailedOver: false);
         var (revision, skipped) = (Revision.None, new List<string>());
         var names = new HashSet<string>();
-        var room = UserVerbs.MaxAccounts - users.Accounts.Count;
+        var freeUsers = AccountTable.MaxUsers - users.Accounts.UserCount;
+        var freeTeams = AccountTable.MaxTeams - users.Accounts.TeamCount;
 
         foreach (var theirs in site.Users.TakeWhile(_ => revision.Values.Count < PeerIds.MaxChanges))
         {
@@ -37,7 +38,7 @@ internal sealed class FollowedAccounts(PeerSite site, UserBook system, string in
                 Store(Copy(theirs, ours), ours);
             else if (theirs.IsRemoved || (ours is { IsRemoved: false } && ours.Name == theirs.Name))
                 continue;
-            else if (ours is null && CanAdd(theirs, users, closed, now) && names.Add(theirs.Name) && room-- > 0)
+            else if (ours is null && CanAdd(theirs, users, closed, now) && names.Add(theirs.Name) && freeUsers-- > 0)
                 Store(
                     Copy(theirs, new(theirs.Name, theirs.Uid, theirs.Gid) { HasOwnGroup = theirs.HasOwnGroup }),
                     null
@@ -66,7 +67,7 @@ internal sealed class FollowedAccounts(PeerSite site, UserBook system, string in
                         : AccountTable.Store(revision, copy);
             else if (theirs.IsRemoved || (ours is { IsRemoved: false } && ours.Name == theirs.Name))
                 continue;
-            else if (ours is null && CanAdd(theirs, users, closed) && names.Add(theirs.Name) && room-- > 0)
+            else if (ours is null && CanAdd(theirs, users, closed) && names.Add(theirs.Name) && freeTeams-- > 0)
                 revision = AccountTable.Store(revision, copy);
             else
                 skipped.Add($"team {theirs.Name} (gid {theirs.Gid})");

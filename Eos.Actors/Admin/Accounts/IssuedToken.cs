@@ -14,7 +14,7 @@ namespace Eos.Admin;
 /// </summary>
 internal sealed record IssuedToken(string Row, string Id, long Created, long Expires, string Lineage, string Label)
 {
-    public const string Rows = "issued-token/";
+    public const string Rows = Kv.SystemConfiguration.TokenPrefix;
 
     /// <summary>The max number of tokens listed per user. Those that expire first are dropped.</summary>
     private const int MaxListed = 1000;

@@ -85,22 +85,25 @@ internal static class LoginVerbs
                     },
                     changed
                 );
-                return DerivedFrom(now, user.PasswordId())
-                    .Aggregate(revision, (all, row) =>
-                        IsSession(row.Key)
-                            ? CredentialRules.Drop(all, now, row.Key, f.Now)
+                return CredentialTable
+                    .Of(now)
+                    .Derived[user.PasswordId()]
+                    .Aggregate(revision, (all, id) =>
+                        IsSession(id)
+                            ? CredentialRules.Drop(all, now, id, f.Now)
                             : CredentialRules.Record(
                                 all,
-                                row.Key,
-                                row.Value.Replace(user.PasswordId(), changed.PasswordId())
+                                id,
+                                now[Lineage.OriginSection, id]!.Replace(user.PasswordId(), changed.PasswordId())
                             )
                     );
             },
-            user => user.PasswordHash == f.Option("hash") ? user.PasswordId() : null
+            book =>
+                (f.Has("code") ? InvitationCode.NamedUser(f.Option("code"), book) : book.User(f.Word(0))) is { } user
+                && user.PasswordHash == f.Option("hash")
+                    ? RecordOf(user, user.PasswordId())
+                    : null
         );
-
-    private static IEnumerable<KeyValuePair<string, string>> DerivedFrom(InstanceState now, string id) =>
-        now.Section(Lineage.OriginSection).Where(row => Lineage.Ids(row.Value).Contains(id));
 
     private static bool IsSession(string id) =>
         id.StartsWith(CredentialIds.Login, StringComparison.Ordinal)
@@ -113,19 +116,19 @@ internal static class LoginVerbs
     private static AccountOperation Bind(AdminFacts f, OperationFacts facts)
     {
         var (subject, email) = (f.Option("subject"), f.Option("email").ToLowerInvariant());
-        return CreateStoreOperation(f, facts, Revise, user => user.Subject == subject ? user.SubjectId() : null);
+        return CreateStoreOperation(f, facts, Revise, book =>
+            book.UserOfSubject(subject) is { } user ? RecordOf(user, user.SubjectId()) : null
+        );
 
         Revision Revise(InstanceState now)
         {
             var book = AccountTable.Of(now);
-            if (book.Users.Any(one => one.Subject == subject))
+            if (book.UserOfSubject(subject) is not null)
                 return Revision.None;
             var user = facts.SigningKeys() is { } keys
                 ? InvitationCode.Open(f.Option("code"), book, keys, f.Now)
                 : null;
-            user ??= book.Users.FirstOrDefault(one =>
-                email.Length > 0 && one.Email == email && one.Subject.Length == 0
-            );
+            user ??= book.UsersOfEmail(email).FirstOrDefault(one => one.Subject.Length == 0);
             return user is null
                 ? Revision.Refuse(
                     Errno.AccessDenied,
@@ -146,27 +149,18 @@ internal static class LoginVerbs
         }
     }
 
-    /// <param name="credentialOf">Returns the presented credential's id for its user, and null for others.</param>
+    /// <param name="describe">Returns the record of the user who has the presented credential, or null.</param>
     private static AccountOperation CreateStoreOperation(
         AdminFacts f,
         OperationFacts facts,
         Func<InstanceState, Revision> revise,
-        Func<Account, string?> credentialOf
+        Func<AccountTable, AdminRecord?> describe
     ) =>
         new(f, facts)
         {
             Revise = (now, _) => revise(now),
             Describe = (now, lines) =>
-                new Report(
-                    f.Request.Head.Op,
-                    [
-                        .. from user in AccountTable.Of(now).Users
-                        let id = credentialOf(user)
-                        where id is not null
-                        select RecordOf(user, id),
-                    ],
-                    lines
-                ),
+                new Report(f.Request.Head.Op, describe(AccountTable.Of(now)) is { } record ? [record] : [], lines),
         };
 
     /// <summary>
@@ -193,15 +187,16 @@ internal static class LoginVerbs
             return ConsoleVerbs.Begin(now, id, session, origin, f.Now) with { Note = $"console: {note}" };
         }
 
-        var unused = book
-            .Logins.Where(row => row.Value.Uid == user.Uid)
-            .OrderByDescending(row => row.Value.Expires)
+        var table = CredentialTable.Of(now);
+        var unused = table
+            .LoginIds[user.Uid]
+            .OrderByDescending(other => table.Logins[other].Expires)
             .Skip(MaxLogins - 1);
-        var revision = book
-            .Logins.Where(row => row.Value.Expires <= f.Now.Seconds)
+        var revision = table
+            .ExpiredLogins(f.Now)
             .Concat(unused)
-            .Aggregate(Revision.None with { Note = note }, (all, row) =>
-                CredentialRules.Drop(all, now, CredentialIds.Login + row.Key, f.Now)
+            .Aggregate(Revision.None with { Note = note }, (all, old) =>
+                CredentialRules.Drop(all, now, CredentialIds.Login + old, f.Now)
             );
         var label = string.Concat(PlainText.OneLine(f.Option("label")).EnumerateRunes().Take(MaxLabel));
         var login = new StoredLogin(

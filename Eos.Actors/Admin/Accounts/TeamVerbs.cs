@@ -92,11 +92,8 @@ internal static class TeamVerbs
             return Revision.Refuse(Errno.Exists, $"{name} is already the name of a user or system group");
         if (UserVerbs.RejectUsedName(f, book) is { } used)
             return used;
-        if (book.Count >= UserVerbs.MaxAccounts)
-            return Revision.Refuse(
-                Errno.QuotaExceeded,
-                $"an instance can have at most {UserVerbs.MaxAccounts} users and teams"
-            );
+        if (book.TeamCount >= AccountTable.MaxTeams)
+            return Revision.Refuse(Errno.QuotaExceeded, $"an instance can have at most {AccountTable.MaxTeams} teams");
         var gid = WantedGid(f, now) ?? UserVerbs.NewId(f, now);
         if (HolderOf(f, book, gid) is { } holder)
             return Revision.Refuse(Errno.Exists, $"gid {gid} belongs to {holder}");

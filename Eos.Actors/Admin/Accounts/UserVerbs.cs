@@ -12,9 +12,6 @@ namespace Eos.Admin;
 /// <summary>Implements <c>user add|ls|show|invite|disable|enable|rm|names</c> for stored user accounts.</summary>
 internal static class UserVerbs
 {
-    /// <summary>The max number of users and teams combined. Every node holds them in memory.</summary>
-    public const int MaxAccounts = 5_000;
-
     private const int MaxName = 32,
         MaxEmail = 254;
 
@@ -114,7 +111,6 @@ internal static class UserVerbs
     public static uint NewId(AdminFacts f, InstanceState now)
     {
         var taken = PeerIds.Reserved(now);
-        taken.UnionWith(AccountTable.Of(now).UsersWithRemoved.Select(user => user.Gid));
         return AccountTable.Of(now).NextId(id => f.Users.IsSystemId(id) || taken.Contains(id));
     }
 
@@ -167,8 +163,8 @@ internal static class UserVerbs
             return Revision.Refuse(Errno.Exists, $"{name} is already the name of a team");
         if (RejectUsedName(f, book) is { } used)
             return used;
-        if (book.Count >= MaxAccounts)
-            return Revision.Refuse(Errno.QuotaExceeded, $"an instance can have at most {MaxAccounts} users and teams");
+        if (book.UserCount >= AccountTable.MaxUsers)
+            return Revision.Refuse(Errno.QuotaExceeded, $"an instance can have at most {AccountTable.MaxUsers} users");
         var uid = wanted ?? NewId(f, now);
         if (book.User(uid) is { IsRemoved: false } other)
             return Revision.Refuse(Errno.Exists, $"uid {uid} belongs to {other.Name}");
@@ -177,7 +173,7 @@ internal static class UserVerbs
             ?? book.User(uid)?.Gid
             ?? (IdsAtPeer(f, now) is { } peer && peer.Uid == uid ? peer.Gid : (uint?)null)
             ?? (wanted is null ? uid : f.Users.PrimaryGroupOf(uid));
-        if (f.Has("gid") && book.Users.FirstOrDefault(one => one.HasOwnGroup && one.Gid == gid) is { } owner)
+        if (f.Has("gid") && book.UserOfGroup(gid) is { } owner)
             return Revision.Refuse(Errno.Exists, $"gid {gid} is the private group of {owner.Name}");
 
         var user = new Account(name, uid, gid)
@@ -208,7 +204,7 @@ internal static class UserVerbs
             || email.Any(c => char.IsWhiteSpace(c) || char.IsControl(c))
         )
             return Refuse(Errno.Invalid, "--email takes an email address");
-        return f.Users.Accounts.Users.FirstOrDefault(user => user.Email == email && user.Name != name) is { } other
+        return f.Users.Accounts.UsersOfEmail(email).FirstOrDefault(user => user.Name != name) is { } other
             ? Refuse(Errno.Exists, $"{email} belongs to {other.Name}")
             : null;
     }
@@ -267,9 +263,9 @@ internal static class UserVerbs
             {
                 if (PeerIds.RejectFollowed(now, user.Name, user.Peer) is { } followed)
                     return followed;
-                var revision = AccountTable
-                    .Of(now)
-                    .Teams.Where(team => team.Members.Contains(user.Uid))
+                var book = AccountTable.Of(now);
+                var revision = book.TeamsOf(user.Uid)
+                    .Select(gid => book.Team(gid)!)
                     .Aggregate(
                         CredentialVerbs
                             .RevokeAll(now, user.Uid, all, f.Now)

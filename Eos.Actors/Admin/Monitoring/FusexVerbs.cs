@@ -74,6 +74,7 @@ internal static class FusexVerbs
         Rows(
             from one in mounts
             from directory in one.Row.Directories
+            where !Api.RightsLeases.Contains(directory)
             select AdminRecord
                 .Empty.Add("id", $"{one.Row.Mount:x16}")
                 .Add("user", f.Users.User(one.Row.Uid))

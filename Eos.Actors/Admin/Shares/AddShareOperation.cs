@@ -148,7 +148,13 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
     private async Task<ulong> ChooseIdAsync(FoundFile file)
     {
         var entry = EntryOf(file);
-        if (entry is { Id: var id } && (id >= SaveRules.SurvivesSaves || CurrentShares.Any(one => one.Entry == entry)))
+        if (
+            entry is { Id: var id }
+            && (
+                id >= SaveRules.SurvivesSaves
+                || ShareTable.Of(Facts.Instance()).OfEntry(entry).Any(one => !one.HasExpired(Facts.Now))
+            )
+        )
             return id;
 
         // An id derived from the file's own could be one that it has passed on to another file.
@@ -192,32 +198,32 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
     private static Share? FindSame(InstanceState instance, Share share) =>
         ShareTable
             .Of(instance)
-            .All.FirstOrDefault(other =>
+            .OfEntry(share.Entry)
+            .FirstOrDefault(other =>
                 share.Kind != ShareKind.Link
                 && (other.Owner, other.Entry, other.Kind, other.With)
                     == (share.Owner, share.Entry, share.Kind, share.With)
             );
 
-    /// <summary>Stores the share, and removes those that have expired or whose owner was removed.</summary>
+    /// <summary>Stores the share, and removes some of those that have expired or whose owner was removed.</summary>
     private Revision Store(InstanceState instance, Share share)
     {
         var id = FindSame(instance, share)?.Id ?? share.Id;
-        var hasEnded = ShareTable
-            .Of(instance)
-            .All.Where(other => other.Id != id)
-            .ToLookup(other =>
-                other.HasExpired(Facts.Now) || AccountTable.Of(instance).User(other.Owner) is { IsRemoved: true }
-            );
-        if (hasEnded[false].Count(other => other.Owner == share.Owner) >= ShareTable.MaxPerOwner)
+        var table = ShareTable.Of(instance);
+        var obsolete = table.Obsolete(Facts.Now).Where(other => other.Id != id).Take(ShareTable.MaxPerOwner).ToList();
+        if (
+            table.OwnedBy(share.Owner).Count(other => other.Id != id && !other.HasExpired(Facts.Now))
+            >= ShareTable.MaxPerOwner
+        )
             return Revision.Refuse(
                 Errno.QuotaExceeded,
                 $"a user can have at most {ShareTable.MaxPerOwner} shares; remove some with 'eos share rm'"
             );
-        if (hasEnded[false].Count() >= ShareTable.MaxShares)
+        if (table.Find(id) is null && table.Count - obsolete.Count >= ShareTable.MaxShares)
             return Revision.Refuse(Errno.QuotaExceeded, $"an instance can have at most {ShareTable.MaxShares} shares");
         var note = ShareLog.Describe("add", [share with { Id = id }], Who, Admin.Users);
         var added = Revision.Set(ShareTable.Section, id, share.Write()) with { Note = note };
-        return ShareRemoval.AddTo(added, [.. hasEnded[true]], instance, Facts);
+        return ShareRemoval.AddTo(added, obsolete, instance, Facts);
     }
 
     private IEnumerable<string> Describe(AdminRecord record, Share share, FoundEntry found)

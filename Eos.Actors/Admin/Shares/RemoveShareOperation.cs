@@ -15,13 +15,13 @@ internal sealed class RemoveShareOperation(AdminFacts admin, OperationFacts fact
 {
     protected override async Task<IFinal> RunAsync()
     {
-        var (isChosen, end) = Admin.Word(0).StartsWith('/') ? await ChooseByPathAsync() : await ChooseByIdAsync();
+        var (choose, end) = Admin.Word(0).StartsWith('/') ? await ChooseByPathAsync() : await ChooseByIdAsync();
         if (end is not null)
             return end;
 
         // The shares are chosen from the latest configuration, which this node may not have received yet.
         return await ChangeSharesAsync(now =>
-            ShareTable.Of(now).All.Where(isChosen).ToList() is [_, ..] shares
+            choose(ShareTable.Of(now)).ToList() is [_, ..] shares
                 ? ShareRemoval.AddTo(
                     Revision.None with
                     {
@@ -38,16 +38,16 @@ internal sealed class RemoveShareOperation(AdminFacts admin, OperationFacts fact
         ) ?? new Report(Op, [], [$"success: unshared {Admin.Word(0)}"]);
     }
 
-    private async Task<Result<Func<Share, bool>>> ChooseByIdAsync()
+    private async Task<Result<Func<ShareTable, IEnumerable<Share>>>> ChooseByIdAsync()
     {
         var id = Admin.Word(0);
         var mayShare = Who.IsSudoer || await MayShareEntryOfAsync(id);
-        return new(share => share.Id == id && (mayShare || share.Owner == Who.Uid), null);
+        return new(table => table.Find(id) is { } share && (mayShare || share.Owner == Who.Uid) ? [share] : [], null);
     }
 
     private async Task<bool> MayShareEntryOfAsync(string id)
     {
-        if (CurrentShares.FirstOrDefault(share => share.Id == id) is not { } known)
+        if (ShareTable.Of(Facts.Instance()).Find(id, Facts.Now) is not { } known)
             return false;
         if (await FindStateAsync(known) is not { Path: { } path })
             return false;
@@ -56,7 +56,7 @@ internal sealed class RemoveShareOperation(AdminFacts admin, OperationFacts fact
         return end is null && Decide(EntryAction.AddShare, found).IsAllowed;
     }
 
-    private async Task<Result<Func<Share, bool>>> ChooseByPathAsync()
+    private async Task<Result<Func<ShareTable, IEnumerable<Share>>>> ChooseByPathAsync()
     {
         var (found, end) = await FindArgumentAsync();
         var isForOne = Admin.Has("with") || Admin.Has("link");
@@ -66,10 +66,12 @@ internal sealed class RemoveShareOperation(AdminFacts admin, OperationFacts fact
 
         var (entry, mayShare) = (EntryOf(found), Who.IsSudoer || Decide(EntryAction.AddShare, found).IsAllowed);
         return new(
-            share =>
-                share.Entry == entry
-                && (mayShare || share.Owner == Who.Uid)
-                && (!isForOne || (share.Kind, share.With) == recipient),
+            table =>
+                table
+                    .OfEntry(entry)
+                    .Where(share =>
+                        (mayShare || share.Owner == Who.Uid) && (!isForOne || (share.Kind, share.With) == recipient)
+                    ),
             null
         );
     }

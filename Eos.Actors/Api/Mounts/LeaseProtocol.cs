@@ -13,7 +13,7 @@ internal static partial class LeaseProtocol
     /// <summary>The max number of leases in one list of a renewal or its response.</summary>
     public const int MaxInMessage = 2000;
 
-    /// <summary>The id of the lease on the instance configuration, recalled when that changes.</summary>
+    /// <summary>The id of the lease that is recalled with any of the <see cref="RightsLeases"/>.</summary>
     public const ulong Configuration = 0;
 
     /// <summary>How long a mount trusts binding leases past the time up to which it has all changes.</summary>
@@ -79,5 +79,9 @@ internal static partial class LeaseProtocol
         /// <summary>Whether all nodes support <see cref="HoldProtocol"/>.</summary>
         [Field(7)]
         public bool HasOpenState { get; init; }
+
+        /// <summary>The caller's <see cref="RightsLeases"/>, or empty if the mount must do without them.</summary>
+        [Field(10)]
+        public ImmutableArray<ulong> Rights { get; init; } = [];
     }
 }

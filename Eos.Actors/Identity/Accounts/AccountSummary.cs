@@ -55,8 +55,8 @@ internal sealed record AccountSummary(
 
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this);
 
-    public bool HasSameAccounts(AccountSummary other) =>
-        Ids.SequenceEqual(other.Ids) && Disabled.SequenceEqual(other.Disabled) && Shares.SequenceEqual(other.Shares);
+    /// <summary>Checks whether this summary still protects everything after the edits.</summary>
+    public bool Survives(IEnumerable<RowEdit> edits) => edits.All(Survives);
 
     /// <summary>
     /// Reserves the ids, disables the users and ends the shares again if the configuration was rolled back. A removed
@@ -68,7 +68,8 @@ internal sealed record AccountSummary(
             return Revision.None;
 
         var accounts = AccountTable.Of(now);
-        var revived = accounts.Users.Where(user => !user.IsDisabled && Disabled.Contains(user.Uid)).ToList();
+        var disabled = Disabled.ToHashSet();
+        var revived = accounts.Users.Where(user => !user.IsDisabled && disabled.Contains(user.Uid)).ToList();
         var reserved = EndShares(accounts.Reserve(Ids), now);
         if (revived.Count == 0)
             return reserved;
@@ -80,6 +81,25 @@ internal sealed record AccountSummary(
     }
 
     private static string VersionOf(Share share) => $"{share.Id} {share.Created} {share.IsWritable}";
+
+    private static (uint Gid, bool IsDisabled)? StatusOf(string? row) =>
+        row is not null && AccountTable.ParseUser(row) is var user
+            ? (user.Gid, user.IsDisabled || user.IsRemoved)
+            : null;
+
+    /// <remarks>A restore leaves newer shares alone. But a summary without shares may have no file yet.</remarks>
+    private bool Survives(RowEdit edit) =>
+        edit switch
+        {
+            { Section: AccountSections.User } => StatusOf(edit.Before) == StatusOf(edit.After),
+            { Section: AccountSections.Team or AccountSections.Reserved } => edit
+                is { Before: not null, After: not null },
+            { Section: not AccountSections.Share } => true,
+            { Before: null, After: { } added } => !Shares.IsEmpty && Share.Parse(new(edit.Key, added)).Created > Time,
+            { Before: { } old, After: { } row } => VersionOf(Share.Parse(new(edit.Key, old)))
+                == VersionOf(Share.Parse(new(edit.Key, row))),
+            _ => false,
+        };
 
     /// <summary>Ends the shares that were removed or changed. An outdated summary leaves newer shares alone.</summary>
     private Revision EndShares(Revision revision, InstanceState now)

@@ -1,109 +1,117 @@
-using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Globalization;
-using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Eos.Instance;
 
 namespace Eos.Identity;
 
-/// <summary>The users, teams and logins in one version of the instance configuration. Immutable.</summary>
+/// <summary>
+/// The users and teams in the instance configuration. Immutable; states with the same accounts share one table.
+/// </summary>
 internal sealed class AccountTable
 {
     /// <summary>The first id for users and teams. It is above the ids of system accounts.</summary>
     public const uint FirstId = 70_000;
 
-    public const string LoginSection = InstanceState.AccountPrefix + "login",
-        UserSection = InstanceState.AccountPrefix + "user";
+    /// <summary>The max numbers of users and teams, without removed ones. Every node holds them in memory.</summary>
+    public const int MaxUsers = 20_000,
+        MaxTeams = 5_000;
 
-    private const string TeamSection = InstanceState.AccountPrefix + "team";
+    public const string LoginSection = AccountSections.Login,
+        UserSection = AccountSections.User;
 
-    /// <summary>The section whose keys are the ids of users and teams that a restore has lost.</summary>
-    private const string ReservedSection = InstanceState.AccountPrefix + "reserved";
+    private static readonly InstanceIndex<AccountTable> Index = new(new(), (table, edit) => table.Apply(edit));
 
-    private static readonly ConditionalWeakTable<InstanceState, AccountTable> Parsed = [];
+    // Only Apply assigns these fields, in a new copy.
+    private ImmutableSortedDictionary<uint, Account> _users = ImmutableSortedDictionary<uint, Account>.Empty;
+    private ImmutableSortedDictionary<uint, Team> _teams = ImmutableSortedDictionary<uint, Team>.Empty;
+    private RowLookup<string, uint> _userNames = RowLookup<string, uint>.Empty,
+        _teamNames = RowLookup<string, uint>.Empty,
+        _removedUsers = RowLookup<string, uint>.Empty,
+        _removedTeams = RowLookup<string, uint>.Empty,
+        _homes = RowLookup<string, uint>.Empty,
+        _teamDirectories = RowLookup<string, uint>.Empty,
+        _subjects = RowLookup<string, uint>.Empty,
+        _emails = RowLookup<string, uint>.Empty;
+    private RowLookup<uint, uint> _memberships = RowLookup<uint, uint>.Empty,
+        _primaryGroups = RowLookup<uint, uint>.Empty,
+        _ownGroups = RowLookup<uint, uint>.Empty;
 
-    private readonly FrozenDictionary<uint, Account> _users;
-    private readonly FrozenDictionary<uint, Team> _teams;
-    private readonly FrozenDictionary<string, Account> _userNames;
-    private readonly FrozenDictionary<string, Team> _teamNames;
-    private readonly FrozenDictionary<uint, string> _groupNames;
-    private readonly FrozenSet<uint> _reserved;
-    private readonly ILookup<uint, uint> _memberships;
-    private readonly ILookup<string, Account> _homes;
+    /// <summary>The ids of users and teams that a restore has lost.</summary>
+    private ImmutableHashSet<uint> _reserved = [];
 
-    private AccountTable(InstanceState instance)
-    {
-        _users = Read<Account>(instance, UserSection).ToFrozenDictionary(row => row.Value.Uid, row => row.Value);
-        _teams = Read<Team>(instance, TeamSection).ToFrozenDictionary(row => row.Value.Gid, row => row.Value);
-        _userNames = _users.Values.Where(user => !user.IsRemoved).ToFrozenDictionary(user => user.Name);
-        _teamNames = _teams.Values.Where(team => !team.IsRemoved).ToFrozenDictionary(team => team.Name);
-        _groupNames = Teams
-            .Select(team => (team.Gid, team.Name))
-            .Concat(Users.Where(user => user.HasOwnGroup).Select(user => (user.Gid, user.Name)))
-            .DistinctBy(group => group.Gid)
-            .ToFrozenDictionary(group => group.Gid, group => group.Name);
-        _memberships = Teams
-            .SelectMany(team => team.Members, (team, uid) => (Uid: uid, team.Gid))
-            .ToLookup(pair => pair.Uid, pair => pair.Gid);
-        _homes = _userNames.Values.ToLookup(user => user.Home);
-        Logins = Read<StoredLogin>(instance, LoginSection).ToFrozenDictionary();
-        _reserved = instance
-            .Section(ReservedSection)
-            .Keys.Select(id => uint.Parse(id, CultureInfo.InvariantCulture))
-            .ToFrozenSet();
-        UsedIds = _reserved
-            .Concat(_users.Values.SelectMany(user => new[] { user.Uid, user.Gid }))
-            .Concat(_teams.Keys)
-            .ToFrozenSet();
-    }
+    private AccountTable() { }
 
-    public static AccountTable Empty { get; } = new(InstanceState.Empty);
+    public static AccountTable Empty { get; } = Of(InstanceState.Empty);
 
-    public IEnumerable<Account> Users => _userNames.Values.OrderBy(user => user.Name, StringComparer.Ordinal);
+    /// <summary>The users, sorted by name.</summary>
+    public IEnumerable<Account> Users => _userNames.All.Select(pair => _users[pair.Id]);
 
-    public IEnumerable<Team> Teams => _teamNames.Values.OrderBy(team => team.Name, StringComparer.Ordinal);
+    /// <summary>The teams, sorted by name.</summary>
+    public IEnumerable<Team> Teams => _teamNames.All.Select(pair => _teams[pair.Id]);
 
-    public IEnumerable<Account> UsersWithRemoved => _users.Values.OrderBy(user => user.Uid);
+    public IEnumerable<Account> UsersWithRemoved => _users.Values;
 
-    public IEnumerable<Team> TeamsWithRemoved => _teams.Values.OrderBy(team => team.Gid);
-
-    public FrozenDictionary<string, StoredLogin> Logins { get; }
+    public IEnumerable<Team> TeamsWithRemoved => _teams.Values;
 
     /// <summary>The uids and gids that were ever assigned.</summary>
-    public FrozenSet<uint> UsedIds { get; }
+    public ImmutableSortedSet<uint> UsedIds { get; private set; } = [];
 
-    /// <summary>The number of users and teams, including removed ones.</summary>
-    public int Count => _users.Count + _teams.Count;
+    public int UserCount => _userNames.Count;
 
-    public static AccountTable Of(InstanceState instance) => Parsed.GetValue(instance, state => new(state));
+    public int TeamCount => _teamNames.Count;
+
+    /// <summary>Whether there never was a user or team.</summary>
+    public bool IsEmpty => _users.IsEmpty && _teams.IsEmpty;
+
+    public static AccountTable Of(InstanceState instance) => Index.Of(instance);
+
+    public static Account ParseUser(string row) => JsonSerializer.Deserialize(row, AccountJson.Default.Account)!;
+
+    public static Team ParseTeam(string row) => JsonSerializer.Deserialize(row, AccountJson.Default.Team)!;
+
+    public static StoredLogin ParseLogin(string row) =>
+        JsonSerializer.Deserialize(row, AccountJson.Default.StoredLogin)!;
 
     public static Revision Store(Revision revision, Account user) =>
         revision.And(UserSection, $"{user.Uid}", Write(user));
 
-    public static Revision Store(Revision revision, Team team) => revision.And(TeamSection, $"{team.Gid}", Write(team));
+    public static Revision Store(Revision revision, Team team) =>
+        revision.And(AccountSections.Team, $"{team.Gid}", Write(team));
 
     public static Revision Store(Revision revision, string id, StoredLogin login) =>
         revision.And(LoginSection, id, Write(login));
 
-    public Account? User(string name) => _userNames.GetValueOrDefault(name);
+    public Account? User(string name) => UsersIn(_userNames[name]).FirstOrDefault();
 
     /// <summary>Returns the user with this uid, even if the user was removed.</summary>
     public Account? User(uint uid) => _users.GetValueOrDefault(uid);
 
-    /// <summary>Returns the user whose home has this path, or null.</summary>
-    public Account? UserOfHome(string path) => _homes[path].FirstOrDefault();
+    /// <summary>Returns the users whose name is at least the given one, sorted by name.</summary>
+    public IEnumerable<Account> UsersFrom(string name) => _userNames.From(name).Select(pair => _users[pair.Id]);
 
-    public Team? Team(string name) => _teamNames.GetValueOrDefault(name);
+    /// <summary>Returns the user whose home has this path, or null.</summary>
+    public Account? UserOfHome(string path) => UsersIn(_homes[path]).FirstOrDefault();
+
+    /// <summary>Returns the user to whom a single sign-on identity is bound, or null.</summary>
+    public Account? UserOfSubject(string subject) => UsersIn(_subjects[subject]).FirstOrDefault();
+
+    public IEnumerable<Account> UsersOfEmail(string email) => UsersIn(_emails[email]);
+
+    /// <summary>Returns the user whose private group has this gid, or null.</summary>
+    public Account? UserOfGroup(uint gid) => UsersIn(_ownGroups[gid]).FirstOrDefault();
+
+    public Team? Team(string name) => TeamsIn(_teamNames[name]).FirstOrDefault();
 
     /// <summary>Returns the team with this gid, even if the team was removed.</summary>
     public Team? Team(uint gid) => _teams.GetValueOrDefault(gid);
 
+    /// <summary>Returns the team whose directory has this path, or null.</summary>
+    public Team? TeamOfDirectory(string path) => TeamsIn(_teamDirectories[path]).FirstOrDefault();
+
     /// <summary>Checks whether a removed user or team had this name.</summary>
-    public bool WasUsed(string name) =>
-        _users.Values.Any(user => user.IsRemoved && user.Name == name)
-        || _teams.Values.Any(team => team.IsRemoved && team.Name == name);
+    public bool WasUsed(string name) => _removedUsers[name].Any() || _removedTeams[name].Any();
 
     public bool IsDisabled(uint uid) => User(uid) is { IsDisabled: true } or { IsRemoved: true };
 
@@ -112,37 +120,106 @@ internal sealed class AccountTable
 
     public uint? Gid(string name) => Team(name)?.Gid ?? (User(name) is { HasOwnGroup: true } user ? user.Gid : null);
 
-    public string? GroupName(uint gid) => _groupNames.GetValueOrDefault(gid);
+    public string? GroupName(uint gid) => Team(gid) is { IsRemoved: false } team ? team.Name : UserOfGroup(gid)?.Name;
 
-    public ImmutableArray<uint> TeamsOf(uint uid) => [.. _memberships[uid]];
+    /// <summary>Returns the gids of a user's teams, sorted by their names.</summary>
+    public ImmutableArray<uint> TeamsOf(uint uid) =>
+        [.. _memberships[uid].OrderBy(gid => _teams[gid].Name, StringComparer.Ordinal)];
 
     /// <summary>Returns the lowest id that was never assigned.</summary>
     /// <param name="isTaken">Checks whether a system account uses an id.</param>
     public uint NextId(Predicate<uint> isTaken)
     {
-        var id = FirstId;
-        while (UsedIds.Contains(id) || isTaken(id))
-            id++;
+        var id = FirstUnusedFrom(FirstId);
+        while (isTaken(id))
+            id = FirstUnusedFrom(id + 1);
         return id;
     }
 
     /// <summary>Returns the change after which <see cref="NextId"/> skips the ids.</summary>
     public Revision Reserve(IEnumerable<uint> ids) =>
         ids.Where(id => id >= FirstId && !UsedIds.Contains(id))
-            .Aggregate(Revision.None, (revision, id) => revision.And(ReservedSection, $"{id}", "restore"));
+            .Aggregate(Revision.None, (revision, id) => revision.And(AccountSections.Reserved, $"{id}", "restore"));
 
     /// <summary>Removes the credentials from a value of <see cref="UserSection"/>.</summary>
-    public static string RedactUser(string row) =>
-        Write(JsonSerializer.Deserialize(row, AccountJson.Default.Account)!.WithoutCredentials());
-
-    private static IEnumerable<KeyValuePair<string, T>> Read<T>(InstanceState instance, string section) =>
-        instance
-            .Section(section)
-            .Select(row =>
-                KeyValuePair.Create(row.Key, (T)JsonSerializer.Deserialize(row.Value, typeof(T), AccountJson.Default)!)
-            );
+    public static string RedactUser(string row) => Write(ParseUser(row).WithoutCredentials());
 
     private static string Write<T>(T row) => JsonSerializer.Serialize(row, typeof(T), AccountJson.Default);
+
+    private IEnumerable<Account> UsersIn(IEnumerable<uint> uids) => uids.Select(uid => _users[uid]);
+
+    private IEnumerable<Team> TeamsIn(IEnumerable<uint> gids) => gids.Select(gid => _teams[gid]);
+
+    /// <summary>Finds the end of a run of consecutive ids by binary search.</summary>
+    private uint FirstUnusedFrom(uint id)
+    {
+        var first = UsedIds.IndexOf(id);
+        if (first < 0)
+            return id;
+
+        var (inRun, beyond) = (first, UsedIds.Count);
+        while (beyond - inRun > 1)
+        {
+            var middle = (inRun + beyond) / 2;
+            (inRun, beyond) = UsedIds[middle] - id == middle - first ? (middle, beyond) : (inRun, middle);
+        }
+        return UsedIds[inRun] + 1;
+    }
+
+    private AccountTable Apply(RowEdit edit)
+    {
+        if (edit.Section is not (AccountSections.User or AccountSections.Team or AccountSections.Reserved))
+            return this;
+
+        var next = (AccountTable)MemberwiseClone();
+        foreach (var (row, isPresent) in edit.Steps)
+            if (edit.Section == AccountSections.User)
+                next.Set(ParseUser(row), isPresent);
+            else if (edit.Section == AccountSections.Team)
+                next.Set(ParseTeam(row), isPresent);
+            else
+                next.SetReserved(uint.Parse(edit.Key, CultureInfo.InvariantCulture), isPresent);
+        return next;
+    }
+
+    private void Set(Account user, bool isPresent)
+    {
+        var (uid, exists) = (user.Uid, isPresent && !user.IsRemoved);
+        _users = isPresent ? _users.SetItem(uid, user) : _users.Remove(uid);
+        _primaryGroups = _primaryGroups.Set(user.Gid, uid, isPresent);
+        _removedUsers = _removedUsers.Set(user.Name, uid, isPresent && user.IsRemoved);
+        _userNames = _userNames.Set(user.Name, uid, exists);
+        _homes = _homes.Set(user.Home, uid, exists);
+        _ownGroups = _ownGroups.Set(user.Gid, uid, exists && user.HasOwnGroup);
+        _subjects = _subjects.Set(user.Subject, uid, exists && !string.IsNullOrEmpty(user.Subject));
+        _emails = _emails.Set(user.Email, uid, exists && !string.IsNullOrEmpty(user.Email));
+        UpdateUsedId(uid);
+        UpdateUsedId(user.Gid);
+    }
+
+    private void Set(Team team, bool isPresent)
+    {
+        var (gid, exists) = (team.Gid, isPresent && !team.IsRemoved);
+        _teams = isPresent ? _teams.SetItem(gid, team) : _teams.Remove(gid);
+        _removedTeams = _removedTeams.Set(team.Name, gid, isPresent && team.IsRemoved);
+        _teamNames = _teamNames.Set(team.Name, gid, exists);
+        _teamDirectories = _teamDirectories.Set(team.Directory, gid, exists);
+        foreach (var uid in team.Members)
+            _memberships = _memberships.Set(uid, gid, exists);
+        UpdateUsedId(gid);
+    }
+
+    private void SetReserved(uint id, bool isPresent)
+    {
+        _reserved = isPresent ? _reserved.Add(id) : _reserved.Remove(id);
+        UpdateUsedId(id);
+    }
+
+    private void UpdateUsedId(uint id) =>
+        UsedIds =
+            _users.ContainsKey(id) || _teams.ContainsKey(id) || _reserved.Contains(id) || _primaryGroups[id].Any()
+                ? UsedIds.Add(id)
+                : UsedIds.Remove(id);
 }
 
 [JsonSerializable(typeof(Account))]

@@ -27,10 +27,10 @@ internal static class CredentialIds
 internal static class Lineage
 {
     /// <summary>The section that maps the id of each stored credential to its lineage.</summary>
-    public const string OriginSection = InstanceState.AccountPrefix + "origin";
+    public const string OriginSection = AccountSections.Origin;
 
     /// <summary>The section that maps each revoked id to its uid, and <c>user:UID</c> to its generation.</summary>
-    public const string RevokedSection = InstanceState.AccountPrefix + "revoked";
+    public const string RevokedSection = AccountSections.Revoked;
 
     public static readonly Refusal Disabled = new(Errno.AccessDenied, "the user is disabled or removed");
 
@@ -77,6 +77,9 @@ internal static class Lineage
         }
         return null;
     }
+
+    /// <summary>Returns the users whose credentials are in a lineage.</summary>
+    public static IEnumerable<uint> UsersIn(string lineage) => Ids(lineage).Select(UserOf).OfType<uint>();
 
     private static uint? UserOf(string id) =>
         id.StartsWith(CredentialIds.User, StringComparison.Ordinal)

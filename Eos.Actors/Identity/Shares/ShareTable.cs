@@ -1,60 +1,84 @@
-using System.Collections.Frozen;
+using System.Collections.Immutable;
 using System.Globalization;
-using System.Runtime.CompilerServices;
 using Eos.Instance;
 using Eos.Kernel;
 
 namespace Eos.Identity;
 
-/// <summary>The shares in one version of the instance configuration. Immutable.</summary>
+/// <summary>The shares in the instance configuration. Immutable.</summary>
 internal sealed class ShareTable
 {
-    public const string Section = InstanceState.AccountPrefix + "share",
-        EndedSection = InstanceState.AccountPrefix + "ended-share",
-        LeftSection = InstanceState.AccountPrefix + "left-share";
+    public const string Section = AccountSections.Share,
+        EndedSection = AccountSections.EndedShare,
+        LeftSection = AccountSections.LeftShare;
 
     /// <summary>The max number of shares, which every node holds in memory, and the max for one owner.</summary>
-    public const int MaxShares = 10_000,
+    public const int MaxShares = 200_000,
         MaxPerOwner = 1_000;
 
-    private static readonly ConditionalWeakTable<InstanceState, ShareTable> Parsed = [];
+    private static readonly ImmutableSortedDictionary<string, Share> NoShares = ImmutableSortedDictionary.Create<
+        string,
+        Share
+    >(StringComparer.Ordinal);
 
-    private readonly FrozenDictionary<string, Share> _byId;
-    private readonly ILookup<(ShareKind, uint), Share> _byRecipient;
+    private static readonly InstanceIndex<ShareTable> Index = new(new(), (table, edit) => table.Apply(edit));
 
-    private ShareTable(InstanceState instance)
-    {
-        _byId = instance.Section(Section).Select(Share.Parse).ToFrozenDictionary(share => share.Id);
-        _byRecipient = _byId.Values.ToLookup(share => (share.Kind, share.With));
-        Ended = [.. instance.Section(EndedSection).Select(Share.Parse)];
-        LeftBy = instance
-            .Section(LeftSection)
-            .SelectMany(row => row.Value.Split(' '), (row, uid) => (row.Key, Uid: uid))
-            .ToLookup(one => one.Key, one => uint.Parse(one.Uid, CultureInfo.InvariantCulture));
-    }
+    // Only Apply assigns these fields, in a new copy.
+    private ImmutableSortedDictionary<string, Share> _byId = NoShares,
+        _ended = NoShares;
+    private RowLookup<(ShareKind, uint), string> _byRecipient = RowLookup<(ShareKind, uint), string>.Empty;
+    private RowLookup<(bool, ulong), string> _byEntry = RowLookup<(bool, ulong), string>.Empty;
+    private RowLookup<uint, string> _byOwner = RowLookup<uint, string>.Empty;
+    private RowLookup<long, string> _byExpiry = RowLookup<long, string>.Empty;
 
-    public bool IsEmpty => _byId.Count == 0;
+    /// <summary>The removed users, and those of them who still own shares.</summary>
+    private ImmutableHashSet<uint> _removedUsers = [],
+        _removedOwners = [];
 
-    /// <summary>All shares, including expired ones.</summary>
-    public IReadOnlyList<Share> All => _byId.Values;
+    private ShareTable() { }
+
+    public bool IsEmpty => _byId.IsEmpty;
+
+    public int Count => _byId.Count;
+
+    /// <summary>All shares, including expired ones, sorted by id.</summary>
+    public IEnumerable<Share> All => _byId.Values;
 
     /// <summary>Removed shares, with their end as the expiry time. They give no access; restores list them.</summary>
-    public IReadOnlyList<Share> Ended { get; }
+    public IEnumerable<Share> Ended => _ended.Values;
 
     /// <summary>The uids of the members who have left a share with their team, by the share's id.</summary>
-    public ILookup<string, uint> LeftBy { get; }
+    public RowLookup<string, uint> LeftBy { get; private set; } = RowLookup<string, uint>.Empty;
 
-    public static ShareTable Of(InstanceState instance) => Parsed.GetValue(instance, state => new(state));
+    public static ShareTable Of(InstanceState instance) => Index.Of(instance);
+
+    /// <summary>Parses a value of <see cref="LeftSection"/>.</summary>
+    public static IEnumerable<uint> ParseLeft(string? row) =>
+        row?.Split(' ').Select(uid => uint.Parse(uid, CultureInfo.InvariantCulture)) ?? [];
+
+    /// <summary>Returns a share even if it has expired, or null if it does not exist.</summary>
+    public Share? Find(string id) => _byId.GetValueOrDefault(id);
 
     /// <summary>Returns a share, or null if it does not exist or has expired.</summary>
-    public Share? Find(string id, Instant now) =>
-        _byId.GetValueOrDefault(id) is { } share && !share.HasExpired(now) ? share : null;
+    public Share? Find(string id, Instant now) => Find(id) is { } share && !share.HasExpired(now) ? share : null;
 
-    /// <summary>Returns the time until the next share expires, or null if none will.</summary>
-    public TimeSpan? TimeToNextExpiry(Instant now) =>
-        All.Where(share => share.Expires > now.Seconds).Min(share => (long?)share.Expires) is { } next
-            ? DateTimeOffset.FromUnixTimeSeconds(next) - now.ToDateTimeOffset()
-            : null;
+    /// <summary>Returns a user's shares, including expired ones, sorted by id.</summary>
+    public IEnumerable<Share> OwnedBy(uint uid) => SharesIn(_byOwner[uid]);
+
+    /// <summary>Returns the shares with a user or team, including expired ones, sorted by id.</summary>
+    public IEnumerable<Share> ReceivedBy(ShareKind kind, uint id) => SharesIn(_byRecipient[(kind, id)]);
+
+    /// <summary>Returns the shares of an entry, including expired ones, sorted by id.</summary>
+    public IEnumerable<Share> OfEntry(SharedEntry? entry) =>
+        entry is { } known ? SharesIn(_byEntry[(known.IsFile, known.Id)]) : [];
+
+    /// <summary>Returns the shares that expire after a time, the earliest first.</summary>
+    public IEnumerable<Share> ExpiringAfter(Instant time) =>
+        SharesIn(_byExpiry.From(time.Seconds + 1L).Select(pair => pair.Id));
+
+    /// <summary>Returns the shares that have expired or whose owner was removed.</summary>
+    public IEnumerable<Share> Obsolete(Instant now) =>
+        SharesIn(_byExpiry.UpTo(now.Seconds).Union(_removedOwners.SelectMany(uid => _byOwner[uid])));
 
     /// <summary>Returns the current shares of other users with a caller. Tokens and S3 keys receive none.</summary>
     public List<Share> With(VirtualIdentity who, Instant now)
@@ -65,10 +89,50 @@ internal sealed class ShareTable
             return [];
         return
         [
-            .. _byRecipient[(ShareKind.User, who.Uid)]
-                .Concat(who.Gids.SelectMany(gid => _byRecipient[(ShareKind.Team, gid)]))
+            .. ReceivedBy(ShareKind.User, who.Uid)
+                .Concat(who.Gids.SelectMany(gid => ReceivedBy(ShareKind.Team, gid)))
                 .Where(share => share.Owner != who.Uid && !share.HasExpired(now))
                 .Where(share => !LeftBy[share.Id].Contains(who.Uid)),
         ];
     }
+
+    private IEnumerable<Share> SharesIn(IEnumerable<string> ids) => ids.Select(id => _byId[id]);
+
+    private ShareTable Apply(RowEdit edit)
+    {
+        if (edit.Section is not (Section or EndedSection or LeftSection or AccountSections.User))
+            return this;
+
+        var (next, id) = ((ShareTable)MemberwiseClone(), edit.Key);
+        foreach (var (row, isPresent) in edit.Steps)
+            if (edit.Section == Section)
+                next.Set(Share.Parse(new(id, row)), isPresent);
+            else if (edit.Section == EndedSection)
+                next._ended = isPresent ? next._ended.SetItem(id, Share.Parse(new(id, row))) : next._ended.Remove(id);
+            else if (edit.Section == LeftSection)
+                next.LeftBy = ParseLeft(row).Aggregate(next.LeftBy, (all, uid) => all.Set(id, uid, isPresent));
+            else if (AccountTable.ParseUser(row) is { IsRemoved: true } user)
+                next.SetRemoved(user.Uid, isPresent);
+        return next;
+    }
+
+    private void Set(Share share, bool isPresent)
+    {
+        _byId = isPresent ? _byId.SetItem(share.Id, share) : _byId.Remove(share.Id);
+        _byRecipient = _byRecipient.Set((share.Kind, share.With), share.Id, isPresent);
+        _byEntry = _byEntry.Set((share.Entry.IsFile, share.Entry.Id), share.Id, isPresent);
+        _byOwner = _byOwner.Set(share.Owner, share.Id, isPresent);
+        _byExpiry = _byExpiry.Set(share.Expires, share.Id, isPresent && share.Expires > 0);
+        UpdateRemovedOwner(share.Owner);
+    }
+
+    private void SetRemoved(uint uid, bool isRemoved)
+    {
+        _removedUsers = isRemoved ? _removedUsers.Add(uid) : _removedUsers.Remove(uid);
+        UpdateRemovedOwner(uid);
+    }
+
+    private void UpdateRemovedOwner(uint uid) =>
+        _removedOwners =
+            _removedUsers.Contains(uid) && _byOwner[uid].Any() ? _removedOwners.Add(uid) : _removedOwners.Remove(uid);
 }

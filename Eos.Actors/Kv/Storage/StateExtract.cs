@@ -12,6 +12,9 @@ internal static class StateExtract
 {
     private static readonly byte[] ConfigurationPrefix = [KeySpace.System, .. SystemKeys.Configuration];
 
+    /// <summary>The lists of changed keys are dropped, because a key can contain a secret.</summary>
+    private static readonly byte[] ChangesPrefix = [KeySpace.System, .. SystemKeys.ConfigurationChanges];
+
     /// <summary>Durably writes the checkpoint into an empty folder, under the state's file name.</summary>
     /// <remarks>The digest is adjusted rather than recomputed, so damaged rows fail the copy's verification.</remarks>
     public static StateMark Write(
@@ -49,6 +52,8 @@ internal static class StateExtract
     private static KvDigest Copy(KvRow row, StateLoader copy, ConfigurationFilter filter, KvDigest digest)
     {
         var key = row.Key.Span;
+        if (key.StartsWith(ChangesPrefix))
+            return digest.Without(key, row.Value.Span);
         if (!key.StartsWith(ConfigurationPrefix))
         {
             copy.Add(row);

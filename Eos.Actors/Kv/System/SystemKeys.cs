@@ -8,7 +8,8 @@ namespace Eos.Kv;
 /// outcome; `x` time client = when to check a session; `j` slot id = end of a journal; `e` slot id number = event; `p`
 /// slot id number time = snapshot; `q` slot id number time chunk = snapshot data; `g` slot id key = snapshot page; `i`
 /// and `I` = index rows (<see cref="IIndexForm"/>); `f` = rows of <see cref="Feeds"/>; `h` = rows of
-/// <see cref="UndoRows"/>; `k` counter; `c` key = configuration; `v` = configuration version.
+/// <see cref="UndoRows"/>; `k` counter; `c` key = configuration; `v` = configuration version; `d` version =
+/// the keys that this version changed.
 /// Strings are UTF-8 and numbers are big-endian. An id that precedes another component has a length prefix.
 /// </summary>
 internal static class SystemKeys
@@ -16,6 +17,7 @@ internal static class SystemKeys
     public static readonly byte[] Leases = "l"u8.ToArray();
     public static readonly byte[] ExpiryChecks = "x"u8.ToArray();
     public static readonly byte[] Configuration = "c"u8.ToArray();
+    public static readonly byte[] ConfigurationChanges = "d"u8.ToArray();
     public static readonly byte[] Journals = "j"u8.ToArray();
     public static readonly byte[] Version = "v"u8.ToArray();
 
@@ -28,6 +30,8 @@ internal static class SystemKeys
     public static byte[] Counter(ReadOnlySpan<byte> name) => [(byte)'k', .. name];
 
     public static byte[] Setting(ReadOnlySpan<byte> key) => [(byte)'c', .. key];
+
+    public static byte[] ConfigurationChange(ulong version) => [(byte)'d', .. Keys.Number(version)];
 
     public static byte[] Session(Guid client) => Join('n', client);
 

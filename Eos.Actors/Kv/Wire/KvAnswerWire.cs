@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Eos.Wire;
 using static Eos.Kv.KvProtocol;
 using static Eos.Kv.SystemProtocol;
@@ -32,7 +33,12 @@ internal static class KvAnswerWire
             if (m.Values is { } values)
                 w.Map(3, values);
             w.Text(4, m.Last);
+            w.Parts(5, KvCodecs.Setting, m.Changes);
         },
-        r => new ConfigurationRead(r.UInt(1), r.Map(3) is var values && r.Flag(2) ? null : values) { Last = r.Text(4) }
+        r => new ConfigurationRead(r.UInt(1), r.Map(3) is var values && r.Flag(2) ? null : values)
+        {
+            Last = r.Text(4),
+            Changes = ImmutableSortedDictionary.CreateRange(StringComparer.Ordinal, r.Parts(5, KvCodecs.Setting)),
+        }
     );
 }

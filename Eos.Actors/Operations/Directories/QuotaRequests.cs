@@ -248,7 +248,7 @@ internal sealed class QuotaRequests(DirectorySession session)
     private async Task<string?> ExplainAsync(Charge charge, Owner owner, LayoutId layout, ulong volume)
     {
         var user = Accounts.UserOfHome(charge.Path);
-        var team = Accounts.Teams.FirstOrDefault(one => one.Directory == charge.Path);
+        var team = Accounts.TeamOfDirectory(charge.Path);
         if (user is null && team is null)
             return null;
 

@@ -18,7 +18,7 @@ internal static class QuotaVisibility
     {
         var accounts = facts.Users().Accounts;
         var user = accounts.UserOfHome(path);
-        var team = accounts.Teams.FirstOrDefault(one => one.Directory == path);
+        var team = accounts.TeamOfDirectory(path);
         if (user is null && team is null)
             return false;
 

@@ -10,17 +10,22 @@ using Eos.Kernel;
 namespace Eos.Operations;
 
 /// <summary>A user as the other site sees it: without credentials, email address and administrator's rights.</summary>
+/// <remarks>Defaults are omitted, so that all users of a site fit in one message.</remarks>
 internal sealed record PeerUser(string Name, uint Uid, uint Gid)
 {
     public string Home { get; init; } = "";
 
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsDisabled { get; init; }
 
     /// <summary>Whether the user is disabled only because that site follows the account from another.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool AwaitsPromotion { get; init; }
 
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRemoved { get; init; }
 
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasOwnGroup { get; init; }
 }
 
@@ -33,7 +38,7 @@ internal sealed record PeerSite(
     ImmutableArray<Team> Teams
 )
 {
-    private static readonly ConditionalWeakTable<InstanceState, Encoded> Cache = [];
+    private static readonly ConditionalWeakTable<AccountTable, Encoded> Cache = [];
 
     /// <summary>Whether the site describes earlier S3 versions and delete markers.</summary>
     public bool HasHistory { get; init; }
@@ -52,10 +57,10 @@ internal sealed record PeerSite(
     /// <summary>Returns the JSON text that describes this site, and its digest.</summary>
     public static (string Text, string Digest) Encode(InstanceState state, string store, string instance)
     {
-        if (Cache.TryGetValue(state, out var known) && known.Store == store)
+        var accounts = AccountTable.Of(state);
+        if (Cache.TryGetValue(accounts, out var known) && (known.Store, known.Instance) == (store, instance))
             return (known.Text, known.Digest);
 
-        var accounts = AccountTable.Of(state);
         var users = accounts.UsersWithRemoved.Select(user => new PeerUser(user.Name, user.Uid, user.Gid)
         {
             Home = user.Home,
@@ -67,8 +72,8 @@ internal sealed record PeerSite(
         var text = JsonSerializer.Serialize(
             new PeerSite(store, instance, [.. users], [.. accounts.TeamsWithRemoved]) { HasHistory = true }
         );
-        known = new(store, text, MirrorKeys.Digest(text));
-        Cache.AddOrUpdate(state, known);
+        known = new(store, instance, text, MirrorKeys.Digest(text));
+        Cache.AddOrUpdate(accounts, known);
         return (known.Text, known.Digest);
     }
 
@@ -78,7 +83,7 @@ internal sealed record PeerSite(
             Digest = MirrorKeys.Digest(text),
         };
 
-    private sealed record Encoded(string Store, string Text, string Digest);
+    private sealed record Encoded(string Store, string Instance, string Text, string Digest);
 }
 
 /// <summary>The changes of its former source that a promoted mirror had applied.</summary>

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Mounts;
@@ -35,6 +37,21 @@ internal sealed class LeaseOperation(Renew request, VirtualIdentity who, Operati
         return new Renewed(Op, replies is [LeaseManagerProtocol.Granted granted] ? granted.Terms : Terms.None)
         {
             HasOpenState = true,
+            Rights = Facts.Format >= Levels.ConfigurationDeltasFormat ? RightsOf(Who) : [],
         };
     }
+
+    /// <summary>Returns the leases on a caller's rights, or none if they depend on a token or a link.</summary>
+    internal static ImmutableArray<ulong> RightsOf(VirtualIdentity who) =>
+        who is { Token: null, Scopes: null, Link: null }
+            ?
+            [
+                RightsLeases.Everybody,
+                RightsLeases.OfGroup(who.Gid),
+                .. Lineage
+                    .UsersIn(who.Lineage)
+                    .Union([who.Uid, (who.Principal ?? who).Uid])
+                    .Select(RightsLeases.OfUser),
+            ]
+            : [];
 }

@@ -50,7 +50,7 @@ internal sealed class BinLocator(OperationFacts facts, IOperationContext context
     {
         var bin = default(AccountBin?);
         var top = default(DirectoryRecord);
-        for (var depth = 1; depth < path.Names.Length && _accounts.Count > 0; depth++)
+        for (var depth = 1; depth < path.Names.Length && !_accounts.IsEmpty; depth++)
         {
             var above = path.Above(depth);
             var (place, end) = await GetCachedDirectoryAsync(above);

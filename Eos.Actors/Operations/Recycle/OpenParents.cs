@@ -36,7 +36,7 @@ internal sealed class OpenParents(OperationFacts facts, IOperationContext contex
         ImmutableSortedDictionary<string, string> marks
     )
     {
-        if (AccountTable.Of(Facts.Instance()).Count == 0)
+        if (AccountTable.Of(Facts.Instance()).IsEmpty)
             return marks;
 
         var count = 0;

@@ -196,8 +196,7 @@ public sealed class RecycleRestoreOperation(
         if (await Context.AskInstanceAsync(change) is not InstanceProtocol.Changed)
             _lines.Add($"warning: the shares of {path} may not have resumed; check 'eos share ls'");
 
-        IEnumerable<Share> SharesIn(InstanceState instance) =>
-            ShareTable.Of(instance).All.Where(share => share.Entry == removed);
+        IEnumerable<Share> SharesIn(InstanceState instance) => ShareTable.Of(instance).OfEntry(removed);
     }
 
     private Task<Refused?> CheckQuotaAsync(EosPath path, Recycled entry) =>
@@ -379,10 +378,12 @@ public sealed class RecycleRestoreOperation(
     /// <summary>Checks for a share of an entry, or one of the caller's below it.</summary>
     private async Task<bool> IsSharedAsync(DirectoryEntry entry)
     {
-        var shares = ShareTable.Of(Facts.Instance()).All.Where(share => !share.HasExpired(Facts.Now));
+        var table = ShareTable.Of(Facts.Instance());
         if (entry is not ChildEntry tree)
-            return shares.Any(share => share.Entry.IsFile && share.Entry.Id == ((FileEntry)entry).File.ShareId);
-        foreach (var share in shares.Where(share => share.Owner == Who.Uid || share.Entry.Id == tree.Id.Value))
+            return ((FileEntry)entry).File.ShareId is { } id
+                && table.OfEntry(new(IsFile: true, id)).Any(share => !share.HasExpired(Facts.Now));
+        var shares = table.OwnedBy(Who.Uid).Union(table.OfEntry(new(IsFile: false, tree.Id.Value)));
+        foreach (var share in shares.Where(share => !share.HasExpired(Facts.Now)))
         {
             if (await Facts.ShareLocations.IsWithinAsync(Context, share.Entry, tree.Id, Facts.Now))
                 return true;

@@ -18,12 +18,15 @@ internal sealed class DormantShares(List<Share> shares, OperationFacts facts)
         IOperationContext context
     )
     {
-        var changed = change.Values.Aggregate(instance, (state, row) =>
-            row.Key.Split(':', 2) is [var section, var key] ? state.With(section, key, row.Value) : state
+        var edits = instance.EditsFor(
+            from row in change.Values
+            let name = InstanceRows.Split(row.Key)
+            select (name.Section, name.Key, row.Value)
         );
-        var search = new Search(AccountTable.Of(instance), AccountTable.Of(changed), facts, context);
+        var search = new Search(AccountTable.Of(instance), AccountTable.Of(instance.With(edits)), facts, context);
+        var related = edits.SelectMany(edit => RelatedTo(edit, ShareTable.Of(instance))).DistinctBy(share => share.Id);
         var dormant = new List<Share>();
-        foreach (var share in ShareTable.Of(instance).All.Where(one => !one.HasExpired(facts.Now)))
+        foreach (var share in related.Where(one => !one.HasExpired(facts.Now)))
         {
             if (search.HasReusedId(share) || await search.IsOfEarlierMembershipAsync(share))
                 dormant.Add(share);
@@ -37,6 +40,22 @@ internal sealed class DormantShares(List<Share> shares, OperationFacts facts)
         change.Refusal is null && shares.Count > 0 ? ShareRemoval.AddTo(change, shares, now, facts) : change;
 
     public IEnumerable<string> Describe(UserBook users) => ShareRemoval.Describe(shares, users);
+
+    /// <summary>Returns the shares by and with a changed account, and those by the new members of a team.</summary>
+    private static IEnumerable<Share> RelatedTo(RowEdit edit, ShareTable table)
+    {
+        if (edit is { Section: AccountSections.User, After: { } user } && AccountTable.ParseUser(user).Uid is var uid)
+            return table.OwnedBy(uid).Concat(table.ReceivedBy(ShareKind.User, uid));
+        if (edit is not { Section: AccountSections.Team, After: { } row })
+            return [];
+
+        var team = AccountTable.ParseTeam(row);
+        var earlier =
+            edit.Before is { } old && AccountTable.ParseTeam(old) is { IsRemoved: false } was ? was.Members : [];
+        return table
+            .ReceivedBy(ShareKind.Team, team.Gid)
+            .Concat(team.Members.Except(earlier).SelectMany(table.OwnedBy));
+    }
 
     private sealed class Search(
         AccountTable before,

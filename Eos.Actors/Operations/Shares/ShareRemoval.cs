@@ -34,7 +34,7 @@ internal static class ShareRemoval
     public static Revision AddTo(Revision revision, List<Share> shares, InstanceState instance, OperationFacts facts)
     {
         revision = shares.Aggregate(revision, (all, share) => all.And(ShareTable.Section, share.Id, null));
-        foreach (var left in shares.Where(share => ShareTable.Of(instance).LeftBy.Contains(share.Id)))
+        foreach (var left in shares.Where(share => ShareTable.Of(instance).LeftBy[share.Id].Any()))
             revision = revision.And(ShareTable.LeftSection, left.Id, null);
 
         var snapshots = TreeSnapshotTable.Of(instance).Trees.Values.SelectMany(tree => tree.Snapshots);

@@ -72,6 +72,8 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
         Receive<InstanceProtocol.Published>(published =>
         {
             _instance = published.State;
+            if (!published.HasSettings)
+                return;
             _view = _view?.AtLeast(ViewConfiguration.Parse(published.State));
             Refresh();
         });

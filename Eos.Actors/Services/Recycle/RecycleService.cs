@@ -62,7 +62,7 @@ internal sealed class RecycleService(TimeSpan interval, OversizedBins oversized,
 
     private Job? PlanSort(ServiceContext facts)
     {
-        if (_isSorted || facts.Now < _nextSort || AccountTable.Of(facts.Instance).Count == 0)
+        if (_isSorted || facts.Now < _nextSort || AccountTable.Of(facts.Instance).IsEmpty)
             return null;
 
         return new Job("move entries to the bins of teams and homes", start => new RecycleSortOperation(

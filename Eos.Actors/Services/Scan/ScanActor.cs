@@ -67,7 +67,7 @@ internal sealed class ScanActor : ReceiveActor, IWithTimers
 
     protected override void PreStart()
     {
-        _dependencies.Instance.Tell(new InstanceProtocol.Subscribe());
+        _dependencies.Instance.Tell(new InstanceProtocol.Subscribe { SkipsAccounts = true });
         Context.Parent.Tell(new GetScanConditions());
     }
 

@@ -19,8 +19,8 @@ internal sealed class MirrorAccounts(
 
     private readonly Lock _lock = new();
     private UserBook _system = UserBook.Empty;
-    private (PeerSite? Site, InstanceState Instance, UserBook System, ClosedIds Ids)? _compared;
-    private (PeerSite Site, InstanceState Instance)? _stored;
+    private (PeerSite? Site, AccountTable Accounts, UserBook System, ClosedIds Ids)? _compared;
+    private (PeerSite Site, AccountTable Accounts, ulong? Settings)? _stored;
     private Instant _readAt;
 
     /// <summary>The ids to close, as of the source's latest response and this site's latest configuration.</summary>
@@ -31,16 +31,16 @@ internal sealed class MirrorAccounts(
             lock (_lock)
             {
                 var site = source.Site;
-                var instance = dependencies.Instance;
+                var accounts = AccountTable.Of(dependencies.Instance);
                 if (
                     _compared is { } known
                     && ReferenceEquals(known.Site, site)
-                    && ReferenceEquals(known.Instance, instance)
+                    && known.Accounts == accounts
                     && known.System == _system
                 )
                     return known.Ids;
-                var ids = new ClosedIds(site, _system.With(AccountTable.Of(instance)), progress.Status.PeerTerm > 0);
-                _compared = (site, instance, _system, ids);
+                var ids = new ClosedIds(site, _system.With(accounts), progress.Status.PeerTerm > 0);
+                _compared = (site, accounts, _system, ids);
                 return ids;
             }
         }
@@ -90,7 +90,12 @@ internal sealed class MirrorAccounts(
     private async Task StoreAsync(PeerSite site, bool follows, CancellationToken cancel)
     {
         var instance = dependencies.Instance;
-        if (_stored is { } known && ReferenceEquals(known.Site, site) && ReferenceEquals(known.Instance, instance))
+        var (local, version) = (AccountTable.Of(instance), instance.SettingsVersion);
+        if (
+            _stored is { } known
+            && ReferenceEquals(known.Site, site)
+            && (known.Accounts, known.Settings) == (local, version)
+        )
             return;
 
         var path = await dependencies.RunAsync(steps => steps.PathOfAsync(new(top, "")), cancel);
@@ -111,7 +116,7 @@ internal sealed class MirrorAccounts(
                 Lockouts = [.. lockouts.Take(Lockout.MaxStored)],
             }
         );
-        _stored = (site, instance);
+        _stored = (site, local, version);
 
         (Revision Revision, List<string> Skipped) Plan(InstanceState now)
         {

@@ -98,7 +98,7 @@ internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
 
     protected override void PreStart()
     {
-        _dependencies.Instance.Tell(new InstanceProtocol.Subscribe());
+        _dependencies.Instance.Tell(new InstanceProtocol.Subscribe { SkipsAccounts = true });
         Timers.StartPeriodicTimer(nameof(WorkflowTick), new WorkflowTick(), Step);
     }
 

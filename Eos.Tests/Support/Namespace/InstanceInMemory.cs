@@ -21,6 +21,9 @@ public sealed class InstanceInMemory
 
     public InstanceState State { get; private set; } = InstanceState.Empty;
 
+    /// <summary>The edits that led to <see cref="State"/>.</summary>
+    internal ImmutableArray<RowEdit> LastEdits { get; private set; } = [];
+
     /// <summary>The number of rows that operations have read by a prefix.</summary>
     public long RowsRead { get; private set; }
 
@@ -51,7 +54,8 @@ public sealed class InstanceInMemory
         if (!rows.IsEmpty)
         {
             Store(rows);
-            State = InstanceRows.Read(State.Version + 1, Read(InstanceRows.Live));
+            var changes = (SystemProtocol.ConfigurationRead)Configuration.Read(InstanceRows.ChangesAfter(State));
+            (State, LastEdits) = InstanceRows.Update(State, changes);
         }
         return new InstanceProtocol.Changed(State);
     }

@@ -209,6 +209,25 @@ public sealed class LeaseTests : IClock
         Assert.Null(RemainingTtl(file));
     }
 
+    [Theory]
+    [InlineData(1u, false)]
+    [InlineData(2u, false)]
+    [InlineData(3u, true)]
+    public void A_cached_entry_ends_only_with_the_rights_of_its_role_or_of_the_user_who_mounted(uint uid, bool isKept)
+    {
+        (_leases.HasOpenState, _leases.Rights) = (true, [Api.RightsLeases.Everybody, Api.RightsLeases.OfUser(1)]);
+        var role = new EosClient(null!, Claim.Nobody with { RoleUid = 2, RoleGid = 2 });
+        var asked = _leases.Stamp(role);
+        _leases.Acquire(_nodes.Root, asked);
+        Renew();
+
+        _book.NoteChange(Api.LeaseProtocol.Configuration, Now);
+        _book.NoteChange(Api.RightsLeases.OfUser(uid), Now);
+        Renew();
+
+        Assert.Equal(isKept, _leases.TtlOf(_nodes.Root, asked, role) is not null);
+    }
+
     [Fact]
     public void A_change_log_reports_that_it_has_dropped_changes()
     {

@@ -28,8 +28,8 @@ public sealed class ShareEndTests
         Assert.Equal(
             [1, 2, null],
             new[] { 0, 1, 3 }.Select(hours =>
-                table.TimeToNextExpiry(Eos.Now + TimeSpan.FromHours(hours)) is { } rest
-                    ? Math.Round(rest.TotalHours)
+                table.ExpiringAfter(Eos.Now + TimeSpan.FromHours(hours)).FirstOrDefault() is { } next
+                    ? Math.Round((next.Expires - Eos.Now.Seconds) / 3600.0) - hours
                     : (double?)null
             )
         );

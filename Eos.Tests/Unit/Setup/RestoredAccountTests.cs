@@ -81,6 +81,33 @@ public sealed class RestoredAccountTests
     }
 
     [Fact]
+    public void A_summary_is_written_again_only_after_a_change_that_a_restore_must_not_undo()
+    {
+        var old = new Share("old", Ann.Uid, default, ShareKind.Link, 0, false, 0);
+        var state = Apply(InstanceState.Empty, AccountTable.Store(ShareRow(old), Ann));
+        var summary = AccountSummary.Of(state, "dev", default);
+        var newer = old with { Id = "new", Created = 1 };
+
+        Assert.True(Survives(AccountTable.Store(Revision.None, Ann with { PasswordHash = "new" })));
+        Assert.True(Survives(ShareRow(newer)));
+        Assert.False(Survives(ShareRow(newer with { Created = 0 })));
+        Assert.False(Survives(ShareRow(old with { IsWritable = true })));
+        Assert.False(Survives(Revision.Remove(ShareTable.Section, old.Id)));
+        Assert.False(Survives(AccountTable.Store(Revision.None, Ann with { IsDisabled = true })));
+        summary = summary with { Shares = [] };
+        Assert.False(Survives(ShareRow(newer)));
+
+        static Revision ShareRow(Share share) => Revision.Set(ShareTable.Section, share.Id, share.Write());
+
+        bool Survives(Revision revision) =>
+            summary.Survives(
+                from row in revision.Values
+                let name = InstanceRows.Split(row.Key)
+                select new RowEdit(name.Section, name.Key, state[name.Section, name.Key], row.Value)
+            );
+    }
+
+    [Fact]
     public void A_restore_leaves_active_users_enabled()
     {
         var state = Apply(InstanceState.Empty, AccountTable.Store(Revision.None, Ann));

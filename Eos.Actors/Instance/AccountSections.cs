@@ -1,0 +1,35 @@
+namespace Eos.Instance;
+
+/// <summary>The sections with a row for each user, credential or share. They are large, and change often.</summary>
+internal static class AccountSections
+{
+    public const string User = InstanceState.AccountPrefix + "user",
+        Team = InstanceState.AccountPrefix + "team",
+        Reserved = InstanceState.AccountPrefix + "reserved",
+        Login = InstanceState.AccountPrefix + "login",
+        Origin = InstanceState.AccountPrefix + "origin",
+        Revoked = InstanceState.AccountPrefix + "revoked",
+        Share = InstanceState.AccountPrefix + "share",
+        EndedShare = InstanceState.AccountPrefix + "ended-share",
+        LeftShare = InstanceState.AccountPrefix + "left-share",
+        Password = "password",
+        Console = "console";
+
+    /// <summary>The S3 keys. They are written as rows under <see cref="InstanceRows.AccessKeys"/>.</summary>
+    public const string AccessKey = InstanceState.AccountPrefix + "s3-key";
+
+    public static bool Contains(string section) =>
+        section
+            is User
+                or Team
+                or Reserved
+                or Login
+                or Origin
+                or Revoked
+                or Share
+                or EndedShare
+                or LeftShare
+                or Password
+                or Console
+                or AccessKey;
+}
