@@ -11,6 +11,8 @@ namespace Eos.Tests.Unit.Accounts;
 /// <summary>Dora has a quota of 50 bytes, and her bin may hold as much.</summary>
 public sealed class BinAllowanceTests
 {
+    private const string Lab = LabInMemory.Lab;
+
     private const string Home = $"{Homes}/dora";
 
     private const uint Dora = Gid + 1;
