@@ -14,7 +14,7 @@ public sealed class AdminOperation(Administer request, AdminVerdict verdict, Vir
     : Operation(request.Head, who, facts)
 {
     /// <summary>The max size of one part of a report, in characters, so that it fits in a message.</summary>
-    private const int PartSize = 60_000;
+    internal const int PartSize = 60_000;
 
     /// <summary>Whether the caller chose the keys. Other commands store defaults, which get no warning.</summary>
     private bool SetsKeys => request.Verb is "config" or "txgw" or "proxygroupadd";
@@ -22,6 +22,9 @@ public sealed class AdminOperation(Administer request, AdminVerdict verdict, Vir
     /// <summary>Creates the command's own operation if it has one, or else a generic one.</summary>
     public static Operation Create(Administer request, VirtualIdentity who, OperationFacts facts)
     {
+        if (facts.HeldReports.Find(request.Cursor, who.Uid) is { } held)
+            return new AdminOperation(request, new AdminVerdict.Tell(held.Records, held.Lines), who, facts);
+
         var verdict = AdminTable.Decide(
             new AdminFacts(request, who, facts.Instance(), facts.View(), facts.Now, facts.Settings)
             {
@@ -45,10 +48,7 @@ public sealed class AdminOperation(Administer request, AdminVerdict verdict, Vir
         var ownLines = ImmutableArray.CreateBuilder<string>();
         for (; at < records.Length + lines.Length; at++)
         {
-            room -=
-                at < records.Length
-                    ? records[at].Pairs.Sum(p => p.Key.Length + p.Value.Length + 8)
-                    : lines[at - records.Length].Length + 4;
+            room -= at < records.Length ? SizeOf(records[at]) : SizeOf(lines[at - records.Length]);
             if (room < 0 && ownRecords.Count + ownLines.Count > 0)
                 break;
             if (at < records.Length)
@@ -63,6 +63,29 @@ public sealed class AdminOperation(Administer request, AdminVerdict verdict, Vir
             at < records.Length + lines.Length ? (ulong)at : 0
         );
     }
+
+    /// <summary>Returns a part of a report that was computed as a whole, and holds it for the next parts.</summary>
+    internal static Report Part(Administer request, HeldReport whole, OperationFacts facts)
+    {
+        var part = Part(request, whole.Records, whole.Lines) with { UsesCursor = request.AcceptsCursor };
+        if (request is { AcceptsCursor: true, Limit: 0 } && part.Next != 0)
+            return part with { Cursor = facts.HeldReports.Hold(request.Cursor, whole) };
+
+        facts.HeldReports.Release(request.Cursor, whole.Uid);
+        return part;
+    }
+
+    /// <inheritdoc cref="Part(Administer, HeldReport, OperationFacts)"/>
+    internal static Report Part(
+        AdminFacts admin,
+        OperationFacts facts,
+        ImmutableArray<AdminRecord> records,
+        ImmutableArray<string> lines
+    ) => Part(admin.Request, new HeldReport(admin.Who.Uid, records, lines), facts);
+
+    internal static int SizeOf(AdminRecord record) => record.Pairs.Sum(pair => pair.Key.Length + pair.Value.Length + 8);
+
+    internal static int SizeOf(string line) => line.Length + 4;
 
     protected override async Task<IFinal> RunAsync()
     {
@@ -104,7 +127,9 @@ public sealed class AdminOperation(Administer request, AdminVerdict verdict, Vir
                     return await ChangeInstanceAsync(alter.Revise)
                         ?? new Report(Op, [], alter.Lines) { Warning = warning };
                 case AdminVerdict.Tell tell:
-                    return Part(request, tell.Records, tell.Lines);
+                    return Part(request, new HeldReport(Who.Uid, tell.Records, tell.Lines), Facts);
+                case AdminVerdict.Finished finished:
+                    return finished.Part;
                 case AdminVerdict.No no:
                     return Refuse(no.Why);
                 default:

@@ -121,6 +121,9 @@ public abstract record AdminVerdict
 
     public sealed record Start(Func<OperationFacts, Operation> Operation) : AdminVerdict;
 
+    /// <summary>Replies with a part of a listing; see <see cref="ReportPage"/>.</summary>
+    internal sealed record Finished(Report Part) : AdminVerdict;
+
     /// <summary>Reads the node roster, then evaluates the command.</summary>
     internal sealed record Consult(Func<RosterState, AdminVerdict> Decide) : AdminVerdict;
 

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
@@ -62,20 +61,6 @@ public sealed partial class EosClient
         ArgumentNullException.ThrowIfNull(noun);
         ArgumentNullException.ThrowIfNull(verb);
         ArgumentNullException.ThrowIfNull(arguments);
-        var args = arguments.ToImmutableArray();
-        var named = ImmutableSortedDictionary.CreateRange(StringComparer.Ordinal, options ?? []);
-        var whole = await AskAsync<Report>(head => new Administer(head, noun, verb, args, named), cancel);
-        for (var next = whole.Next; next != 0; )
-        {
-            var part = await AskAsync<Report>(head => new Administer(head, noun, verb, args, named, next), cancel);
-            whole = whole with
-            {
-                Records = whole.Records.AddRange(part.Records),
-                Lines = whole.Lines.AddRange(part.Lines),
-                Next = 0,
-            };
-            next = part.Next;
-        }
-        return whole;
+        return await new ReportReader(this, noun, verb, arguments, options ?? []).ReadAsync(cancel);
     }
 }

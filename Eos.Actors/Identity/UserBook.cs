@@ -141,6 +141,15 @@ public sealed class UserBook
             Accounts.TeamsOf(uid)
         );
 
+    /// <summary>Returns those of <see cref="Uids"/> who are in one of the groups.</summary>
+    internal IEnumerable<uint> MembersOf(HashSet<uint> gids) =>
+        gids.SelectMany(gid => Accounts.Team(gid)?.Members ?? [])
+            .Concat(gids.SelectMany(Accounts.UsersOfPrimaryGroup).Select(user => user.Uid))
+            .Concat(gids.Select(gid => unchecked(gid - PrivateGidOffset)))
+            .Where(uid => Accounts.User(uid) is { IsRemoved: false })
+            .Union(_userNames.Keys)
+            .Where(uid => gids.Overlaps(GroupsOf(uid).Add(PrimaryGroupOf(uid))));
+
     /// <summary>Returns the primary gid. A user without one gets a private gid, never that of nobody.</summary>
     internal uint PrimaryGroupOf(uint uid) =>
         uid is 0 or VirtualIdentity.NobodyId ? uid

@@ -63,6 +63,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format that records which keys each version of the configuration changed.</summary>
     public const int ConfigurationDeltasFormat = 8;
 
+    /// <summary>The first format with a row for each quota node that concerns more than one account.</summary>
+    public const int QuotaNodeRowsFormat = 8;
+
     /// <summary>
     /// Each range runs from the highest level of the previous release to this build's own. An instance with an older
     /// format is converted to the lowest one before it serves.

@@ -79,6 +79,8 @@ public sealed record OperationFacts(
 
     internal BucketUsage BucketUsage { get; init; } = new();
 
+    internal HeldReports HeldReports { get; init; } = new(Clock);
+
     internal SmallUploadTurns SmallTurns { get; init; } = new();
 
     internal InlineFilesystems Inline { get; init; } = new(Clock);

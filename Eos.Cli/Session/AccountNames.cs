@@ -5,15 +5,25 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli;
 
-/// <summary>The names of the users and teams that the instance stores. They are requested once, on first use.</summary>
+/// <summary>
+/// The names of the users and teams that the instance stores. They are requested one by one, until a command has needed
+/// so many that the whole table is cheaper.
+/// </summary>
 internal sealed class AccountNames(Session session)
 {
     /// <summary>The highest reserved id. Ids up to that of the user <c>nobody</c> never belong to an account.</summary>
     private const uint LastReserved = 99;
 
-    private readonly Lazy<IReadOnlyList<AdminRecord>> _records = new(() => Request(session));
+    private const int MaxSingleRequests = 16;
 
-    private readonly Dictionary<string, ILookup<string, AdminRecord>> _indexes = [];
+    /// <summary>A response with more records is the whole table, which earlier releases always send.</summary>
+    private const int MaxRecordsOfOne = 2;
+
+    /// <summary>The records by each of their fields. Null stands for a value that the instance does not know.</summary>
+    private readonly Dictionary<(string Key, string Value), AdminRecord?> _known = [];
+
+    private int _requests;
+    private bool _isComplete;
 
     /// <summary>Whether account names override local names, because a remote machine's ids are unrelated.</summary>
     public bool TakePrecedence => session.Options.Login is not null;
@@ -29,25 +39,33 @@ internal sealed class AccountNames(Session session)
     private static uint? ParseId(AdminRecord? record, string key) =>
         uint.TryParse(record?.ValueOf(key), CultureInfo.InvariantCulture, out var id) ? id : null;
 
-    private static IReadOnlyList<AdminRecord> Request(Session session)
+    private AdminRecord? Find(string key, string value)
     {
-        try
+        lock (_known)
         {
-            return session.Client.AdministerAsync("user", "names", []).GetAwaiter().GetResult().Records;
-        }
-        catch (EosException refusal) when (refusal.Why != Errno.NoNetwork)
-        {
-            return []; // The caller is anonymous, or the server is an older release.
+            if (value.Length > 0 && !_isComplete && !_known.ContainsKey((key, value)))
+            {
+                Request(++_requests > MaxSingleRequests ? [] : [new(key, value)]);
+                _known.TryAdd((key, value), null);
+            }
+
+            return _known.GetValueOrDefault((key, value));
         }
     }
 
-    private AdminRecord? Find(string key, string value)
+    private void Request(KeyValuePair<string, string>[] filter)
     {
-        lock (_indexes)
+        try
         {
-            if (!_indexes.TryGetValue(key, out var index))
-                _indexes[key] = index = _records.Value.ToLookup(record => record.ValueOf(key));
-            return value.Length > 0 ? index[value].FirstOrDefault() : null;
+            var records = session.Client.AdministerAsync("user", "names", [], filter).GetAwaiter().GetResult().Records;
+            _isComplete = filter.Length == 0 || records.Length > MaxRecordsOfOne;
+            foreach (var record in records)
+            foreach (var pair in record.Pairs)
+                _known.TryAdd((pair.Key, pair.Value), record);
+        }
+        catch (EosException refusal) when (refusal.Why != Errno.NoNetwork)
+        {
+            _isComplete = true; // The caller is anonymous, or the server is an older release.
         }
     }
 }

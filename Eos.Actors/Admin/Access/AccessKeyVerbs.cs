@@ -48,10 +48,12 @@ internal static class AccessKeyVerbs
                 })];
 
     /// <param name="uid">The user whose keys to return, or null for all.</param>
-    public static IEnumerable<AccessKey> KeysOf(InstanceState state, uint? uid) =>
+    /// <param name="after">The id after which to start.</param>
+    public static IEnumerable<AccessKey> KeysOf(InstanceState state, uint? uid, string after = "") =>
         from id in uid is { } user
             ? CredentialTable.Of(state).AccessKeyIds[user]
             : state.Section(AccountSections.AccessKey).Keys
+        where string.CompareOrdinal(id, after) > 0
         select Find(state, id)!;
 
     /// <summary>Adds a key. The client chooses the id and secret, so that a retry creates the same key.</summary>
@@ -106,16 +108,23 @@ internal static class AccessKeyVerbs
         return CredentialRules.Record(added, CredentialIds.AccessKey + key.Id, origin);
     }
 
+    /// <summary>Lists the caller's keys. Root gets all, or those of the option <c>user</c>.</summary>
     private static AdminVerdict List(AdminFacts f)
     {
-        var seen = KeysOf(f.Instance, f.Who.IsRoot ? null : f.Who.Uid).ToList();
-        return AdminVerdict.Rows(
-            seen.Select(key => RecordOf(f, key)),
-            seen.Select(key =>
-                $"{key.Id, -22} {f.Users.User(key.Uid), -12} "
-                + $"{DateTimeOffset.FromUnixTimeSeconds(key.Made):u} {key.Scope}".TrimEnd()
-            )
-        );
+        var page = new ReportPage(f.Request);
+        foreach (var key in KeysOf(f.Instance, f.Who.IsRoot ? f.Users.Uid(f.Option("user")) : f.Who.Uid, page.After))
+        {
+            var user = f.Users.User(key.Uid);
+            var line = $"{key.Id, -22} {user, -12} {DateTimeOffset.FromUnixTimeSeconds(key.Made):u} {key.Scope}";
+            if (ReportPage.Matches(f.Request, key.Id, user))
+                page.Add(key.Id, RecordOf(f, key), line.TrimEnd());
+            else
+                page.Add(key.Id, null);
+            if (page.IsFull)
+                break;
+        }
+
+        return new Finished(page.ToReport());
     }
 
     private static AdminVerdict Show(AdminFacts f, AccessKey key) =>

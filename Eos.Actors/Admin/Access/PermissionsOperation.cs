@@ -42,7 +42,7 @@ internal sealed class PermissionsOperation(AdminFacts admin, OperationFacts fact
         await walk.RunAsync([new TreeNode($"{top.Path}", 0, top.Directory, null, null)]);
         return changes.Error is { } failure
             ? Refuse(failure)
-            : AdminOperation.Part(admin.Request, [.. changes.Records], []);
+            : AdminOperation.Part(admin, Facts, [.. changes.Records], []);
     }
 
     /// <summary>Counts, per user and group, the files whose read or write access would change.</summary>

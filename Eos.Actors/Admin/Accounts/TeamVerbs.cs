@@ -23,7 +23,16 @@ internal static class TeamVerbs
         UserVerbs.ManagementVerb("team", "rm", f =>
             FormerAccount.RemoveTeam(f, Update(f, team => team with { Members = [], IsRemoved = true }))
         ),
-        UserVerbs.ReadOnlyVerb("team", "ls", f => Rows(f.Users.Accounts.Teams.Select(team => RecordOf(f, team)))),
+        UserVerbs.ReadOnlyVerb("team", "ls", f =>
+            ReportPage.List(
+                f.Request,
+                f.Users.Accounts.TeamsFrom(f.Request.Cursor),
+                team => team.Name,
+                team => RecordOf(f, team),
+                "name",
+                "members"
+            )
+        ),
     ];
 
     private static AdminVerdict WithMembers(AdminFacts f, Func<ImmutableArray<uint>, AdminVerdict> decide)

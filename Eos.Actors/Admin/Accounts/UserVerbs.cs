@@ -35,13 +35,20 @@ internal static class UserVerbs
             )
         ),
         ReadOnlyVerb("user", "ls", f =>
-            Rows(f.Users.Accounts.Users.Select(user => RecordOf(f, user).Add("role", RoleOf(f, user))))
+            ReportPage.List(
+                f.Request,
+                f.Users.Accounts.UsersFrom(f.Request.Cursor),
+                user => user.Name,
+                user => RecordOf(f, user).Add("role", RoleOf(f, user)),
+                "name",
+                "teams"
+            )
         ),
         ManagementVerb("user", "followed", f =>
             Rows(f.Users.Accounts.Users.Where(NeedsInvitation).Select(user => RecordOf(f, user)))
         ),
         ReadOnlyVerb("user", "show", f => WithUser(f, user => Show(f, user))),
-        ReadOnlyVerb("user", "names", Names),
+        ReadOnlyVerb("user", "names", AccountNameTable.List),
     ];
 
     /// <summary>
@@ -294,23 +301,6 @@ internal static class UserVerbs
             record = record.Add("email", user.Email);
         return Rows([record], record.Pairs.Select(pair => $"{pair.Key + ':', -7} {pair.Value}".TrimEnd()));
     }
-
-    /// <summary>Returns the table that clients use to display uids and gids as names.</summary>
-    private static AdminVerdict Names(AdminFacts f) =>
-        Rows(
-            f.Users.Accounts.Users.Select(user =>
-                    AdminRecord
-                        .Empty.Add("name", user.Name)
-                        .Add("uid", user.Uid)
-                        .Add("gid", user.Gid)
-                        .Add("group", f.Users.Group(user.Gid))
-                )
-                .Concat(
-                    f.Users.Accounts.Teams.Select(team =>
-                        AdminRecord.Empty.Add("gid", team.Gid).Add("group", team.Name)
-                    )
-                )
-        );
 
     private static AdminVerdict WithUser(AdminFacts f, Func<Account, AdminVerdict> decide) =>
         (

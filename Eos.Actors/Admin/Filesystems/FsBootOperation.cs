@@ -28,7 +28,8 @@ public sealed class FsBootOperation(
                 Relabels = request.Options.ContainsKey("replaced"),
             }),
         ]);
-        return Task.FromResult<IFinal>(AdminOperation.Part(request, [], [.. filesystems.Select(Line)]));
+        var report = new HeldReport(Who.Uid, [], [.. filesystems.Select(Line)]);
+        return Task.FromResult<IFinal>(AdminOperation.Part(request, report, Facts));
     }
 
     internal static string Line(FstProtocol.FsIdentity fs) => $"success: boot message sent to {fs.Node}:{fs.Path}";

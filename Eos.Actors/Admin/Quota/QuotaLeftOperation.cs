@@ -27,7 +27,8 @@ internal sealed class QuotaLeftOperation(AdminFacts admin, OperationFacts facts)
                 : await AddAsync("home", user.Name, user.Home) ?? Result();
 
         var directories = accounts
-            .Teams.Where(team => team.Members.Contains(Who.Uid))
+            .TeamsOf(Who.Uid)
+            .Select(gid => accounts.Team(gid)!)
             .Select(team => (Kind: "team", team.Name, Path: team.Directory));
         if (user is not null)
             directories = directories.Prepend(("home", user.Name, user.Home));

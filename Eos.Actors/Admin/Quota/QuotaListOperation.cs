@@ -18,7 +18,14 @@ internal sealed class QuotaListOperation(AdminFacts admin, bool isPersonal, Oper
     : Operation(admin.Request.Head, admin.Who, facts)
 {
     private const double Percent = 100;
-    private const int PageSize = 1000;
+
+    /// <summary>The number of nodes that a page reads at a time.</summary>
+    private const int NodesPerRead = 32;
+
+    private QuotaNodeFinder Finder => field ??= new(Facts, Context);
+
+    /// <summary>Whether the console asks for a page, which has no totals and is sorted by node id.</summary>
+    private bool IsPage => admin.Request.Limit > 0 && Caller.IsPrivileged;
 
     private bool ShowsCharges => admin.Has("charged");
 
@@ -30,24 +37,72 @@ internal sealed class QuotaListOperation(AdminFacts admin, bool isPersonal, Oper
             admin.Word(0).Length > 0
                 ? admin.Word(0)
                 : new[] { "p", "x", "q" }.Select(admin.Option).FirstOrDefault(p => p.Length > 0) ?? "";
+        if (IsPage && path.Length == 0)
+            return await ListPageAsync();
+
         var (nodes, end) = path.Length > 0 ? await FindResponsibleAsync(path) : await FindAllAsync();
         if (end is not null)
             return end;
-        var records = ImmutableArray.CreateBuilder<AdminRecord>();
-        var snapshots = $"{TreeSnapshotStore.RootOf(Facts.Settings.Instance)}";
-        foreach (var (node, named) in nodes.Where(one => !ShowsCharges || !Scopes.IsWithin(one.Path, snapshots)))
+        var records = new List<AdminRecord>();
+        foreach (var node in nodes.OrderBy(one => one.Path, StringComparer.Ordinal))
+            records.AddRange((await DescribeAsync(node)).Where(MatchesText));
+        return AdminOperation.Part(admin, Facts, [.. records], []);
+    }
+
+    /// <summary>A position is the id of a node and the number of its rows that were listed.</summary>
+    private async Task<IFinal> ListPageAsync()
+    {
+        var page = new ReportPage(admin.Request);
+        var position = page.After.Length > 0 ? page.After : "1/0";
+        var numbers = position.Split('/').Select(number => Digits.Parse<ulong>(number)).ToList();
+        if (numbers is not [> 0 and { } first, { } listed])
+            return Refuse(Errno.Invalid, $"'{PlainText.OneLine(page.After)}' is not a position in the list of quotas");
+
+        var before = NamespaceIndex.Key(new DirectoryId(first - 1));
+        await foreach (var rows in Context.ReadRowPagesAsync(NamespaceIndex.QuotaNodes, [], NodesPerRead, before))
         {
-            var reply = await AskAsync(new QuotaProtocol.ReadQuota(node, Facts.NewOp()));
-            if (reply is QuotaProtocol.QuotaRead { Self.IsQuotaNode: true } quota)
-                records.AddRange(Table(quota, named, await ReadBucketsAsync(named)));
+            if (rows is null)
+                return Refuse(QuotaNodeFinder.NoIndexes);
+            var directories = rows.Rows.Select(row => NamespaceIndex.DirectoryOf(row.Key.Span));
+            foreach (var node in await Finder.ReadAsync(directories, MayMatchText))
+            {
+                var records = await DescribeAsync(node);
+                if (records.Count == 0)
+                    page.Add($"{node.Id.Value}/0", null);
+                for (var row = node.Id.Value == first ? listed : 0; row < (ulong)records.Count; row++)
+                    page.Add($"{node.Id.Value}/{row + 1}", MatchesText(records[(int)row]) ? records[(int)row] : null);
+                if (page.IsFull)
+                    return page.ToReport();
+            }
         }
-        return AdminOperation.Part(admin.Request, records.ToImmutable(), []);
+
+        return page.ToReport();
+    }
+
+    private bool MatchesText(AdminRecord row) =>
+        ReportPage.Matches(admin.Request, row["uid"], row["gid"], row["space"]);
+
+    /// <summary>A search does not read the homes and team directories of other accounts.</summary>
+    private bool MayMatchText(string path) =>
+        (admin.Users.Accounts.UserOfHome(path)?.Name ?? admin.Users.Accounts.TeamOfDirectory(path)?.Name)
+            is not { } account
+        || ReportPage.Matches(admin.Request, account, PathMap.Ended(path));
+
+    private async Task<List<AdminRecord>> DescribeAsync(FoundQuotaNode node)
+    {
+        if (node is not { Path: { } path, Quota: { Self.IsQuotaNode: true } quota })
+            return [];
+        if (!ShowsCharges)
+            return [.. Table(quota, path, [])];
+        if (Scopes.IsWithin(path, $"{TreeSnapshotStore.RootOf(Facts.Settings.Instance)}"))
+            return [];
+        return [.. Table(quota, path, await Quota.ReadBucketsAsync(admin.Users.Accounts.UserOfHome(path)))];
     }
 
     /// <summary>
     /// Finds the nearest quota node at or above a path. With <c>-q</c>, only the path itself matches.
     /// </summary>
-    private async Task<Result<List<(DirectoryId Node, string Path)>>> FindResponsibleAsync(string text)
+    private async Task<Result<List<FoundQuotaNode>>> FindResponsibleAsync(string text)
     {
         var (path, refused) = await ParseAsync(text);
         if (refused is not null)
@@ -59,30 +114,15 @@ internal sealed class QuotaListOperation(AdminFacts admin, bool isPersonal, Oper
             return Refuse(denied, path);
         if (place.DeepestQuotaNode is not { } node || (admin.Has("q") && node != place.Directory))
             return Refuse(Errno.NoEntry, $"{path}: there is no quota node");
-        return new List<(DirectoryId, string)> { (node, place.DeepestQuotaPath.ToString()) };
+        var reply = await AskAsync(new QuotaProtocol.ReadQuota(node, Facts.NewOp()));
+        return new List<FoundQuotaNode> { new(node, $"{place.DeepestQuotaPath}", reply as QuotaProtocol.QuotaRead) };
     }
 
-    /// <summary>Finds all quota nodes through the index, without walking the tree.</summary>
-    private async Task<Result<List<(DirectoryId Node, string Path)>>> FindAllAsync()
+    private async Task<Result<List<FoundQuotaNode>>> FindAllAsync()
     {
-        var nodes = new List<(DirectoryId Node, string Path)>();
-        await foreach (var page in Context.ReadRowPagesAsync(NamespaceIndex.QuotaNodes, [], PageSize))
-        {
-            if (page is null)
-                return Refuse(Errno.NotSupported, "this instance has no indexes; specify a path with -p");
-            foreach (var row in page.Rows)
-            {
-                var node = NamespaceIndex.DirectoryOf(row.Key.Span);
-                if (await AscendAsync(node, new Stack<string>()) is { } path)
-                    nodes.Add((node, path.ToString()));
-            }
-        }
-        nodes.Sort((a, b) => string.CompareOrdinal(a.Path, b.Path));
-        return nodes;
+        var nodes = await (Caller.IsPrivileged ? Finder.FindAllAsync() : Finder.FindForAsync(Who));
+        return nodes is null ? Refuse(QuotaNodeFinder.NoIndexes) : nodes;
     }
-
-    private async Task<ImmutableArray<OwnerUsage>> ReadBucketsAsync(string directory) =>
-        ShowsCharges ? await Quota.ReadBucketsAsync(admin.Users.Accounts.UserOfHome(directory)) : [];
 
     private IEnumerable<AdminRecord> Table(
         QuotaProtocol.QuotaRead node,
@@ -119,6 +159,8 @@ internal sealed class QuotaListOperation(AdminFacts admin, bool isPersonal, Oper
             )
             .Order()
             .Where(s => IsWanted(s) && !QuotaVisibility.IsHidden(Facts, Caller, node, directory, s));
+        var byUser = node.Usage.ToLookup(one => one.Owner.Uid);
+        var byGroup = node.Usage.ToLookup(one => one.Owner.Gid);
         foreach (var kind in subjects.GroupBy(s => s.Kind))
         {
             var all = default(Usage);
@@ -127,7 +169,8 @@ internal sealed class QuotaListOperation(AdminFacts admin, bool isPersonal, Oper
             foreach (var subject in kind)
             {
                 var isProject = subject == QuotaSubject.Project;
-                var usage = node.Book.UsageOf(subject, node.Usage, buckets);
+                var owned = isProject ? node.Usage : [.. (kind.Key == QuotaKind.User ? byUser : byGroup)[subject.Id]];
+                var usage = node.Book.UsageOf(subject, owned, buckets);
                 var excess = ShowsCharges ? HistoryUse.ExcessOf(node.Book, subject) : 0;
                 usage += default(Usage) with { Physical = excess, Logical = layout.LogicalOf(excess) };
                 var limit = node.Book.Limits.GetValueOrDefault(subject);
@@ -141,7 +184,7 @@ internal sealed class QuotaListOperation(AdminFacts admin, bool isPersonal, Oper
                 limits = new QuotaLimit(limits.Volume + limit.Volume, limits.Inodes + limit.Inodes);
                 count = count + 1;
             }
-            if (count > 0 && !isPersonal && !admin.Has("u") && !admin.Has("g") && Caller.IsPrivileged)
+            if (count > 0 && !isPersonal && !IsPage && !admin.Has("u") && !admin.Has("g") && Caller.IsPrivileged)
                 yield return Row(kind.Key, "ALL", path, all, limits, layout);
         }
     }

@@ -25,7 +25,12 @@ public sealed class QuotaChangeOperation(
             return refused;
         var done = await ChangeAtAsync(path, path, directory => command(directory, Call));
         if (await ResolveDirectoryIdAsync(path) is ({ } place, null))
+        {
             Facts.Cache.Forget(place.Directory);
+            if (done is Done && !await new QuotaNodeFinder(Facts, Context).NoteChangeAsync(place.Directory))
+                return new Unknown(Op, "the metadata store does not respond");
+        }
+
         return done is Done ? new Report(Op, [], [.. lines(PathMap.Ended(path.ToString()))]) : done;
     }
 }

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using System.Text;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
@@ -47,15 +46,21 @@ internal abstract class RecycleBinsOperation(AdminFacts admin, RecycleSelection 
     private static bool IsSameAccount(AccountBin one, AccountBin other) =>
         one.Id == other.Id && one.IsOfTeam == other.IsOfTeam;
 
-    /// <summary>Checks whether a bin may store selected items.</summary>
-    private bool MayStoreSelected(AccountBin bin)
-    {
-        if (bin == AccountBin.OfUser(Who.Uid))
-            return true;
-        if (selection.Account is { } wanted)
-            return IsSameAccount(bin, wanted);
-        return bin.IsOfTeam && RecycleAccess.IsMember(Caller, Accounts, bin.Id);
-    }
+    /// <summary>Returns the names of the bins of a user and of teams.</summary>
+    protected static IEnumerable<string> BinsOf(uint uid, IEnumerable<uint> teams) =>
+        teams
+            .SelectMany(gid => new AccountBin[] { new(BinKind.Team, gid), new(BinKind.PrivateTeam, gid) })
+            .Append(AccountBin.OfUser(uid))
+            .Select(bin => $"{bin}");
+
+    /// <summary>Returns the bins that may store the selected items of users and teams.</summary>
+    private IEnumerable<string> FindAccountBins() =>
+        selection.Account switch
+        {
+            null => BinsOf(Who.Uid, Who.Gids.Where(gid => RecycleAccess.IsMember(Caller, Accounts, gid))),
+            { IsOfTeam: true } team => BinsOf(Who.Uid, [team.Id]),
+            { } user => BinsOf(Who.Uid, []).Append($"{user}"),
+        };
 
     /// <summary>Returns EPERM if the caller has no access to the bin and owns nothing in it.</summary>
     protected Refused? RejectIfNoAccess(bool hasFound) =>
@@ -66,12 +71,12 @@ internal abstract class RecycleBinsOperation(AdminFacts admin, RecycleSelection 
             )
             : null;
 
-    /// <summary>Returns a filter for the selected bins.</summary>
+    /// <summary>Returns the names of the selected bins, or null for all.</summary>
     /// <param name="action">The access to check against a project bin's permissions.</param>
-    protected async Task<Result<Predicate<string>>> SelectBinsAsync(EntryAction action)
+    protected async Task<Result<HashSet<string>?>> SelectBinsAsync(EntryAction action)
     {
         if (IsDefault || selection.Account is not null)
-            return new Predicate<string>(name => AccountBin.Parse(name) is { } one && MayStoreSelected(one));
+            return new([.. FindAccountBins()], null);
 
         var (bin, end) = await FindBinAsync();
         if (end is not null)
@@ -81,7 +86,7 @@ internal abstract class RecycleBinsOperation(AdminFacts admin, RecycleSelection 
             var (project, _) = await BinClient.ReadDirectoryAsync(Bin.Child(bin));
             _isOwnOnly = project is null || Facts.AuthorizeWithoutPath(Caller, action, project.Self) is not null;
         }
-        return new Predicate<string>(name => selection.All || name == bin);
+        return new(selection.All ? null : [bin], null);
     }
 
     /// <summary>Returns the name of the selected project's bin, or an empty string for all bins.</summary>
@@ -141,101 +146,6 @@ internal sealed class RecycleStatusOperation(Administer request, VirtualIdentity
         (whole == 0 ? 0 : 100.0 * part / whole).ToString("0.00", CultureInfo.InvariantCulture);
 }
 
-/// <summary>Implements <c>recycle ls</c>.</summary>
-internal sealed class RecycleListOperation(
-    AdminFacts admin,
-    RecycleSelection selection,
-    ImmutableArray<string> date,
-    OperationFacts facts
-) : RecycleBinsOperation(admin, selection, facts)
-{
-    private readonly long _lifetime = (long)RecycleBin.PolicyOf(admin.Instance).Lifetime.TotalSeconds;
-
-    protected override async Task<IFinal> RunAsync()
-    {
-        var (bins, end) = await SelectBinsAsync(EntryAction.List);
-        if (end is not null)
-            return end;
-        var ofShares = IsDefault ? FindBinsOfShares() : [];
-        var listing = new RecycleListing(bin => bins(bin) || ofShares.Contains(bin), date, IsAccessible, Facts, Context)
-        {
-            Locates = true,
-            AlsoFits = ofShares.Count == 0 ? null : MayUndoAsRecipientAsync,
-        };
-        var refused = await listing.RunAsync();
-        if (RejectIfNoAccess(listing.Items.Count > 0) is { } stranger)
-            return stranger;
-        if (refused is not null)
-            return refused with { Op = Op };
-        var lines = listing
-            .Items.Select(Line)
-            .Prepend(
-                $"# {"Deletion Time", -22} {"UID", -8} {"GID", -8} {"SIZE", -12} {"TYPE", -13} {"RESTORE-KEY", -21} "
-                    + $"{"RESTORE-PATH", -64} DTRACE"
-            )
-            .ToImmutableArray();
-        if (listing.IsTruncated)
-            lines = lines.Add($"warning: the list is truncated after {RecycleBin.MostListed} entries");
-        return AdminOperation.Part(AdminContext.Request, [.. listing.Items.Select(Record)], lines);
-    }
-
-    /// <summary>Returns the bins that can hold what the caller has deleted in received shares.</summary>
-    private HashSet<string> FindBinsOfShares()
-    {
-        var shares = ShareTable.Of(Facts.Instance()).With(Who, Facts.Now);
-        var owners = shares.Where(share => share.IsWritable && !share.Entry.IsFile).Select(share => share.Owner);
-        var bins = new HashSet<string>();
-        foreach (var owner in owners.Distinct())
-        {
-            bins.Add($"{AccountBin.OfUser(owner)}");
-            foreach (var gid in Accounts.TeamsOf(owner))
-                bins.UnionWith([$"{new AccountBin(BinKind.Team, gid)}", $"{new AccountBin(BinKind.PrivateTeam, gid)}"]);
-        }
-
-        return bins;
-    }
-
-    /// <summary>Formats an item as a line whose tenth field is the restore key.</summary>
-    private string Line(RecycleItem item)
-    {
-        var user = Accounts.User(item.Owner.Uid) is { IsRemoved: false } account ? account.Name : $"{item.Owner.Uid}";
-        var group = Accounts.GroupName(item.Owner.Gid) ?? $"{item.Owner.Gid}";
-        return $"{Date(item.Deleted), -24} {user, -8} {group, -8} {item.Bytes, -12} {Type(item), -13} "
-            + $"{item.Key, -21} {(item.Key.IsTree ? item.Path + "/" : item.Path), -64} {item.Trace}";
-    }
-
-    private AdminRecord Record(RecycleItem item) =>
-        AdminRecord
-            .Empty.Add("recycle", "ls")
-            .Add("recycle-bin", Bin.ToString())
-            .Add("uid", item.Owner.Uid)
-            .Add("gid", item.Owner.Gid)
-            .Add("size", item.Bytes)
-            .Add("deletion-time", (ulong)item.Deleted)
-            .Add("type", Type(item))
-            .Add("keylength.restore-path", (ulong)Encoding.UTF8.GetByteCount(item.Path))
-            .Add("restore-path", item.Path)
-            .Add("restore-key", item.Key.ToString())
-            .Add("dtrace", item.Trace)
-            .Add("bin", BinOf(item).Kind)
-            .Add("bin-name", BinOf(item).Name)
-            .Add("may-purge", MayPurge(item) ? "1" : "0")
-            .Add("expiry-time", (ulong)(item.Deleted + _lifetime));
-
-    private (string Kind, string Name) BinOf(RecycleItem item) =>
-        item.Origin.Bin switch
-        {
-            { IsOfTeam: true, Id: var gid } => ("team", Accounts.Team(gid)?.Name ?? $"{gid}"),
-            { Id: var uid } => ("user", AdminContext.Users.User(uid)),
-            null => ("project", item.Folder.Bin.Split(':')[^1]),
-        };
-
-    private static string Type(RecycleItem item) => item.Key.IsTree ? "recursive-dir" : "file";
-
-    private static string Date(long seconds) =>
-        DateTimeOffset.FromUnixTimeSeconds(seconds).ToString("ddd MMM dd HH:mm:ss yyyy", CultureInfo.InvariantCulture);
-}
-
 /// <summary>Implements <c>recycle purge</c>, which permanently deletes items from a bin.</summary>
 internal sealed class RecyclePurgeOperation(
     AdminFacts admin,
@@ -252,7 +162,7 @@ internal sealed class RecyclePurgeOperation(
             return end;
         var isProtected = false;
         var place = key is { } indexed ? await FindPathAsync(indexed) : null;
-        var purge = new RecyclePurge(bins, date, IsMeant, Facts, Context)
+        var purge = new RecyclePurge(name => bins?.Contains(name) ?? true, date, IsMeant, Facts, Context)
         {
             Locates = !IsOfAllBins,
             Only = key is { } only ? new(only, Call with { Caller = Caller.Root }, HasIndexes, WayInBin(place)) : null,

@@ -126,7 +126,7 @@ internal static class InspectorVerbs
             var lines = records.Select(record =>
                 string.Join(' ', record.Pairs.Skip(1).Select(pair => $"{pair.Key}={pair.Value}"))
             );
-            return AdminOperation.Part(admin.Request, records, [head, .. lines]);
+            return AdminOperation.Part(admin, Facts, records, [head, .. lines]);
         }
     }
 }

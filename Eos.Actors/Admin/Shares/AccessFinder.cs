@@ -45,7 +45,12 @@ internal sealed class AccessFinder(AdminFacts admin, OperationFacts facts, IOper
             entries.Add((directory.Owner, await EffectiveAsync(directory)));
         if (probe.File is { } file)
             entries.Add((file.Owner, file.Attributes));
-        var shares = ShareTable.Of(Facts.Instance()).All.Where(share => probe.PathOf(share) is not null);
+        var shares = probe
+            .Directories.Select(SharedEntry? (directory) => new SharedEntry(IsFile: false, directory.Id.Value))
+            .Append(probe.File?.ShareId is { } id ? new SharedEntry(IsFile: true, id) : null)
+            .Distinct()
+            .SelectMany(ShareTable.Of(Facts.Instance()).OfEntry)
+            .OrderBy(share => share.Id, StringComparer.Ordinal);
         return new(probe, entries, [.. shares.Where(share => !share.HasExpired(Facts.Now))], Facts);
     }
 

@@ -200,7 +200,7 @@ internal sealed class AccessHolders(
         if (policies.Any(policy => policy.Contains("aws:user", StringComparison.OrdinalIgnoreCase)))
             named.UnionWith(Users.Uids);
 
-        var members = Users.Uids.Where(uid => gids.Overlaps(Users.GroupsOf(uid).Add(Users.PrimaryGroupOf(uid))));
+        var members = Users.MembersOf(gids);
         var trials = new Dictionary<string, Trial>();
         foreach (var uid in named.Union(members).Except([0u, Caller.DaemonUser, VirtualIdentity.NobodyId]).Order())
         {

@@ -75,7 +75,7 @@ internal sealed class ExplainOperation(AdminFacts admin, OperationFacts facts) :
             records.AddRange(await RecordsOfAsync(probe, holders.ListSharesAsync()));
         }
 
-        return AdminOperation.Part(Admin.Request, [.. records], []);
+        return AdminOperation.Part(Admin, Facts, [.. records], []);
     }
 
     private static AdminRecord RowOf(string action, Verdict verdict) =>

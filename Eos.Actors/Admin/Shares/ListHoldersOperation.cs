@@ -24,7 +24,7 @@ internal sealed class ListHoldersOperation(AdminFacts admin, OperationFacts fact
             return new Report(Op, [], [await FindVisibilityAsync(probe)]);
 
         var records = await RecordsOfAsync(probe, Finder.ListAsync(probe));
-        return AdminOperation.Part(Admin.Request, [.. records.OrderBy(record => record["reason"] != "owner")], []);
+        return AdminOperation.Part(Admin, Facts, [.. records.OrderBy(record => record["reason"] != "owner")], []);
     }
 
     /// <summary>An entry is private if only its owner has access, or only the caller.</summary>

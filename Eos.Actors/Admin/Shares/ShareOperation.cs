@@ -118,18 +118,12 @@ internal abstract class ShareOperation(AdminFacts admin, OperationFacts facts)
     protected AdminRecord RecordOf(Share share, State state)
     {
         var users = Facts.Users();
-        var with = share.Kind switch
-        {
-            ShareKind.User => users.User(share.With),
-            ShareKind.Team => users.Group(share.With),
-            _ => "",
-        };
         return AdminRecord
             .Empty.Add("id", share.Id)
             .Add("path", state.Path?.ToString() ?? share.Path)
             .Add("type", share.Entry.IsFile ? "file" : "directory")
             .Add("owner", users.User(share.Owner))
-            .Add("with", with)
+            .Add("with", RecipientOf(share))
             .Add("kind", $"{share.Kind}".ToLowerInvariant())
             .Add("access", share.Access)
             .Add("expires", (ulong)share.Expires)
@@ -139,6 +133,15 @@ internal abstract class ShareOperation(AdminFacts admin, OperationFacts facts)
             .Add("password", share.HasPassword ? "yes" : "no")
             .Add("limit", share.UploadLimit);
     }
+
+    /// <summary>Returns the name of a share's user or team, or an empty string for a link.</summary>
+    protected string RecipientOf(Share share) =>
+        share.Kind switch
+        {
+            ShareKind.User => Facts.Users().User(share.With),
+            ShareKind.Team => Facts.Users().Group(share.With),
+            _ => "",
+        };
 
     protected bool IsWithCaller(Share share) =>
         share.Kind == ShareKind.User

@@ -36,7 +36,7 @@ internal sealed class TopFolderOperation(AdminFacts admin, OperationFacts facts)
                     .Add("path", item.Path)
                     .Add("type", item.IsFile ? "file" : "directory")
             );
-        return AdminOperation.Part(Admin.Request, [.. records], []);
+        return AdminOperation.Part(Admin, Facts, [.. records], []);
     }
 
     private static string StemOf(string name) => name.LastIndexOf('.') is > 0 and var dot ? name[..dot] : name;
@@ -47,8 +47,11 @@ internal sealed class TopFolderOperation(AdminFacts admin, OperationFacts facts)
     private async Task<List<TopFolderItem>> FindOwnAsync()
     {
         var accounts = Facts.Users().Accounts;
-        var directories = accounts
-            .Teams.Where(team => Caller.IsIn(team.Gid))
+        var directories = Who
+            .Gids.Select(accounts.Team)
+            .OfType<Team>()
+            .Where(team => !team.IsRemoved)
+            .OrderBy(team => team.Name, StringComparer.Ordinal)
             .Select(team => (Name: $"{TopFolder.Teams}/{team.Name}", Path: team.Directory))
             .Prepend((Name: TopFolder.Home, Path: accounts.User(Who.Uid)?.Home ?? ""));
 

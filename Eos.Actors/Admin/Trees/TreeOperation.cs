@@ -73,7 +73,7 @@ internal sealed class TreeOperation(AdminFacts admin, Func<TreeOperation, Task<I
 
     public Task<HistoryReport> ReadHistoryAsync(DirectoryId mark) => HistoryReport.ReadAsync(Context, mark);
 
-    public Report Answer(IEnumerable<AdminRecord> records) => AdminOperation.Part(admin.Request, [.. records], []);
+    public Report Answer(IEnumerable<AdminRecord> records) => AdminOperation.Part(admin, Facts, [.. records], []);
 
     /// <summary>Changes a tree's settings. The change log records the command, but never a token.</summary>
     public async Task<IFinal> ChangeAsync(Func<TreeTop, InstanceState, Revision> revise, string? success = null)

@@ -48,7 +48,7 @@ internal sealed class TreeSnapshotHistoryOperation(AdminFacts admin, OperationFa
         }
 
         if (name.Length == 0 || records.Count > 0)
-            return AdminOperation.Part(admin.Request, [.. records], []);
+            return AdminOperation.Part(admin, Facts, [.. records], []);
         return _denied
             ?? Refuse(
                 Errno.NoEntry,

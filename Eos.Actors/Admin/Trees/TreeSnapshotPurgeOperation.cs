@@ -53,7 +53,7 @@ internal sealed class TreeSnapshotPurgeOperation(AdminFacts admin, OperationFact
         var summary = $"{path} (snapshots: {purged}, files: {purge.Files}, size: {ByteCount.Format(purge.Bytes)})";
         var rest = kept == 0 ? "" : $"; locked snapshots that keep it: {kept}";
         if (!admin.Has("yes"))
-            return AdminOperation.Part(admin.Request, [.. records], [$"would purge {summary}{rest}"]);
+            return AdminOperation.Part(admin, Facts, [.. records], [$"would purge {summary}{rest}"]);
         return await PurgeAsync(purge, PlainText.OneLine($"snapshot purge {summary}"))
             ?? new Report(Op, [], [$"{(kept == 0 ? "success" : "warning")}: purged {summary}{rest}"]);
     }

@@ -26,6 +26,18 @@ public static partial class GatewayProtocol
         [Field(6)] ulong From = 0
     ) : IRequest
     {
+        /// <summary>Whether the client returns a part's <see cref="Report.Cursor"/>. Earlier releases do not.</summary>
+        [Field(7)]
+        internal bool AcceptsCursor { get; init; }
+
+        /// <summary>The <see cref="Report.Cursor"/> of the previous part, or empty to start.</summary>
+        [Field(8)]
+        internal string Cursor { get; init; } = "";
+
+        /// <summary>The max number of records of a page, or 0 if the client reads the whole report.</summary>
+        [Field(9)]
+        internal uint Limit { get; init; }
+
         /// <summary>
         /// The command name: <c>config save</c> becomes <c>ConfigSave</c>. The gateway uses it only for known commands,
         /// so that callers cannot fill the statistics with arbitrary names.
@@ -57,6 +69,14 @@ public static partial class GatewayProtocol
         /// <inheritdoc cref="IMade"/>
         [Field(5)]
         internal string Warning { get; init; } = "";
+
+        /// <summary>The opaque position of the next part, or empty. It can be set while <c>Next</c> is 0.</summary>
+        [Field(6)]
+        internal string Cursor { get; init; } = "";
+
+        /// <summary>Whether the node has read the request's cursor. Earlier releases ignore it.</summary>
+        [Field(7)]
+        internal bool UsesCursor { get; init; }
 
         string IMade.Warning => Warning;
     }

@@ -99,6 +99,9 @@ internal sealed class AccountTable
 
     public IEnumerable<Account> UsersOfEmail(string email) => UsersIn(_emails[email]);
 
+    public IEnumerable<Account> UsersOfPrimaryGroup(uint gid) =>
+        UsersIn(_primaryGroups[gid]).Where(user => !user.IsRemoved);
+
     /// <summary>Returns the user whose private group has this gid, or null.</summary>
     public Account? UserOfGroup(uint gid) => UsersIn(_ownGroups[gid]).FirstOrDefault();
 
@@ -106,6 +109,9 @@ internal sealed class AccountTable
 
     /// <summary>Returns the team with this gid, even if the team was removed.</summary>
     public Team? Team(uint gid) => _teams.GetValueOrDefault(gid);
+
+    /// <summary>Returns the teams whose name is at least the given one, sorted by name.</summary>
+    public IEnumerable<Team> TeamsFrom(string name) => _teamNames.From(name).Select(pair => _teams[pair.Id]);
 
     /// <summary>Returns the team whose directory has this path, or null.</summary>
     public Team? TeamOfDirectory(string path) => TeamsIn(_teamDirectories[path]).FirstOrDefault();

@@ -29,6 +29,7 @@ internal sealed class ShareTable
     private RowLookup<(ShareKind, uint), string> _byRecipient = RowLookup<(ShareKind, uint), string>.Empty;
     private RowLookup<(bool, ulong), string> _byEntry = RowLookup<(bool, ulong), string>.Empty;
     private RowLookup<uint, string> _byOwner = RowLookup<uint, string>.Empty;
+    private RowLookup<string, string> _byPath = RowLookup<string, string>.Empty;
     private RowLookup<long, string> _byExpiry = RowLookup<long, string>.Empty;
 
     /// <summary>The removed users, and those of them who still own shares.</summary>
@@ -71,6 +72,9 @@ internal sealed class ShareTable
     /// <summary>Returns the shares of an entry, including expired ones, sorted by id.</summary>
     public IEnumerable<Share> OfEntry(SharedEntry? entry) =>
         entry is { } known ? SharesIn(_byEntry[(known.IsFile, known.Id)]) : [];
+
+    /// <summary>Returns the shares from a path on, including expired ones, sorted by path and id.</summary>
+    public IEnumerable<Share> FromPath(string path) => SharesIn(_byPath.From(path).Select(pair => pair.Id));
 
     /// <summary>Returns the shares that expire after a time, the earliest first.</summary>
     public IEnumerable<Share> ExpiringAfter(Instant time) =>
@@ -122,6 +126,7 @@ internal sealed class ShareTable
         _byRecipient = _byRecipient.Set((share.Kind, share.With), share.Id, isPresent);
         _byEntry = _byEntry.Set((share.Entry.IsFile, share.Entry.Id), share.Id, isPresent);
         _byOwner = _byOwner.Set(share.Owner, share.Id, isPresent);
+        _byPath = _byPath.Set(share.Path, share.Id, isPresent);
         _byExpiry = _byExpiry.Set(share.Expires, share.Id, isPresent && share.Expires > 0);
         UpdateRemovedOwner(share.Owner);
     }

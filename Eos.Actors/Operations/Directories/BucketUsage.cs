@@ -13,7 +13,10 @@ internal sealed class BucketUsage
 {
     private volatile Reading? _last;
 
-    private sealed record Reading(Instant At, ImmutableArray<OwnerUsage> Usage);
+    private sealed record Reading(Instant At, ImmutableArray<OwnerUsage> Usage)
+    {
+        public ILookup<uint, OwnerUsage> ByUser { get; } = Usage.ToLookup(row => row.Owner.Uid);
+    }
 
     /// <summary>Returns the usage of one user's files.</summary>
     public async Task<ImmutableArray<OwnerUsage>> ReadAsync(uint uid, OperationFacts facts, IOperationContext context)
@@ -21,7 +24,7 @@ internal sealed class BucketUsage
         var last = _last;
         if (last is null || facts.Now < last.At || facts.Now - last.At >= facts.Settings.PathCacheTtl)
             _last = last = new(facts.Now, await QueryAsync(facts, context, last is not null) ?? last?.Usage ?? []);
-        return last.Usage.RemoveAll(row => row.Owner.Uid != uid);
+        return [.. last.ByUser[uid]];
     }
 
     /// <summary>Returns null if the directory does not respond.</summary>

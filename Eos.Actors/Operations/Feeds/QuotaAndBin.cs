@@ -74,6 +74,9 @@ internal sealed class QuotaAndBinWriter(OperationFacts facts, IOperationContext 
                     OnlyThere: false
                 ));
         }
+
+        if (!await new QuotaNodeFinder(Facts, Context).NoteChangeAsync(old.Directory))
+            throw new EosException(Errno.TryAgain, "the metadata store does not respond");
     }
 
     private async Task ChangeAsync(Func<DirectoryProtocol.Call, DirectoryProtocol.ICommand> command)

@@ -200,7 +200,7 @@ internal abstract class RecycleWalk(
     }
 }
 
-/// <summary>Implements <c>recycle ls</c>.</summary>
+/// <summary>Collects items, up to <see cref="RecycleBin.MostListed"/>.</summary>
 /// <param name="fits">Selects the items to list.</param>
 internal sealed class RecycleListing(
     Predicate<string> bins,
@@ -214,9 +214,6 @@ internal sealed class RecycleListing(
 
     public IReadOnlyList<RecycleItem> Items => _items;
 
-    /// <summary>Selects further items by a check that needs lookups, or null.</summary>
-    public Func<BinEntry, Task<bool>>? AlsoFits { get; init; }
-
     /// <summary>Whether the listing was truncated at its size limit.</summary>
     public bool IsTruncated => IsDone;
 
@@ -224,7 +221,7 @@ internal sealed class RecycleListing(
     {
         await foreach (var item in ReadItemsAsync(folder))
         {
-            if (!fits(item) && (AlsoFits is null || !await AlsoFits(item.Origin)))
+            if (!fits(item))
                 continue;
             if (_items.Count < RecycleBin.MostListed)
                 _items.Add(item);

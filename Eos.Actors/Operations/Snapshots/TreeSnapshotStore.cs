@@ -69,18 +69,20 @@ internal sealed class TreeSnapshotStore(DirectoryId mark, OperationFacts facts, 
         var error = await MakeAsync(parent.Directory, Name, mark);
         for (var shard = 0; shard < TreeSnapshotIds.StoreDirectories && error is null; shard++)
             error = await MakeAsync(mark, NameOf(shard), TreeSnapshotIds.StoreDirectory(mark, shard));
-        return error
-            ?? FailureOf(
-                await ChangeWithOwnIdAsync(call => new QuotaProtocol.SetQuota(
-                    mark,
-                    call,
-                    QuotaSubject.Project,
-                    0,
-                    0,
-                    false
-                )),
-                Name
-            );
+        error ??= FailureOf(
+            await ChangeWithOwnIdAsync(call => new QuotaProtocol.SetQuota(
+                mark,
+                call,
+                QuotaSubject.Project,
+                0,
+                0,
+                false
+            )),
+            Name
+        );
+        return error is not null || await new QuotaNodeFinder(Facts, Context).NoteChangeAsync(mark)
+            ? error
+            : new(Errno.TryAgain, "the metadata store does not respond");
     }
 
     /// <summary>Returns the totals of the preserved files, which lag by a few seconds.</summary>

@@ -1,36 +1,34 @@
 using System.Text.Json.Nodes;
-using Eos.Kernel;
 using Eos.Operations;
 using Microsoft.AspNetCore.Http;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
-/// <summary>Searches and lists the recycle bin. Pages have the latest deletion first.</summary>
+/// <summary>Searches and lists the recycle bin. Pages start with the latest day, and each is sorted by time.</summary>
 internal static class ConsoleBin
 {
-    public const string Parameters = "{text?} {limit?} {after?}";
-
     public static Task ListOwnAsync(ConsoleCall call) => ListAsync(call, []);
 
-    public static Task ListAllAsync(ConsoleCall call) => ListAsync(call, [new("all", "")]);
+    public static Task ListAllAsync(ConsoleCall call) => ListAsync(call, ["all"]);
 
-    private static async Task ListAsync(ConsoleCall call, KeyValuePair<string, string>[] options)
+    private static async Task ListAsync(ConsoleCall call, string[] options)
     {
-        var limit = ParseLimit(call["limit"]);
         var names = await call.Dependencies.Names.ReadAsync();
-        var report = await call.Client.AdministerAsync("recycle", "ls", [call["date"]], options, call.Cancel);
-        var found = report.Records.Where(item => HasText(item["restore-path"]!) || HasText(RemoverOf(item))).ToList();
-        var rest = found
-            .Where(item => call["after"] == "" || string.CompareOrdinal(CursorOf(item), call["after"]) < 0)
+        var report = await ConsolePaging.ReadAsync(call, [call["date"]], options);
+
+        // A gateway of an earlier release does not search, and the user may delete all that the search returns.
+        var found = report
+            .Records.Where(item => report.UsesCursor || HasText(item["restore-path"]!) || HasText(RemoverOf(item)))
             .ToList();
         if (call["limit"] != "")
-            rest = [.. rest.OrderByDescending(CursorOf, StringComparer.Ordinal)];
+            found = [.. found.OrderByDescending(SortKeyOf, StringComparer.Ordinal)];
+        var next = ConsolePaging.NextOf(report);
         var page = new
         {
-            Records = rest.Take(limit).Select(Describe),
-            Next = rest.Count > limit ? CursorOf(rest[limit - 1]) : null,
-            Total = found.Count,
+            Records = found.Select(Describe),
+            Next = next,
+            Total = call["after"] == "" && next is null ? found.Count : (int?)null,
             Complete = report.Records.Length < RecycleBin.MostListed,
         };
         await call.Http.Response.WriteAsJsonAsync(page, call.Cancel);
@@ -50,16 +48,6 @@ internal static class ConsoleBin
         }
     }
 
-    /// <summary>Returns a position in the order of deletions, which stays valid when its entry is restored.</summary>
-    private static string CursorOf(AdminRecord item) =>
+    private static string SortKeyOf(AdminRecord item) =>
         $"{item["deletion-time"]!.PadLeft(12, '0')}-{item["restore-key"]}";
-
-    private static int ParseLimit(string text)
-    {
-        if (text.Length == 0)
-            return int.MaxValue;
-        return Digits.TryParse(text, out int limit) && limit > 0
-            ? limit
-            : throw new EosException(Errno.Invalid, $"'limit' must be a positive number, not '{text}'");
-    }
 }

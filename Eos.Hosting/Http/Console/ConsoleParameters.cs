@@ -10,7 +10,7 @@ internal static class ConsoleParameters
 {
     public static readonly Dictionary<string, ConsoleParameterInfo> All = new()
     {
-        ["after"] = new("Start after", "The listing starts after this name."),
+        ["after"] = new("Start after", "The value of next in the previous page."),
         ["backups"] = new("Directory", "A path on the node. Required unless eos.backup.folder is set."),
         ["bucket"] = new("Bucket", "The only bucket that the key may use."),
         ["bytes"] = new("Bytes", "Raw disk space including all replicas, such as 500G or 2T."),

@@ -189,14 +189,14 @@ internal static class ConsoleRoutes
             },
             new(Get, "bin", "List your deleted files", "recycle ls", "{date?}")
             {
-                ExtraParameters = ConsoleBin.Parameters,
+                ExtraParameters = ConsolePaging.Parameters,
                 Handler = ConsoleBin.ListOwnAsync,
             },
             new(Get, "bins", "List the deleted files of all users", "recycle ls", "{date?}")
             {
                 Options = "--all",
                 RightOverride = AdminRight.Root,
-                ExtraParameters = ConsoleBin.Parameters,
+                ExtraParameters = ConsolePaging.Parameters,
                 Handler = ConsoleBin.ListAllAsync,
             },
             new(Post, "bins/purge", "Delete permanently", "recycle purge")
@@ -215,7 +215,7 @@ internal static class ConsoleRoutes
 
     private static ConsoleRoute[] Accounts() =>
         [
-            new(Get, "users", "List users", "user ls"),
+            new ConsoleRoute(Get, "users", "List users", "user ls").WithPages(),
             new(Post, "users/add", "Add a user", "user add", "{name}")
             {
                 Options = "--quota={quota?} --email={email?}",
@@ -251,7 +251,7 @@ internal static class ConsoleRoutes
                 Warning = "The password is revoked too. The user needs a new invitation.",
             },
             new(Post, "credentials/password", "Create a WebDAV password", "password new", "{label}"),
-            new(Get, "teams", "List teams", "team ls"),
+            new ConsoleRoute(Get, "teams", "List teams", "team ls").WithPages(),
             new(Post, "teams/add", "Add a team", "team add", "{name} {members?}") { Options = "--quota={quota?}" },
             new(Post, "teams/join", "Add members", "team join", "{name} {members}"),
             new(Post, "teams/leave", "Remove members", "team leave", "{name} {members}"),
@@ -284,11 +284,13 @@ internal static class ConsoleRoutes
                 Options = "--users --apps",
             },
             new(Get, "snapshots", "List snapshots and the space that they hold", "snapshot ls"),
-            new(Get, "quota", "List quota usage and limits", "quota ls"),
-            new(Get, "quota/charged", "List limits and all that counts against them", "quota ls")
-            {
-                Options = "--charged",
-            },
+            new ConsoleRoute(Get, "quota", "List quota usage and limits", "quota ls").WithPages(),
+            new ConsoleRoute(
+                Get,
+                "quota/charged",
+                "List limits and all that counts against them",
+                "quota ls"
+            ).WithPages("charged"),
             new(Post, "quota/set", "Set a quota", "quota set")
             {
                 Options = "-p={path} -u={user?} -g={group?} -v={bytes?} -i={files?} --enforce",
@@ -314,7 +316,7 @@ internal static class ConsoleRoutes
             {
                 Options = "--path={path} --permission={flags} --expires={expires} --owner={user?} --tree",
             },
-            new(Get, "s3", "List S3 access keys", "s3 key ls"),
+            new ConsoleRoute(Get, "s3", "List S3 access keys", "s3 key ls") { ExtraParameters = "{user?}" }.WithPages(),
             new(Post, "s3/add", "Create a key", "s3 key add")
             {
                 Options = "--user={user?} --bucket={bucket?} --prefix={prefix?} --expires={until?}",

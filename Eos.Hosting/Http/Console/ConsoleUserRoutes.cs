@@ -38,11 +38,10 @@ internal static class ConsoleUserRoutes
     public static ConsoleRoute[] Shares() =>
         [
             new(Get, "shares", "List your shares and those that others made with you", "share ls", "{path?}"),
-            new(Get, "shares/all", "List the shares and links of all users", "share ls")
+            new ConsoleRoute(Get, "shares/all", "List the shares and links of all users", "share ls")
             {
-                Options = "--all",
                 RightOverride = AdminRight.Administrator,
-            },
+            }.WithPages("all"),
             new(Get, "shares/who", "List who has access to an entry, and why", "permissions who", "{path}"),
             new(Post, "shares/close", "Make private", "share close", "{path}")
             {

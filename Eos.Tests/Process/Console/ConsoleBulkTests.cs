@@ -253,10 +253,12 @@ public sealed class ConsoleBulkTests(ConsoleInstance eos)
 
         var first = await root.GetAsync($"bins?text={top}&limit=2");
         await eos.EosAsync("recycle", "restore", KeysOf(first)[1]);
-        var second = await root.GetAsync($"bins?text={top}&limit=2&after={first.Body["next"]}");
+        var after = Uri.EscapeDataString((string)first.Body["next"]!);
+        var second = await root.GetAsync($"bins?text={top}&limit=2&after={after}");
 
-        Assert.Equal(3, (int)first.Body["total"]!);
-        Assert.Equal(KeysOf(all), KeysOf(first).Concat(KeysOf(second)));
+        Assert.Equal(3, (int)all.Body["total"]!);
+        Assert.Null(first.Body["total"]);
+        Assert.Equal(KeysOf(all).Order(), KeysOf(first).Concat(KeysOf(second)).Order());
         Assert.Null(second.Body["next"]);
         Assert.Equal(HttpStatusCode.BadRequest, (await root.GetAsync("bins?limit=0")).Status);
 

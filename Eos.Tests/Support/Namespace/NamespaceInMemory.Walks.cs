@@ -16,6 +16,7 @@ public sealed partial class NamespaceInMemory
 
     private readonly Unanswered _unanswered = new();
     private OwnOperationIds _ownIds = new();
+    private HeldReports? _heldReports;
     private readonly ShardLocations _locations = new(Shards);
 
     /// <summary>The number of shards, enough for twenty nodes.</summary>
@@ -40,6 +41,7 @@ public sealed partial class NamespaceInMemory
     {
         ClearPathCache();
         _ownIds = new OwnOperationIds();
+        _heldReports = null;
     }
 
     /// <summary>The max number of queries that were in flight at once.</summary>
@@ -63,6 +65,7 @@ public sealed partial class NamespaceInMemory
         {
             SigningKeys = () => new CapabilityKeys(Key, null),
             OwnIds = _ownIds,
+            HeldReports = _heldReports ??= new(this),
             IsLearning = IsLearning,
             Instance = () => SeenInstance ?? Instance.State,
             Users = () => Users.With(AccountTable.Of(Instance.State)),

@@ -18,7 +18,7 @@ internal static class GrowthTable
         [
             Command(Linear, Root, "config", "dump"),
             Command(Flat, Root, "config", "ls"),
-            Command(Flat, Root, "config", "changelog"),
+            Command(Linear, Root, "config", "changelog"),
             Command(Flat, Root, "access", "ls"),
             Command(Flat, Root, "vid", "ls"),
             Command(Flat, Ann, "whoami", ""),
@@ -52,25 +52,35 @@ internal static class GrowthTable
             Command(Linear, Root, "user", "followed"),
             Command(Linear, Ann, "user", "ls"),
             Command(Linear, Ann, "user", "names"),
+            Command(Flat, Ann, "user", "names", $"--uid={Bob}"),
             Command(Flat, Ann, "user", "show"),
         ];
 
     private static GrowthCase[] Pages() =>
         [
             Page(Flat, Ann, "bin", "limit=50"),
+            Page(Flat, Bob, "bin", "limit=50"),
             Page(Linear, Bob, "bin"),
+            Page(Linear, Bob, "bin", "text=missing", "limit=50"),
+            Page(Flat, Root, "bins", "limit=50"),
             Page(Linear, Root, "bins"),
             Page(Flat, Ann, "credentials"),
             Page(Flat, Ann, "files", $"path={Homes}/ann"),
             Page(Linear, Root, "quota"),
             Page(Linear, Root, "quota/charged"),
+            Page(Flat, Root, "quota/charged", "limit=50"),
             Page(Flat, Ann, "quota/left"),
             Page(Flat, Ann, "s3"),
+            Page(Flat, Root, "s3", "limit=50"),
+            Page(Flat, Root, "s3", "user=ann"),
             Page(Flat, Ann, "shares"),
             Page(Linear, Root, "shares/all"),
+            Page(Flat, Root, "shares/all", "limit=50"),
             Page(Flat, Ann, "shares/who", $"path={SharedFile}"),
             Page(Linear, Root, "teams"),
+            Page(Flat, Root, "teams", "limit=10"),
             Page(Linear, Root, "users"),
+            Page(Flat, Root, "users", "limit=50"),
         ];
 
     private static GrowthCase[] Passes() =>

@@ -1,8 +1,8 @@
 // The users and teams that the instance stores, and credentials.
 import { hasAccount } from "./api.js";
 import { action } from "./actions.js";
-import { badge, h, hashOf, link, name, searchField, table } from "./dom.js";
-import { panel } from "./panels.js";
+import { badge, h, hashOf, link, name, table } from "./dom.js";
+import { pagedPanel, panel } from "./panels.js";
 
 const PAUSE_MS = 10_000;
 const INVITATION_CAPTION = "Send this link to the user. It works once, within seven days:";
@@ -11,22 +11,23 @@ const LEVELS = { active: "ok", invited: "busy", disabled: "off" };
 /** `user` is the one whose credentials are shown, if any. */
 export function accounts(user) {
     if (!hasAccount()) return [];
-    const search = searchField("User or team", () => users.redraw());
     const userName = { name: { title: "User name", description: "Small letters, digits, dots and dashes." } };
     const teamName = { name: { title: "Team name", description: "" }, quota: { description: "Default: 100G." } };
-    const users = panel({
+    const users = pagedPanel({
         title: "Users",
         route: "users",
-        tools: [search, action("Add a user", "users/add", { fields: userName, keep: INVITATION_CAPTION })],
-        draw: (all) => userTable(all.filter((one) => search.finds(one.name, one.teams))),
+        search: "User or team",
+        tools: action("Add a user", "users/add", { fields: userName, keep: INVITATION_CAPTION }),
+        draw: userTable,
         pause: PAUSE_MS,
     });
     return [
         user && credentials(user),
         users,
-        panel({
+        pagedPanel({
             title: "Teams",
             route: "teams",
+            search: "Team or member",
             tools: action("Add a team", "teams/add", { fields: teamName }),
             draw: teamTable,
             pause: PAUSE_MS,
@@ -58,7 +59,6 @@ function userTable(users) {
         ],
         users,
         "No users found.",
-        50,
     );
 }
 
@@ -80,7 +80,7 @@ function teamTable(teams) {
             ["", rowActions, "actions"],
         ],
         teams,
-        "There are no teams.",
+        "No teams found.",
     );
 }
 

@@ -43,8 +43,8 @@ export function bin(query) {
         ];
     }
 
-    /** @param {Deleted[]} items @param {{ next: string | null, total: number, complete: boolean }} page */
-    function draw(items, { next, total, complete }) {
+    /** @param {Deleted[]} items @param {{ next: string | null, total: number | null }} page */
+    function draw(items, { next, total }) {
         /** @type {[unknown, (item: Deleted) => unknown, string][]} */
         const columns = [
             [selected.checkbox("Select all", items), (item) => selected.checkbox(pathOf(item), [item]), "select"],
@@ -58,14 +58,13 @@ export function bin(query) {
         ];
         return [
             selected.tools(total),
-            table(columns, items, none, PAGE_SIZE),
+            table(columns, items, next ? "Nothing was found so far." : none, PAGE_SIZE),
             h(
                 "p.pages",
-                total > 0 && h("span.quiet", count(total, "item")),
+                !!total && h("span.quiet", count(total, "item")),
                 after && link("First page", "bin", filter),
                 next && link("Next page", "bin", { ...filter, after: next }),
             ),
-            !complete && h("p.caution", "The bin has more entries than can be listed. Enter a date to see others."),
         ];
     }
 
@@ -114,11 +113,14 @@ function selection(route, filter, redraw) {
 
     const selectAllPages = () =>
         read(route, filter).then(
-            ({ records }) => set(records, true),
+            ({ records, complete }) => {
+                set(records, true);
+                if (!complete) notify(`Only the first ${number(records.length)} entries can be selected at once.`);
+            },
             (error) => notify(error.message),
         );
 
-    /** @param {number} total The number of items on all pages. */
+    /** @param {number | null} total The number of items, or null if there are several pages. */
     function tools(total) {
         const items = [...chosen.values()];
         if (items.length === 0) return h("p.selected");
@@ -126,7 +128,8 @@ function selection(route, filter, redraw) {
             "p.selected",
             `${number(items.length)} selected`,
             button("Select none", () => set(items, false)),
-            items.length < total && button(`Select all ${number(total)}`, selectAllPages),
+            items.length < (total ?? Infinity) &&
+                button(total ? `Select all ${number(total)}` : "Select all pages", selectAllPages),
             button("Restore selected", () => applyToAll("bin/restore", "Restored", items, forget)),
             items.every(mayPurge) &&
                 button("Delete selected", () => applyToAll(`${route}/purge`, "Deleted", items, forget)),

@@ -1,8 +1,12 @@
 // Panels are page sections that refresh themselves by polling a route.
 import { commandOf, may, read } from "./api.js";
-import { h, quiet, update } from "./dom.js";
+import { button, h, quiet, searchField, update } from "./dom.js";
 
 const PAUSE_MS = 2000;
+const PAGE_SIZE = 100;
+
+/** How long typing must pause before a search is sent. */
+const SEARCH_DELAY_MS = 300;
 
 /** Slow routes are polled less often, so that at most a fifth of the time is spent waiting. */
 const BACKOFF_FACTOR = 4;
@@ -31,6 +35,7 @@ export function refreshPanels() {
  * An expensive route has `dependsOn`. While the user is idle, it is polled rarely unless that value changes.
  * @param {{ route: string, values?: object, pause?: number, dependsOn?: () => unknown }} request
  * @param {(outcome: any) => void} take
+ * @returns {() => unknown} A function that polls at once.
  */
 export function watch({ route, values, pause = PAUSE_MS, dependsOn }, take) {
     let response, timer, lastRead;
@@ -61,6 +66,7 @@ export function watch({ route, values, pause = PAUSE_MS, dependsOn }, take) {
 
     shown.add(refresh);
     refresh();
+    return refresh;
 }
 
 /**
@@ -81,7 +87,7 @@ export function panel({ title, route, values, tools, draw, fixed, denied, pause,
 
     section.redraw = () => response && update(body, draw(response.records, response));
 
-    watch({ route, values, pause }, (outcome) => {
+    section.refresh = watch({ route, values, pause }, (outcome) => {
         const hasFailed = outcome instanceof Error;
         const note = outcome.status === 403 && denied;
         section.classList.toggle("stale", hasFailed && !note);
@@ -91,5 +97,39 @@ export function panel({ title, route, values, tools, draw, fixed, denied, pause,
         if (response) section.redraw();
         else update(body, note && quiet(note));
     });
+    return section;
+}
+
+/**
+ * Returns a panel for a listing that grows with the site. It shows one page, and the node does the search.
+ * `search` is the label of the search field. draw(records, text) renders the page that was found for a text.
+ * @param {Record<string, any>} options
+ */
+export function pagedPanel({ search, tools, draw, ...options }) {
+    const values = { text: "", after: "", limit: PAGE_SIZE };
+    let timer;
+
+    function show(after) {
+        values.after = after;
+        section.refresh();
+    }
+
+    const field = searchField(search, () => {
+        clearTimeout(timer);
+        timer = setTimeout(() => {
+            values.text = field.value.trim();
+            show("");
+        }, SEARCH_DELAY_MS);
+    });
+    const drawPage = (records, { next }) => [
+        draw(records, values.text),
+        (values.after || next) &&
+            h(
+                "p.pages",
+                values.after && button("First page", () => show("")),
+                next && button("Next page", () => show(next)),
+            ),
+    ];
+    const section = panel({ ...options, values, tools: [field, tools], draw: drawPage });
     return section;
 }

@@ -2,19 +2,19 @@ import { session } from "./api.js";
 import { accounts } from "./accounts.js";
 import { action } from "./actions.js";
 import { KEY_CAPTION } from "./buckets.js";
-import { badge, bar, bytes, h, name, number, searchField, table } from "./dom.js";
-import { panel } from "./panels.js";
+import { badge, bar, bytes, h, name, number, table } from "./dom.js";
+import { pagedPanel, panel } from "./panels.js";
 import { snapshots } from "./snapshots.js";
 
 const PAUSE_MS = 10_000;
 
 export function people(query) {
-    const search = searchField("User, group or path", () => quotas.redraw());
-    const quotas = panel({
+    const quotas = pagedPanel({
         title: "Quota",
         route: "quota/charged",
-        tools: [search, action("Set a quota", "quota/set")],
-        draw: (all) => quota(all.filter((row) => search.finds(ownerOf(row), row.space))),
+        search: "User, group or path",
+        tools: action("Set a quota", "quota/set"),
+        draw: quota,
         pause: PAUSE_MS,
     });
     const half = { pause: PAUSE_MS, wide: false };
@@ -31,18 +31,25 @@ export function people(query) {
             draw: mappings,
         }),
         panel({ ...half, title: "Bans", route: "bans", tools: action("Ban", "bans/add"), draw: bans }),
-        keyPanel(false),
+        pagedPanel({
+            ...half,
+            title: "S3 access keys",
+            route: "s3",
+            search: "Key or user",
+            tools: action("Create a key", "s3/add", { keep: KEY_CAPTION }),
+            draw: keys,
+        }),
         tokens(),
     ];
 }
 
-/** Lists S3 keys. Administrators receive those of all users, which `isOwn` leaves out. */
-export const keyPanel = (isOwn) =>
+/** Lists the caller's S3 keys. Nodes of the previous release send an administrator those of all users. */
+export const ownKeys = () =>
     panel({
         title: "S3 access keys",
         route: "s3",
-        tools: !isOwn && action("Create a key", "s3/add", { keep: KEY_CAPTION }),
-        draw: (all) => keys(all.filter((key) => !isOwn || key.user === session.caller.user)),
+        values: { user: session.caller.user },
+        draw: (all) => keys(all.filter((key) => key.user === session.caller.user)),
         pause: PAUSE_MS,
         wide: false,
     });
@@ -61,7 +68,7 @@ const busiest = (rates) =>
         10,
     );
 
-/** Lists quotas by usage, highest first. The "ALL" rows are totals and are omitted. */
+/** Lists a page of quotas by usage, highest first. The "ALL" rows of earlier releases are totals. */
 function quota(all) {
     const fill = (row) =>
         Math.max(row.maxbytes && row.usedbytes / row.maxbytes, row.maxfiles && row.usedfiles / row.maxfiles);
@@ -100,7 +107,6 @@ function quota(all) {
         ],
         all.filter((row) => (row.uid ?? row.gid) !== "ALL").sort((a, b) => fill(b) - fill(a)),
         "No quotas found.",
-        50,
     );
 }
 

@@ -4,7 +4,7 @@ import { action, copyButton, notify, show } from "./actions.js";
 import { act, quote, read, session } from "./api.js";
 import { h, name, properties, quiet } from "./dom.js";
 import { refreshPanels } from "./panels.js";
-import { keyPanel, tokens } from "./people.js";
+import { ownKeys, tokens } from "./people.js";
 import { places, startPath, usage } from "./places.js";
 
 /** @typedef {{ node: string, webdav: string, s3: string, proxied: boolean }} Addresses */
@@ -16,7 +16,7 @@ export function profile() {
             programs.append(...[mount(addresses), webdav(addresses), s3(addresses)].filter(Boolean)),
         (error) => programs.append(h("section.wide", h("p.problem", { role: "alert" }, error.message))),
     );
-    return [summary(), programs, credentials(""), keyPanel(true), tokens()];
+    return [summary(), programs, credentials(""), ownKeys(), tokens()];
 }
 
 /** @param {string} title @param {unknown} tools @param {unknown[]} content */

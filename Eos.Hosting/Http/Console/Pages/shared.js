@@ -2,7 +2,7 @@
 import { action, copyButton, notify } from "./actions.js";
 import { act, urlOf } from "./api.js";
 import { button, h, link, name, searchField, table } from "./dom.js";
-import { panel, refreshPanels } from "./panels.js";
+import { pagedPanel, panel, refreshPanels } from "./panels.js";
 import { baseName, parentOf } from "./paths.js";
 import { trail, withSidebar } from "./places.js";
 import { recipientOf, termsOf } from "./shares.js";
@@ -55,7 +55,7 @@ const GIVEN = [
 /**
  * @param {string} page
  * @param {string} title
- * @param {Share["direction"] | "all"} direction
+ * @param {Share["direction"]} direction
  * @param {string} none The text for an empty list.
  */
 function sharePage(page, title, direction, none) {
@@ -65,15 +65,14 @@ function sharePage(page, title, direction, none) {
 
     /** @param {Share[]} all */
     function draw(all) {
-        const shares = all.filter((share) => direction === "all" || share.direction === direction);
+        const shares = all.filter((share) => share.direction === direction);
         const found = shares.filter((share) => search.finds(share.path, share.owner, share.with, share.kind));
         const columns = direction === "in" ? RECEIVED : GIVEN;
         return table(columns, found, shares.length > 0 ? "No share matches." : none, Infinity);
     }
 
-    const route = direction === "all" ? "shares/all" : "shares";
     /** @type {any} */
-    const section = panel({ title, route, tools: search, draw, pause: PAUSE_MS });
+    const section = panel({ title, route: "shares", tools: search, draw, pause: PAUSE_MS });
     return withSidebar({ page }, section);
 }
 
@@ -82,4 +81,9 @@ export const sharedWithMe = () => sharePage("shared", "Shared with me", "in", "N
 export const sharedByMe = () =>
     sharePage("sharing", "Shared by me", "out", "You have not shared anything. Use the Share button of an entry.");
 
-export const allShares = () => sharePage("shares", "All shares", "all", "There are no shares or links.");
+export function allShares() {
+    /** @param {Share[]} shares @param {string} text */
+    const draw = (shares, text) => table(GIVEN, shares, text ? "No share matches." : "There are no shares or links.");
+    const options = { title: "All shares", route: "shares/all", search: "Search the shares", draw, pause: PAUSE_MS };
+    return withSidebar({ page: "shares" }, pagedPanel(options));
+}

@@ -1,0 +1,241 @@
+using Eos.Client;
+using Eos.Kernel;
+using Eos.Operations;
+using Eos.Tests.Support;
+using static Eos.Gateway.GatewayProtocol;
+using static Eos.Tests.Support.LabInMemory;
+
+namespace Eos.Tests.Unit.Gateway;
+
+/// <summary>Tests reports of several parts, between clients and nodes of this release and the previous one.</summary>
+public sealed class ReportPagingTests
+{
+    private const int Count = 200;
+
+    private static readonly string Padding = new('x', 150);
+
+    private readonly LabInMemory _lab = new();
+
+    private NamespaceInMemory Eos => _lab.Eos;
+
+    [Theory]
+    [InlineData("recycle ls")]
+    [InlineData("share ls")]
+    [InlineData("quota ls")]
+    public async Task Every_pair_of_releases_and_a_change_of_node_give_the_same_report(string command)
+    {
+        Fill(command);
+        var released = ReadAsReleasedClient(command);
+        var requests = 0;
+
+        var reports = new[]
+        {
+            await ReadAsync(command, _ => true),
+            await ReadAsync(command, _ => false),
+            await ReadAsync(command, number => number == 0),
+            await ReadAsync(command, number => number > 0),
+            await ReadAsync(command, number =>
+            {
+                requests = number + 1;
+                Eos.ChangeGateway();
+                return true;
+            }),
+        };
+
+        Assert.True(requests > 1, "the report has only one part");
+        Assert.InRange(released.Records.Length, Count, int.MaxValue);
+        Assert.All(reports, report => Assert.Equal(TextOf(released), TextOf(report)));
+    }
+
+    [Fact]
+    public void A_computed_report_is_held_for_its_user_until_its_last_part()
+    {
+        Fill("quota ls");
+        var first = Ask(Root, "quota ls", null);
+        Eos.SentMessages.Clear();
+
+        var second = Ask(Root, "quota ls", first);
+
+        Assert.Empty(Eos.SentMessages);
+        Assert.NotEmpty(second.Records);
+        Assert.Null(Eos.Facts.HeldReports.Find(first.Cursor, Ann));
+        for (var part = second; part.Next != 0; )
+            part = Ask(Root, "quota ls", part);
+        Assert.Null(Eos.Facts.HeldReports.Find(first.Cursor, Root));
+    }
+
+    [Fact]
+    public void Held_reports_expire_and_give_way_to_newer_ones()
+    {
+        var held = new HeldReports(Eos);
+        var large = new HeldReport(Ann, [], [.. Enumerable.Repeat("", HeldReports.MaxRows + 1)]);
+
+        var older = held.Hold("", large with { Lines = [""] });
+        var newer = held.Hold("chosen", large);
+
+        Assert.NotEqual("chosen", newer);
+        Assert.Null(held.Find(older, Ann));
+        Assert.Same(large, held.Find(newer, Ann));
+        Eos.Now += HeldReports.Lifetime;
+        Assert.Null(held.Find(newer, Ann));
+    }
+
+    [Fact]
+    public void A_restore_between_two_parts_of_the_bin_hides_no_other_entry()
+    {
+        Fill("recycle ls");
+        var part = Ask(Ann, "recycle ls", null);
+        var keys = part.Records.Select(item => item["restore-key"]).ToList();
+
+        Assert.IsNotType<Refused>(_lab.Try(Ann, $"recycle restore {keys[^1]}"));
+        while (part.Cursor.Length > 0)
+        {
+            part = Ask(Ann, "recycle ls", part);
+            keys.AddRange(part.Records.Select(item => item["restore-key"]));
+        }
+
+        Assert.Equal((Count, Count), (keys.Count, keys.Distinct().Count()));
+    }
+
+    [Theory]
+    [InlineData(Ann, "recycle ls", "new-team", "new-home", "old-team", "old-home")]
+    [InlineData(Root, "recycle ls --all", "new-team", "old-team", "new-home", "old-home")]
+    public async Task Pages_of_the_bin_start_with_the_latest_day(uint uid, string command, params string[] expected)
+    {
+        foreach (var age in new[] { "old", "new" })
+        {
+            foreach (var path in new[] { $"{Homes}/ann/{age}-home", $"{Lab}/{age}-team" })
+            {
+                _lab.Put(Ann, path);
+                _lab.Remove(Ann, path);
+            }
+            Eos.Now += TimeSpan.FromDays(60);
+            Eos.Settle();
+        }
+
+        var names = (await ReadPagesAsync(uid, command)).Select(item => item["restore-path"]!.Split('/')[^1]);
+
+        Assert.Equal(expected, names);
+    }
+
+    [Theory]
+    [InlineData("user ls", "name", "ann", "bob", "cem")]
+    [InlineData("user ls --text=LAB", "name", "ann", "bob")]
+    [InlineData("team ls --text=bob", "name", "lab")]
+    [InlineData("quota ls", "space", $"{Homes}/ann/", $"{Homes}/bob/", $"{Homes}/cem/", $"{Lab}/")]
+    [InlineData("quota ls --text=cem", "space", $"{Homes}/cem/")]
+    public async Task Pages_list_each_match_once(string command, string key, params string[] expected) =>
+        Assert.Equal(expected, (await ReadPagesAsync(Root, command)).Select(record => record[key]));
+
+    [Theory]
+    [InlineData("recycle ls")]
+    [InlineData("share ls")]
+    [InlineData("quota ls")]
+    public void An_invalid_cursor_is_rejected(string command) =>
+        Assert.Equal(
+            Errno.Invalid,
+            Eos.Refusal(head => Request(head, command) with { AcceptsCursor = true, Cursor = "x", Limit = 1 })
+        );
+
+    private static IEnumerable<string> TextOf(Report report) =>
+        report.Records.Select(record => string.Join(' ', record.Pairs)).Concat(report.Lines);
+
+    private static uint UserOf(string command) => command == "quota ls" ? Root : Ann;
+
+    private void Fill(string command)
+    {
+        for (var number = 0; number < Count; number++)
+        {
+            var path = $"{Homes}/ann/{number}{Padding}";
+            if (command == "quota ls")
+            {
+                _lab.Mkdir(Ann, path);
+                _lab.Run(Root, $"quota set {path} --u=5 --v=1");
+                continue;
+            }
+
+            _lab.Put(Ann, path);
+            if (command == "share ls")
+                _lab.Run(Ann, $"share add {path} --with=cem");
+            else
+                _lab.Remove(Ann, path);
+        }
+    }
+
+    private Report Ask(uint uid, string command, Report? previous) =>
+        Assert.IsType<Report>(
+            Eos.Do(
+                head =>
+                    Request(head, command) with
+                    {
+                        AcceptsCursor = true,
+                        From = previous?.Next ?? 0,
+                        Cursor = previous?.Cursor ?? "",
+                    },
+                uid
+            )
+        );
+
+    private Report ReadAsReleasedClient(string command)
+    {
+        var whole = _lab.Run(UserOf(command), command);
+        while (whole.Next != 0)
+        {
+            var part = Assert.IsType<Report>(
+                Eos.Do(head => Request(head, command) with { From = whole.Next }, UserOf(command))
+            );
+            whole = part with
+            {
+                Records = [.. whole.Records, .. part.Records],
+                Lines = [.. whole.Lines, .. part.Lines],
+            };
+        }
+        return whole;
+    }
+
+    /// <param name="isCurrent">Decides by a request's number whether a node of this release answers it.</param>
+    private Task<Report> ReadAsync(string command, Func<int, bool> isCurrent) =>
+        new EosClient(new MixedLink(Eos, isCurrent), Eos.Head(UserOf(command)).Claim).AdministerAsync(
+            command.Split(' ')[0],
+            "ls",
+            []
+        );
+
+    private async Task<List<AdminRecord>> ReadPagesAsync(uint uid, string command)
+    {
+        var request = Request(Eos.Head(uid), command);
+        var client = new EosClient(new LinkInMemory(Eos), request.Head.Claim);
+        var records = new List<AdminRecord>();
+        var after = "";
+        do
+        {
+            var reader = new ReportReader(client, request.Noun, request.Verb, request.Arguments, request.Options)
+            {
+                After = after,
+                Limit = 1,
+            };
+            var page = await reader.ReadAsync(CancellationToken.None);
+            records.Add(Assert.Single(page.Records));
+            after = page.Cursor;
+        } while (after.Length > 0);
+        return records;
+    }
+
+    /// <summary>Drops the fields that the previous release does not know from some requests and responses.</summary>
+    private sealed class MixedLink(NamespaceInMemory eos, Func<int, bool> isCurrent) : IGatewayLink
+    {
+        private readonly LinkInMemory _link = new(eos);
+        private int _requests;
+
+        public TransferSettings Transfer => _link.Transfer;
+
+        public IAsyncEnumerable<IReply> AskAsync(IRequest request, CancellationToken cancel) =>
+            isCurrent(_requests++)
+                ? _link.AskAsync(request, cancel)
+                : _link
+                    .AskAsync((Administer)request with { AcceptsCursor = false, Cursor = "", Limit = 0 }, cancel)
+                    .Select(IReply (reply) => (Report)reply with { Cursor = "", UsesCursor = false });
+
+        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+    }
+}
