@@ -49,7 +49,9 @@ internal sealed class AccountRemovalOperation(
         var source = (await ResolveDirectoryIdAsync(stored.Parent)).Value?.Path.Child(stored.Name) ?? stored;
         _moves.Add((source, target.Path.Child(successor is null ? "files" : $"from-{former.Name}")));
         var top = await FindTopAsync(source);
-        var buckets = await FindBucketsAsync(source);
+        (var buckets, end) = await FindBucketsAsync(source);
+        if (end is not null)
+            return end;
         if (successor is null)
             _moves.AddRange(buckets.Select(bucket => (bucket.Path, target.Path.Child($"s3-{bucket.Path.Name}"))));
 
@@ -77,7 +79,7 @@ internal sealed class AccountRemovalOperation(
         _lines.AddRange(ShareRemoval.Describe([.. shares], admin.Users));
         return failure switch
         {
-            null => AdminOperation.Part(admin.Request, [], [.. _lines]),
+            null => AdminOperation.Part(admin, Facts, [], [.. _lines]),
             Refused refused => Refuse(
                 refused.Why,
                 $"{refused.Text}; {former.Name} is removed, repeat the command to finish moving the files"
@@ -131,13 +133,16 @@ internal sealed class AccountRemovalOperation(
         return top is { Self.Owner: var owner } && (former.Owns(owner) || owner.Uid == successor?.Uid) ? top : null;
     }
 
-    private async Task<List<Tree>> FindBucketsAsync(EosPath home)
+    private async Task<Result<List<Tree>>> FindBucketsAsync(EosPath home)
     {
         var found = new List<Tree>();
         if (former.IsTeam || await GetCachedDirectoryAsync(Buckets) is not ({ } parent, null))
             return found;
 
-        await foreach (var entry in new BucketFinder(Facts, Context).ReadAsync(parent.Directory))
+        var (entries, end) = await new BucketFinder(Facts, Context).ReadAsync(parent.Directory);
+        if (end is Refused unread)
+            return Refuse(unread.Refusal);
+        foreach (var entry in entries)
         {
             Context.NoteProgress();
             if (
@@ -256,7 +261,10 @@ internal sealed class AccountRemovalOperation(
         if (await GetCachedDirectoryAsync(Buckets) is not ({ Directory: var parent }, null))
             return null;
 
-        await foreach (var entry in new BucketFinder(Facts, Context).ReadAsync(parent))
+        var (entries, end) = await new BucketFinder(Facts, Context).ReadAsync(parent);
+        if (end is Refused unread)
+            return unread.Refusal;
+        foreach (var entry in entries)
         {
             if (
                 entry is not FileEntry { File: { IsLink: true, IsHardLink: false } link }

@@ -20,7 +20,12 @@ internal sealed class FsFilesOperation(
 {
     protected override async Task HandleAsync(IReadOnlyList<FsFile> files, bool isLast)
     {
-        var waiting = isLast ? await CountUnlinkedAsync() : 0;
+        if ((isLast ? await CountUnlinkedAsync() : 0) is not { } waiting)
+        {
+            Failure = Refuse(Errno.TryAgain, $"the pending deletions of filesystem {Fs} cannot be read");
+            return;
+        }
+
         var (records, lines) = report(files, Facts, waiting);
         Records.AddRange(records);
         Lines.AddRange(lines);

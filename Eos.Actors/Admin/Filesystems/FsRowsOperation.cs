@@ -44,6 +44,9 @@ internal abstract class FsRowsOperation(Administer request, FsId fs, VirtualIden
     protected List<AdminRecord> Records { get; } = [];
     protected List<string> Lines { get; } = [];
 
+    /// <summary>An error that replaces the report, or null.</summary>
+    protected Refused? Failure { get; set; }
+
     protected override async Task<IFinal> RunAsync()
     {
         var after = request.From == 0 ? default : NamespaceIndex.Key(fs, new FileId(request.From)).AsMemory();
@@ -67,18 +70,22 @@ internal abstract class FsRowsOperation(Administer request, FsId fs, VirtualIden
         files = files.ConvertAll(file => file with { Findings = [.. findings[file.Id]] });
         await HandleAsync(files, isLast: !page.More);
         var next = page.More ? NamespaceIndex.FileOf(page.Rows[^1].Key.Span).Value : 0;
-        return new Report(Op, [.. Records], [.. Lines], next);
+        return Failure ?? (IFinal)new Report(Op, [.. Records], [.. Lines], next);
     }
 
     /// <summary>Processes one batch of files and adds the results to the report.</summary>
     protected abstract Task HandleAsync(IReadOnlyList<FsFile> files, bool isLast);
 
-    /// <summary>Counts the replicas that are waiting for deletion.</summary>
-    protected async Task<ulong> CountUnlinkedAsync()
+    /// <summary>Counts the replicas that are waiting for deletion. Returns null if a page cannot be read.</summary>
+    protected async Task<ulong?> CountUnlinkedAsync()
     {
         var count = 0UL;
         await foreach (var page in Context.ReadRowPagesAsync(NamespaceIndex.Unlinked, NamespaceIndex.Key(fs), PageSize))
-            count += (ulong)(page?.Rows.Length ?? 0);
+        {
+            if (page is null)
+                return null;
+            count += (ulong)page.Rows.Length;
+        }
         return count;
     }
 

@@ -186,11 +186,26 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
         return replies;
     }
 
-    /// <summary>Reads a whole directory. If a page cannot be read, the last element is null.</summary>
-    public IAsyncEnumerable<DirectoryProtocol.Page?> ReadPagesAsync(DirectoryId directory) =>
-        Listings.ReadAsync(after =>
-            AskAsync(new DirectoryProtocol.ReadPage(directory, facts.NewOp(), after, EntryPages.MaxEntries))
+    /// <summary>Reads a whole directory. One that was removed or has not begun is empty.</summary>
+    /// <returns>The pages. If one cannot be read, the last element is the error.</returns>
+    public async IAsyncEnumerable<Result<DirectoryProtocol.Page>> ReadPagesAsync(DirectoryId directory)
+    {
+        var replies = PageReader.ReadAsync(
+            "",
+            after => AskAsync(new DirectoryProtocol.ReadPage(directory, facts.NewOp(), after, EntryPages.MaxEntries)),
+            reply => (reply as DirectoryProtocol.Page)?.NextCursor()
         );
+        await foreach (var reply in replies)
+        {
+            if (reply is DirectoryProtocol.Page page)
+                yield return page;
+            else if (reply is not (DirectoryProtocol.Gone or DirectoryProtocol.Unborn))
+                yield return Refuse(Errno.TryAgain, $"a directory cannot be read: {CauseOf(reply)}");
+        }
+
+        static string CauseOf(DirectoryProtocol.IReply? reply) =>
+            (reply as DirectoryProtocol.Refused)?.Text ?? "it does not respond";
+    }
 
     /// <summary>Creates a query for a directory's record and one entry.</summary>
     /// <param name="name">The entry, or empty for the record alone.</param>

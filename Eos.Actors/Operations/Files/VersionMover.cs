@@ -59,9 +59,9 @@ internal sealed class VersionMover(OperationFacts facts, IOperationContext conte
 
     private async Task MergeAsync(DirectoryId from, DirectoryId to)
     {
-        await foreach (var page in Session.ReadPagesAsync(from))
+        await foreach (var (page, error) in Session.ReadPagesAsync(from))
         {
-            if (page is null)
+            if (error is not null)
                 return;
 
             var versions = page

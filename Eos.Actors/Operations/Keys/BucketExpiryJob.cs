@@ -16,8 +16,9 @@ internal sealed class BucketExpiryJob(WalkedDirectory bucket, JobStart start)
 
     protected override async Task<IFinal> RunAsync()
     {
-        if (!await new BucketFinder(Facts, Context).IsBucketAsync(bucket.Path, bucket.Record))
-            return new JobResult(Op, null);
+        var (isBucket, unread) = await new BucketFinder(Facts, Context).IsBucketAsync(bucket.Path, bucket.Record);
+        if (!isBucket)
+            return new JobResult(Op, (unread as Refused)?.Refusal);
 
         ExpiryPlan plan;
         try

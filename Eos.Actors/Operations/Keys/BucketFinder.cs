@@ -11,15 +11,16 @@ internal sealed class BucketFinder(OperationFacts facts, IOperationContext conte
     : DirectoryClient(new Head(facts.NewOp(), 0, Claim.Nobody), RecycleBin.Keeper, facts, context)
 {
     /// <summary>Checks whether a directory is in the buckets directory or linked there by its owner or root.</summary>
-    public async Task<bool> IsBucketAsync(EosPath path, DirectoryRecord directory)
+    public async Task<Result<bool>> IsBucketAsync(EosPath path, DirectoryRecord directory)
     {
-        var (buckets, missing) = await ResolveDirectoryIdAsync(
-            EosPath.ParseUnchecked(ObjectNames.BucketsOf(Facts.Settings.Instance))
-        );
-        if (missing is not null || buckets.Directory == directory.Parent)
-            return missing is null;
+        var (buckets, end) = await FindBucketsDirectoryAsync();
+        if (buckets is null || buckets.Directory == directory.Parent)
+            return new(buckets is not null, end);
 
-        await foreach (var entry in ReadAsync(buckets.Directory))
+        (var entries, end) = await ReadAsync(buckets.Directory);
+        if (end is not null)
+            return new(end);
+        foreach (var entry in entries)
         {
             if (
                 entry is FileEntry link
@@ -36,16 +37,18 @@ internal sealed class BucketFinder(OperationFacts facts, IOperationContext conte
     }
 
     /// <summary>Returns the buckets that would become unreachable by name if the given directory moved.</summary>
-    public async Task<List<KnownPlace>> FindBelowAsync(EosPath above)
+    public async Task<Result<List<KnownPlace>>> FindBelowAsync(EosPath above)
     {
         var found = new List<KnownPlace>();
-        var (buckets, missing) = await ResolveDirectoryIdAsync(
-            EosPath.ParseUnchecked(ObjectNames.BucketsOf(Facts.Settings.Instance))
-        );
-        if (missing is not null)
-            return found;
+        var (buckets, end) = await FindBucketsDirectoryAsync();
+        if (buckets is null)
+            return new(found, end);
+
+        (var entries, end) = await ReadAsync(buckets.Directory);
+        if (end is not null)
+            return new(end);
         var movesAll = Scopes.IsWithin($"{buckets.Path}", $"{above}");
-        await foreach (var entry in ReadAsync(buckets.Directory))
+        foreach (var entry in entries)
         {
             if (!movesAll && entry is not FileEntry { File.IsLink: true })
                 continue;
@@ -57,10 +60,29 @@ internal sealed class BucketFinder(OperationFacts facts, IOperationContext conte
         return found;
     }
 
-    public async IAsyncEnumerable<DirectoryEntry> ReadAsync(DirectoryId directory)
+    /// <summary>Returns all entries of a directory, or the error of a page that cannot be read.</summary>
+    public async Task<Result<List<DirectoryEntry>>> ReadAsync(DirectoryId directory)
     {
-        await foreach (var page in Session.ReadPagesAsync(directory))
-        foreach (var entry in page?.Entries ?? [])
-            yield return entry;
+        var entries = new List<DirectoryEntry>();
+        await foreach (var (page, end) in Session.ReadPagesAsync(directory))
+        {
+            if (end is not null)
+                return new(end);
+            entries.AddRange(page.Entries);
+        }
+        return entries;
+    }
+
+    /// <summary>Returns null without an error if the instance has no buckets directory.</summary>
+    private async Task<Result<Place?>> FindBucketsDirectoryAsync()
+    {
+        var path = EosPath.ParseUnchecked(ObjectNames.BucketsOf(Facts.Settings.Instance));
+        var (place, end) = await ResolveDirectoryIdAsync(path);
+        return end switch
+        {
+            null => new(place, null),
+            Refused { Why: Errno.NoEntry or Errno.NotADirectory or Errno.Loop } => new(null, null),
+            _ => new(end as Refused ?? Refuse(Errno.TryAgain, $"{path}: does not respond")),
+        };
     }
 }

@@ -45,9 +45,9 @@ internal sealed class ChildReports
     private static async Task<List<(DirectoryId Id, string Name)>?> ListAsync(DirectorySession session, DirectoryId id)
     {
         var children = new List<(DirectoryId Id, string Name)>();
-        await foreach (var page in session.ReadPagesAsync(id))
+        await foreach (var (page, error) in session.ReadPagesAsync(id))
         {
-            if (page is null)
+            if (error is not null)
                 return null;
             children.AddRange(page.Entries.OfType<ChildEntry>().Select(child => (child.Id, child.Name)));
         }

@@ -19,7 +19,10 @@ internal sealed class MovedTree(OperationFacts facts, IOperationContext context)
             file => Facts.AuthorizeWithoutPath(Caller, EntryAction.Discard, top.Record, file),
             _ => false
         );
-        foreach (var locked in HasObjectLock(top.Bucket) ? [top] : await FindLockedBucketsAsync(top.Path))
+        var (buckets, unread) = HasObjectLock(top.Bucket) ? new([top], null) : await FindLockedBucketsAsync(top.Path);
+        if (unread is Refused refused)
+            return refused.Refusal.At(path);
+        foreach (var locked in buckets)
             await WalkAsync(locked.Path, locked.Directory, visitor);
         return visitor.Error?.At(path);
     }
@@ -27,8 +30,11 @@ internal sealed class MovedTree(OperationFacts facts, IOperationContext context)
     private static bool HasObjectLock(DirectoryRecord? bucket) =>
         bucket?.Attributes.ContainsKey(ObjectAttributes.ObjectLock) == true;
 
-    private async Task<List<KnownPlace>> FindLockedBucketsAsync(EosPath above) =>
-        (await new BucketFinder(Facts, Context).FindBelowAsync(above)).FindAll(bucket => HasObjectLock(bucket.Record));
+    private async Task<Result<List<KnownPlace>>> FindLockedBucketsAsync(EosPath above)
+    {
+        var found = await new BucketFinder(Facts, Context).FindBelowAsync(above);
+        return found.End is null ? found.Value.FindAll(bucket => HasObjectLock(bucket.Record)) : found;
+    }
 
     /// <summary>Adapts a tree that has moved to its new parent.</summary>
     /// <param name="mover">The uid of the user who has moved the tree.</param>

@@ -84,6 +84,9 @@ public sealed partial class NamespaceInMemory : IClock
     /// <summary>Called before a directory handles a message.</summary>
     public Action<IForDirectory> BeforeMessage { get; set; } = _ => { };
 
+    /// <summary>An index that operations cannot read, or null.</summary>
+    public string? UnreadableIndex { get; set; }
+
     /// <summary>Selects the messages that directories refuse with EIO.</summary>
     public Predicate<IForDirectory> Refuses { get; set; } = _ => false;
 

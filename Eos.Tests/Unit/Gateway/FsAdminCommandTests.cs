@@ -174,6 +174,14 @@ public sealed class FsAdminCommandTests
     }
 
     [Fact]
+    public void The_risk_report_fails_if_the_pending_deletions_cannot_be_counted()
+    {
+        _eos.UnreadableIndex = NamespaceIndex.Unlinked;
+
+        Assert.Equal(Errno.TryAgain, Assert.IsType<Refused>(Ask("fs risk 1")).Why);
+    }
+
+    [Fact]
     public void A_long_report_continues_after_the_last_file_even_if_earlier_files_were_removed()
     {
         for (var i = 0; i < 350; i++)

@@ -84,6 +84,15 @@ public sealed class ObjectRoleTests
     }
 
     [Fact]
+    public void A_directory_stays_while_the_buckets_that_may_be_locked_in_it_cannot_be_listed()
+    {
+        Eos.Must(h => new MakeDirectory(h, "/eos/dev/d", false, null));
+        Eos.Refuses = message => message is DirectoryProtocol.ReadPage;
+
+        Assert.Equal(Errno.TryAgain, Eos.Refusal(h => new Rename(h, "/eos/dev/d", "/eos/dev/e", false)));
+    }
+
+    [Fact]
     public void With_versioning_suspended_a_key_has_one_null_version()
     {
         _bucket.Put("f", 1);

@@ -1,5 +1,6 @@
 using Eos.Api;
 using Eos.Kernel;
+using Eos.Namespace;
 using Eos.Tests.Support;
 using static Eos.Gateway.GatewayProtocol;
 using static Eos.Tests.Support.LabInMemory;
@@ -43,6 +44,14 @@ public class SnapshotExclusionTests
         Assert.Equal(Scratch, _tree.Must("ls").Records[^1]["excluded"]);
         _tree.Remove("before");
         Assert.Equal(0ul, _tree.CleanAndCount());
+    }
+
+    [Fact]
+    public void An_inclusion_fails_if_a_directory_cannot_be_listed()
+    {
+        Eos.Refuses = message => message is DirectoryProtocol.ReadPage;
+
+        Assert.Equal(Errno.TryAgain, _lab.Fails(Root, $"snapshot include {Scratch}"));
     }
 
     [Fact]

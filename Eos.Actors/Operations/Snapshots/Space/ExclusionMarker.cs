@@ -111,10 +111,10 @@ internal sealed class ExclusionMarker(ExcludedDirectories listed, OperationFacts
         bool rejectsOffline
     )
     {
-        await foreach (var page in _session.ReadPagesAsync(directory))
+        await foreach (var (page, end) in _session.ReadPagesAsync(directory))
         {
-            if (page is null)
-                break;
+            if (end is Gateway.GatewayProtocol.Refused unread)
+                return unread.Refusal;
             foreach (var entry in page.Entries)
             {
                 if (entry is ChildEntry child && TreeRules.IsMember(page.Self, child.Name))
