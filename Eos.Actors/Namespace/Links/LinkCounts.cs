@@ -32,37 +32,57 @@ internal static class LinkCounts
 
         var after = decision.Events.Aggregate(s, (state, e) => state.Apply(e));
         var stamp = decision.Events[0].Stamp;
-        var leaving = decision.Events.OfType<EntryMoved>().Select(e => FindLink(s, e.Name)).OfType<FileRecord>();
-        var staying = touched.Select(name => FindLink(after, name)).OfType<FileRecord>();
-        var lost = before.ExceptBy(leaving.Concat(staying).Select(link => link.Id), link => link.Id).ToList();
-        foreach (var hidden in files)
-        {
-            if (FindShared(after, hidden) is { } shared)
-                decision = Recount(after, decision, stamp, shared, touched, Of(leaving), Of(lost));
+        var leaving = decision
+            .Events.OfType<EntryMoved>()
+            .Select(e => FindLink(s, e.Name))
+            .OfType<FileRecord>()
+            .ToList();
+        var staying = touched
+            .Select(name => (Name: name, Link: FindLink(after, name)))
+            .Where(one => one.Link is not null)
+            .ToList();
+        var kept = leaving.Select(link => link.Id).Concat(staying.Select(one => one.Link!.Id));
+        var lost = before.ExceptBy(kept, link => link.Id).ToList();
 
-            List<FileId> Of(IEnumerable<FileRecord> links) =>
-                [.. from one in links where one.Link == hidden select one.Id];
+        // Each file gets only its own links, and the lists are copied once, so the cost is linear in a batch.
+        var namesOf = staying.ToLookup(one => one.Link!.Link, one => one.Name);
+        var leavingOf = leaving.ToLookup(link => link.Link, link => link.Id);
+        var lostOf = lost.ToLookup(link => link.Link, link => link.Id);
+        var events = decision.Events.ToBuilder();
+        var effects = decision.Effects.ToBuilder();
+        foreach (var shared in files.Select(hidden => FindShared(after, hidden)).OfType<FileEntry>())
+        {
+            var name = shared.Name;
+            var own = Recount(after, decision.Reply, stamp, shared, namesOf[name], leavingOf[name], lostOf[name]);
+            events.AddRange(own.Events);
+            effects.AddRange(own.Effects);
+            decision = decision with { Reply = own.Reply };
         }
 
         foreach (var link in lost.Where(link => (FindShared(s, link.Link) ?? FindShared(after, link.Link)) is null))
         {
             var notice = new Handover(after.Handed + 1, stamp.Op, default, link.Link, link, VersionRules.All, null);
             after = after.WithOutboxEntry(notice);
-            decision = decision.And(new LinkLost(stamp, notice)).And(HandoverRules.Order(after, notice));
+            events.Add(new LinkLost(stamp, notice));
+            effects.Add(HandoverRules.Order(after, notice));
             decision = decision with { Until = decision.Until ?? notice.Number };
         }
 
-        return decision;
+        return decision with
+        {
+            Events = events.ToImmutable(),
+            Effects = effects.ToImmutable(),
+        };
     }
 
     public static Decision Claim(DirectoryState s, ClaimName c, Facts facts) =>
         FindLink(s, c.Name) is { } link && FindShared(s, link.Link) is { } shared
-            ? Recount(s, Decision.Answer(c.Done()), c.StampAt(facts), shared, [c.Name], [], [])
+            ? Recount(s, c.Done(), c.StampAt(facts), shared, [c.Name], [], [])
             : c.Refuse(Errno.NoEntry, $"'{c.Name}' is not a hard link to a file in the same directory");
 
     public static Decision Forget(DirectoryState s, ForgetLink c, Facts facts) =>
         FindShared(s, c.Name) is { } shared
-            ? Recount(s, Decision.Answer(c.Done()), c.StampAt(facts), shared, [], [], [c.Link])
+            ? Recount(s, c.Done(), c.StampAt(facts), shared, [], [], [c.Link])
             : Decision.Answer(new Unknown(c.Directory, c.Call.Op));
 
     public static DirectoryState Apply(DirectoryState s, NamesCounted x)
@@ -80,16 +100,16 @@ internal static class LinkCounts
         };
     }
 
-    /// <param name="touched">The names that may have become, or ceased to be, links to the file.</param>
+    /// <param name="touched">The names that may have become links to the file.</param>
     /// <param name="leaving">The file's links that are moving to other directories.</param>
     private static Decision Recount(
         DirectoryState s,
-        Decision decision,
+        object? reply,
         Stamp stamp,
         FileEntry shared,
-        List<string> touched,
-        List<FileId> leaving,
-        List<FileId> lost
+        IEnumerable<string> touched,
+        IEnumerable<FileId> leaving,
+        IEnumerable<FileId> lost
     )
     {
         var before = SharedNames.Of(shared.File);
@@ -106,9 +126,8 @@ internal static class LinkCounts
             .Except(here.Select(link => link.File.Id))
             .Except(lost);
         var names = new SharedNames([.. here.Select(link => link.Name)], [.. away]);
-        if (names.Count > 1)
-            decision = here.SelectMany(link => CopyAccessControl(stamp, link, shared.File))
-                .Aggregate(decision, (d, e) => d.And(e));
+        var copies = names.Count > 1 ? here.SelectMany(link => CopyAccessControl(stamp, link, shared.File)) : [];
+        var decision = new Decision([.. copies], reply, []);
         if (names.IsSameAs(before))
             return decision;
 
