@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Eos.Api;
 
 /// <summary>Extended attribute keys and rules that both clients and directory actors use.</summary>
@@ -33,4 +35,10 @@ internal static class AttributeKeys
         key.StartsWith("user.", StringComparison.Ordinal)
         && key["user.".Length..].Split('.')[0]
             is not ("acl" or "dav" or "file" or "forced" or "fusex" or "s3" or "stall" or "versioning");
+
+    /// <summary>The only value of <see cref="Permissions"/>.</summary>
+    public const string Posix = "posix";
+
+    public static bool IsPosix(ImmutableSortedDictionary<string, string> attributes) =>
+        attributes.TryGetValue(Permissions, out var value) && value == Posix;
 }

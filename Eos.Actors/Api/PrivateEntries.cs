@@ -19,6 +19,20 @@ internal static class PrivateEntries
     private const uint Read = 4,
         ReadAndWrite = 6;
 
+    /// <summary>
+    /// Checks whether an entry is private, which means that it stays closed when a directory above it is shared. Access
+    /// decisions and marks both use this rule. A private directory also closes everything below it.
+    /// </summary>
+    /// <param name="file">A file in the directory, or null for the directory itself.</param>
+    public static bool IsPrivate(DirectoryRecord directory, FileRecord? file = null) =>
+        file is null
+            ? IsPrivate(directory.Mode, directory.Attributes)
+            : HasOwnMode(directory, file) && IsPrivate(file.Mode, file.Attributes);
+
+    /// <summary>Checks whether a file's mode applies. Otherwise, only its directory's permissions do.</summary>
+    public static bool HasOwnMode(DirectoryRecord directory, FileRecord file) =>
+        !file.IsLink && (AttributeKeys.IsPosix(directory.Attributes) || AttributeKeys.IsPosix(file.Attributes));
+
     /// <summary>Checks whether others cannot read, and the group has less access than the owner.</summary>
     public static bool IsPrivate(uint mode)
     {

@@ -84,10 +84,7 @@ public sealed class MakeDirectoryOperation(MakeDirectory request, VirtualIdentit
             Context.TellDirectory(
                 new DirectoryProtocol.Begin(made.Seed.Id, new(Facts.NewOp(), 0, Caller), made.Seed) { MayDefer = true }
             );
-        var isClosed =
-            !request.IsPosix
-            && PrivateEntries.IsPrivate(made.Seed.Mode, made.Seed.Attributes)
-            && TeamDirectory.Is(made.Seed);
+        var isClosed = !request.IsPosix && PrivateEntries.IsPrivate(made.Seed) && TeamDirectory.Is(made.Seed);
         return new Done(Op) { Warning = isClosed ? PrivateEntries.TeamWarning : "" };
     }
 }

@@ -171,7 +171,7 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
 
         // The directory itself stays private, so that no share above it opens it.
         var directory = ((FoundDirectory)found).Record;
-        var needsMark = !directory.IsPosix() && PrivateEntries.IsPrivate(directory.Mode, directory.Attributes);
+        var needsMark = !directory.IsPosix() && PrivateEntries.IsPrivate(directory);
         if (needsMark && await SetAsync(found, directory.Id, "", AttributeKeys.ShareTop, "1") is { } failed)
             return failed;
         return

@@ -41,9 +41,7 @@ internal sealed partial record ShareGrant(
     public bool IsForTree => Reach is not (ShareReach.File or ShareReach.Way);
 
     public bool Opens(DirectoryRecord directory) =>
-        Reach == ShareReach.Below
-            ? !PrivateEntries.IsPrivate(directory.Mode, directory.Attributes)
-            : Reach != ShareReach.BelowPrivate;
+        Reach == ShareReach.Below ? !PrivateEntries.IsPrivate(directory) : Reach != ShareReach.BelowPrivate;
 }
 
 /// <summary>

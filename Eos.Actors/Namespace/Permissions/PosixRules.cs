@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
@@ -13,12 +12,12 @@ namespace Eos.Namespace;
 internal static class PosixRules
 {
     public const string Key = AttributeKeys.Permissions,
-        Posix = "posix";
+        Posix = AttributeKeys.Posix;
 
-    public static bool IsPosix(this DirectoryRecord directory) => IsSet(directory.Attributes);
+    public static bool IsPosix(this DirectoryRecord directory) => AttributeKeys.IsPosix(directory.Attributes);
 
     public static bool ModeApplies(DirectoryRecord directory, FileRecord file) =>
-        !file.IsLink && (directory.IsPosix() || IsSet(file.Attributes));
+        PrivateEntries.HasOwnMode(directory, file);
 
     public static bool IsPrivate(DirectoryRecord directory, FileRecord file) =>
         (file.Mode & Modes.OthersRead) == 0 && ModeApplies(directory, file);
@@ -83,7 +82,4 @@ internal static class PosixRules
             ),
             _ => null,
         };
-
-    private static bool IsSet(ImmutableSortedDictionary<string, string> attributes) =>
-        attributes.TryGetValue(Key, out var value) && value == Posix;
 }

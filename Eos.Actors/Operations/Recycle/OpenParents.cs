@@ -57,7 +57,7 @@ internal sealed class OpenParents(OperationFacts facts, IOperationContext contex
 
     private static bool IsOpen(DirectoryRecord directory, DirectoryRecord parent) =>
         directory.IsPosix()
-        && !PrivateEntries.IsPrivate(directory.Mode, directory.Attributes)
+        && !PrivateEntries.IsPrivate(directory)
         && (directory.Mode & (Modes.OwnerBits | Permission.Sticky)) == Modes.OwnerBits
         && RuleKeys.All(key => directory.Attributes.GetValueOrDefault(key) == parent.Attributes.GetValueOrDefault(key))
         && (

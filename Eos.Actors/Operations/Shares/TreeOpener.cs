@@ -101,7 +101,7 @@ internal sealed class TreeOpener(Head head, VirtualIdentity who, OperationFacts 
         var self = directory.Self!;
         if (directory is { Parent: { } parent, Entry: { } entry })
             Learn(parent.Id, entry); // The directory may not be initialized yet.
-        var isPrivate = PrivateEntries.IsPrivate(self.Mode, self.Attributes);
+        var isPrivate = PrivateEntries.IsPrivate(self);
         directory.IsClosed = !Visit(
             self.Id,
             directory.CallerIn(Caller),
@@ -142,7 +142,7 @@ internal sealed class TreeOpener(Head head, VirtualIdentity who, OperationFacts 
         var (file, role) = (entry.File, EntryRoles.OfName(entry.Name));
         if (file.IsLink || role.IsUnfinished() || role.IsObjectHistory())
             return;
-        var isPrivate = PosixRules.ModeApplies(directory, file) && PrivateEntries.IsPrivate(file.Mode, file.Attributes);
+        var isPrivate = PrivateEntries.IsPrivate(directory, file);
         Visit(directory.Id, caller, entry.Name, path, isPrivate, isTop);
     }
 

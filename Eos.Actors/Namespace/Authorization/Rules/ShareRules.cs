@@ -115,15 +115,14 @@ internal static class ShareRules
 
     private static bool UsesPrivateFile(in AccessRequest request) =>
         request is { Action.Intent: not Intent.Enter, File: { } file }
-        && PosixRules.ModeApplies(request.Directory!, file)
-        && PrivateEntries.IsPrivate(file.Mode, file.Attributes);
+        && PrivateEntries.IsPrivate(request.Directory!, file);
 
     /// <summary>Checks whether the caller would be allowed if the modes gave everybody what the owner has.</summary>
     /// <param name="isOpened">Chooses the directory and the file by owner, and by whether they are private.</param>
     private static bool IsAllowedAsOwner(in AccessRequest request, Func<Owner, bool, bool> isOpened)
     {
         var (directory, entry) = (request.Directory!, request.Entry);
-        if (isOpened(directory.Owner, PrivateEntries.IsPrivate(directory.Mode, directory.Attributes)))
+        if (isOpened(directory.Owner, PrivateEntries.IsPrivate(directory)))
             directory = directory with
             {
                 Mode = Open(directory.Mode),
