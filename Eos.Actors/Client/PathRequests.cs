@@ -43,12 +43,13 @@ internal static class PathRequests
         this EosClient client,
         string path,
         bool detailed,
-        [EnumeratorCancellation] CancellationToken cancel
+        [EnumeratorCancellation] CancellationToken cancel,
+        string startAfter = ""
     )
     {
         CallerContext.Leave();
         var pages = PageReader.ReadAsync(
-            "",
+            startAfter,
             after =>
                 client.AskAsync<Listing>(
                     head => new List(head, path, after, detailed) { FlushesMounts = true },

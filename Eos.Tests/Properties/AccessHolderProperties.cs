@@ -84,7 +84,7 @@ public sealed class AccessHolderProperties
 
     private static bool Reads(LabInMemory lab, AdminRecord link, string path)
     {
-        var claim = Claim.Nobody with { Door = "https", Token = link["url"]!["/s/".Length..] };
+        var claim = Claim.Nobody with { Door = "https", Token = lab.TokenOfLink(link["url"]!) };
         return lab.Eos.Do(h => Reading(h with { Claim = claim }, path)) is not Refused;
     }
 

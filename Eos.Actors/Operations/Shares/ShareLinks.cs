@@ -14,6 +14,8 @@ internal static class ShareLinks
 {
     public static readonly Refusal Invalid = new(Errno.AccessDenied, "this link has expired or was revoked");
 
+    private static readonly Refusal NotAToken = new(Errno.AccessDenied, "a link works only at its own URL");
+
     private const Activities Reading = Activities.ReadMetadata | Activities.List | Activities.Download;
 
     public static bool AreEnabled(OperationFacts facts) => TokenRules.GenerationOf(facts.View().Configuration) > 0;
@@ -21,9 +23,9 @@ internal static class ShareLinks
     public static string CodeOf(Share share, OperationFacts facts) =>
         ShareLink.Sign(share.Id, GenerationsOf(share, facts), facts.TokenKey());
 
-    /// <summary>Returns the credential that reads a share. Without a password, it is the link's code.</summary>
+    /// <summary>Returns the credential that reads a share. Only the endpoint gets it.</summary>
     public static string TokenOf(Share share, OperationFacts facts) =>
-        ShareLink.Sign(share.Id, GenerationsOf(share, facts) + ReadPurposeOf(share), facts.TokenKey());
+        ShareLink.Sign(share.Id, GenerationsOf(share, facts) + ReadPurposeOf(share, facts), facts.TokenKey());
 
     /// <summary>Returns the credential that creates one file for an upload link. Only the endpoint gets it.</summary>
     public static string UploadTokenOf(Share share, string path, OperationFacts facts)
@@ -42,8 +44,10 @@ internal static class ShareLinks
     public static Mapped Identify(Credentials bearer, OperationFacts facts)
     {
         var nobody = VirtualIdentity.Nobody(bearer.Host, bearer.App);
-        if (Verify(bearer.Token, ReadPurposeOf, facts) is { IsUpload: false } share)
+        if (Verify(bearer.Token, one => ReadPurposeOf(one, facts), facts) is { IsUpload: false } share)
             return new(nobody with { Link = share.Id, Scopes = new([new(Reading, "/")]) }, null);
+        if (Verify(bearer.Token, facts) is not null)
+            return new(nobody, NotAToken);
         if (
             bearer.Token.Split('.') is not [var code, var encoded]
             || Verify(code, _ => $".{encoded}", facts) is not { IsUpload: true } upload
@@ -66,7 +70,12 @@ internal static class ShareLinks
             ? share
             : null;
 
-    private static string ReadPurposeOf(Share share) => share.HasPassword ? " unlocked" : "";
+    /// <summary>
+    /// Makes the token differ from the code, since other protocols list private entries too. Nodes of format 7 use the
+    /// code of a link without a password as its token.
+    /// </summary>
+    private static string ReadPurposeOf(Share share, OperationFacts facts) =>
+        share.HasPassword || facts.Format >= Levels.PrivacyFormat ? " unlocked" : "";
 
     private static string GenerationsOf(Share share, OperationFacts facts) =>
         $"{TokenRules.GenerationOf(facts.View().Configuration)} {Lineage.OfUser(share.Owner, facts.Instance())}";

@@ -17,6 +17,8 @@ internal sealed class LinkEndpoint(ConsoleDependencies dependencies, HttpMeter m
     /// <summary>The query parameter that requests a directory as a ZIP file.</summary>
     public const string ZipParameter = "zip";
 
+    private const int PageSize = ConsoleLists.PageSize;
+
     private const string OnlyUploads = "this link is only for uploads";
 
     public static bool Serves(string path) => NamespaceCall.IsWithin(path, Path);
@@ -104,13 +106,30 @@ internal sealed class LinkEndpoint(ConsoleDependencies dependencies, HttpMeter m
         }
 
         call = call with { Path = names.Aggregate(link.Path, NamespaceCall.Join) };
-        entry = names.Length > 0 ? await client.StatStoredAsync(call.Path, call.Cancel) : entry;
+        entry = names.Length > 0 ? await StatSharedAsync(call) : entry;
         if (entry.Kind != EntryKind.Directory)
             await SendFileAsync(call, entry);
         else if (http.Request.Query.ContainsKey(ZipParameter))
             await ConsoleArchives.SendAsync(call, dependencies.Contents, (path, one) => IsSharedAsync(call, path, one));
         else
             await ListAsync(call, link, names);
+    }
+
+    /// <summary>Finds an entry below the shared directory. One that is not shared fails like a missing one.</summary>
+    private static async Task<Entry> StatSharedAsync(NamespaceCall call)
+    {
+        try
+        {
+            var entry = await call.Client.StatStoredAsync(call.Path, call.Cancel);
+            if (await IsSharedAsync(call, call.Path, entry))
+                return entry;
+        }
+        catch (EosException error) when (error.Why is Errno.AccessDenied or Errno.NotPermitted or Errno.NotADirectory)
+        {
+            // These errors would confirm a private name on the path.
+        }
+
+        throw new EosException(Errno.NoEntry, "the entry is not shared");
     }
 
     private async Task SendFileAsync(NamespaceCall call, Entry file)
@@ -133,10 +152,12 @@ internal sealed class LinkEndpoint(ConsoleDependencies dependencies, HttpMeter m
         if (LinkPage.IsAccepted(call.Request))
         {
             var after = call.Request.Query[LinkPage.AfterParameter].ToString();
-            var page = await call.Client.AskAsync<Listing>(head => new List(head, call.Path, after, true), call.Cancel);
-            var entries = await SharedAmong(page.Entries.ToAsyncEnumerable()).ToListAsync(call.Cancel);
-            var next = page is { More: true, Entries: [.., var last] } ? last.Name : null;
-            await LinkPage.WriteDirectoryAsync(call.Http, link, names, entries, next);
+            var rest = call.Client.ListPagesAsync(call.Path, detailed: true, call.Cancel, after);
+            var entries = await SharedAmong(rest).Take(PageSize + 1).ToListAsync(call.Cancel);
+
+            // The cursor is part of the page, so it must not be a private name.
+            var next = entries.Count > PageSize ? entries[PageSize - 1].Name : null;
+            await LinkPage.WriteDirectoryAsync(call.Http, link, names, entries.Take(PageSize), next);
             return;
         }
 

@@ -172,6 +172,11 @@ public sealed class GuideSharingTests(GuideNode node) : IClassFixture<GuideNode>
         }
         Assert.Matches(@"^HTTP/\S+ 405", await node.RunAsync("curl -sSi -X DELETE LINK/report.txt"));
 
+        const string describe = "curl -sS -w '%{http_code} %{num_headers}'";
+        var missing = await node.RunAsync($"{describe} LINK/missing");
+        foreach (var name in (string[])["private", "private/below"])
+            Assert.Equal(missing, await node.RunAsync($"{describe} LINK/{name}"));
+
         var ofFile = Regex.Match(await node.RunAsync($"eos share add {Home}/beside --link"), @"https://\S+").Value;
         Assert.Equal(GuideNode.Notes, await node.RunAsync($"curl -fsS {ofFile}"));
         Assert.Contains("/beside\">Download (9 B)", await node.RunAsync($"curl -fsS -H Accept:text/html {ofFile}"));

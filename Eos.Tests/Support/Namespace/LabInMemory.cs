@@ -118,6 +118,13 @@ internal sealed class LabInMemory
 
     public bool Reads(uint uid, string path) => Eos.Do(head => new OpenRead(head, path), uid) is not Refused;
 
+    /// <summary>Returns the token with which a link's page reads, or an invalid one if the link has ended.</summary>
+    public string TokenOfLink(string urlOrCode)
+    {
+        var code = urlOrCode.Split('/')[^1];
+        return Try(Root, $"share link --code={code}") is Report { Records: [var link] } ? link["token"]! : code;
+    }
+
     public Owner OwnerOf(string path) =>
         Eos.Do(head => new Inform(head, path)) switch
         {

@@ -25,6 +25,7 @@ from interfaces import (
     Refused,
     XRootD,
     admin,
+    request,
     run,
 )
 from model import attempt, require
@@ -57,6 +58,27 @@ class Entry:
         return not self.is_private and self.parent is not None and self.parent.allows(user, writes)
 
 
+class Link:
+    """The URL of the newest link, by which only the shared entry and those below it can be named."""
+
+    def __init__(self):
+        self.entry = self.url = None
+
+    def call(self, method, path, body=None):
+        if not self.entry or not f"{path}/".startswith(f"{self.entry.path}/"):
+            raise Refused(f"{path} is outside the link")
+        return request(self.url.netloc, method, self.url.path + path.removeprefix(self.entry.path), body).body
+
+    def read(self, user, path):
+        return self.call("GET", path)
+
+    def write(self, user, path, data):
+        self.call("PUT", path, data)
+
+    def names(self, user, path):
+        return self.call("GET", path).decode().split()
+
+
 class Home:
     def __init__(self, node, chance):
         self.node, self.chance, self.entries, self.count = node, chance, [Entry(None, "")], 0
@@ -67,7 +89,7 @@ class Home:
             f"user add stranger --uid {STRANGER} --gid {STRANGER}",
             "team add lab owner colleague",
         )
-        node.token = "none"
+        node.token, self.link = "none", Link()
         for _ in range(10):
             self.create()
 
@@ -93,7 +115,8 @@ class Home:
         if name == "link":
             for other in self.entries:  # Only the newest link is tried.
                 other.shares.pop("link", None)
-            self.node.token = re.search(r"/s/(\S+)", eos("share", "add", entry.path, "--link"))[1]
+            url = re.search(r"\S+/s/(\S+)", eos("share", "add", entry.path, "--link"))
+            self.link.entry, self.link.url, self.node.token = entry, urllib.parse.urlsplit(url[0]), url[1]
         entry.shares[name] = name != "link" and self.chance.random() < 0.5
         if name != "link":
             eos("share", "add", entry.path, "--with", name, *["--write"] * entry.shares[name])
@@ -119,7 +142,10 @@ class Home:
 
     def check(self):
         for entry in self.entries:
-            for user in COLLEAGUE, STRANGER, BEARER:
+            self.check_entry(entry, BEARER, "link", self.link)
+            by_code = attempt(self.by["dav"].names, BEARER, entry.path)
+            require(isinstance(by_code, Refused), f"the code of a link lists {entry.path} by WebDAV")
+            for user in COLLEAGUE, STRANGER:
                 names = [name for name, one in self.by.items() if user in one.users]
                 name = self.chance.choices(names, [{"eos": 0.02, "root": 0.2}.get(one, 1) for one in names])[0]
                 self.check_entry(entry, user, name, self.by[name])

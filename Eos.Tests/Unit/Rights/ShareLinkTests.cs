@@ -4,6 +4,7 @@ using Eos.Host;
 using Eos.Host.Http;
 using Eos.Identity;
 using Eos.Kernel;
+using Eos.Operations;
 using Eos.Tests.Support;
 using static Eos.Gateway.GatewayProtocol;
 using static Eos.Tests.Support.LabInMemory;
@@ -37,6 +38,35 @@ public sealed class ShareLinkTests
         Assert.False(LinkPassword.Matches(Hash, "a long Password"));
         Assert.NotEqual(Hash, LinkPassword.Hash("a long password"));
         Assert.Equal(Errno.Invalid, Assert.Throws<EosException>(() => LinkPassword.Hash("short")).Why);
+    }
+
+    [Fact]
+    public void The_code_of_a_link_is_refused_by_every_request()
+    {
+        _lab.Put(Ann, $"{Top}/closed", "600");
+        var code = Add($"{Top} --link");
+
+        Func<Head, IRequest>[] requests =
+        [
+            h => new List(h, Top, "", true),
+            h => new Stat(h, $"{Top}/closed"),
+            h => new Stat(h, $"{Top}/missing"),
+            h => new Inform(h, Top),
+            h => new OpenRead(h, Old),
+        ];
+        Assert.All(requests, request => Assert.IsType<Refused>(Eos.Do(request(Bearing(code)))));
+        var bearer = new Credentials(Proof.None, 0, 0, "", "host", "") { Token = code };
+        Assert.Equal("a link works only at its own URL", ShareLinks.Identify(bearer, Eos.Facts).Refusal?.Text);
+        Assert.True(Reads(_lab.TokenOfLink(code), Old));
+    }
+
+    [Fact]
+    public void A_link_without_a_password_has_its_code_as_the_token_in_format_7()
+    {
+        (Eos.HasRoster, Eos.Format) = (true, 7);
+        var code = Add($"{Top} --link");
+
+        Assert.Equal((code, true), (_lab.TokenOfLink(code), Reads(code, Old)));
     }
 
     [Fact]
@@ -156,7 +186,7 @@ public sealed class ShareLinkTests
 
         var code = Add($"{Top} {option}");
 
-        Assert.Equal((reads, false), (Reads(code, Old), _lab.Reads(Cem, Old)));
+        Assert.Equal((reads, false), (Reads(_lab.TokenOfLink(code), Old), _lab.Reads(Cem, Old)));
     }
 
     [Theory]

@@ -358,16 +358,17 @@ public sealed class ShareTests
         _lab.Chmod(Sub, "777");
         Eos.Put("/eos/dev/public");
         var code = _lab.Run(Ann, $"share add {Top} --link").Records[0]["url"]!["/s/".Length..];
+        var token = _lab.TokenOfLink(code);
 
         Assert.Equal(Top, _lab.Run(Root, $"share link --code={code}").Records[0]["path"]);
-        Assert.True(Reads(code, $"{Sub}/f"));
-        Assert.All([$"{Way}/f", "/eos/dev/public"], path => Assert.False(Reads(code, path)));
-        Assert.False(Reads(code[..^1] + (code[^1] == 'A' ? 'B' : 'A'), $"{Sub}/f"));
-        Assert.IsType<Refused>(Eos.Do(new OpenWrite(Bearing(code), $"{Sub}/new", 3, true, null)));
+        Assert.True(Reads(token, $"{Sub}/f"));
+        Assert.All([$"{Way}/f", "/eos/dev/public"], path => Assert.False(Reads(token, path)));
+        Assert.False(Reads(token[..^1] + (token[^1] == 'A' ? 'B' : 'A'), $"{Sub}/f"));
+        Assert.IsType<Refused>(Eos.Do(new OpenWrite(Bearing(token), $"{Sub}/new", 3, true, null)));
 
         _lab.Run(Root, command);
 
-        Assert.False(Reads(code, $"{Sub}/f"));
+        Assert.False(Reads(token, $"{Sub}/f"));
         Assert.Equal(Errno.AccessDenied, _lab.Fails(Root, $"share link --code={code}"));
     }
 
