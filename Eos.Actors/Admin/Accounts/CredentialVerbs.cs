@@ -14,7 +14,7 @@ namespace Eos.Admin;
 internal static class CredentialVerbs
 {
     /// <summary>The max number of revocations per user. Each keeps a row until <c>revoke --all</c>.</summary>
-    private const int MaxRevoked = 500;
+    public const int MaxRevoked = 500;
 
     /// <summary>A listed credential. Times are in Unix seconds; 0 means unknown or never.</summary>
     internal sealed record Credential(string Id, long Created, long Expires, string Label);
@@ -42,11 +42,7 @@ internal static class CredentialVerbs
                     $"{key.Scope with { Expires = 0 }}"
                 ),
                 .. from token in tokens.Select(IssuedToken.Parse)
-                where
-                    token.Expires > f.Now.Seconds
-                    && token.IsSignedBy(f.TokenSigners())
-                    && Lineage.Validate(token.Lineage, f.Instance) is var error
-                    && (error is null || error == Lineage.Disabled)
+                where token.IsValid(f.TokenSigners(), f.Instance, f.Now)
                 select new Credential(token.Id, token.Created, token.Expires, token.Label),
             ])
         );

@@ -4,6 +4,7 @@ using Eos.Api;
 using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
+using Eos.Namespace;
 using Eos.Operations;
 
 namespace Eos.Admin;
@@ -21,8 +22,17 @@ internal sealed record IssuedToken(string Row, string Id, long Created, long Exp
 
     private const int MaxLabel = 200;
 
+    /// <summary>The max length of a stored scope, since a user's records are read together.</summary>
+    private const int MaxScope = EosPath.MaxPath;
+
+    private const string PathSeparator = "://:",
+        TreeFlag = "tree";
+
     /// <summary>The prefix of the id, in a record's lineage, of the key and generation that signed the token.</summary>
     private const string SignerPrefix = "signer:";
+
+    /// <summary>The resolved paths that the token covers, or an estimate if the record has only the label.</summary>
+    public required TokenScope Scope { get; init; }
 
     /// <summary>Returns the ids of the signers whose tokens are accepted, the current one first.</summary>
     public static ImmutableArray<string> SignersOf(OperationFacts facts)
@@ -36,9 +46,14 @@ internal sealed record IssuedToken(string Row, string Id, long Created, long Exp
         ];
     }
 
-    /// <summary>Checks the token's signer. A record from before format 6 has none, and passes.</summary>
-    public bool IsSignedBy(ImmutableArray<string> signers) =>
-        Lineage.Split(' ').All(id => !id.StartsWith(SignerPrefix, StringComparison.Ordinal) || signers.Contains(id));
+    /// <summary>
+    /// Checks that the token works, or will once its user is enabled again. A record from before format 6 has no
+    /// signer.
+    /// </summary>
+    public bool IsValid(ImmutableArray<string> signers, InstanceState instance, Instant now) =>
+        Expires > now.Seconds
+        && Lineage.Split(' ').All(id => !id.StartsWith(SignerPrefix, StringComparison.Ordinal) || signers.Contains(id))
+        && Identity.Lineage.Validate(Lineage, instance) != Identity.Lineage.Revoked;
 
     public static string RowsOf(uint uid) => $"{Rows}{uid}/";
 
@@ -46,7 +61,7 @@ internal sealed record IssuedToken(string Row, string Id, long Created, long Exp
 
     public static IssuedToken Parse(KeyValuePair<string, string> row)
     {
-        var fields = row.Value.Split('\n', 4);
+        var fields = row.Value.Split('\n', 5);
         return new(
             row.Key,
             row.Key[(row.Key.LastIndexOf('/') + 1)..],
@@ -54,7 +69,17 @@ internal sealed record IssuedToken(string Row, string Id, long Created, long Exp
             long.Parse(fields[1], CultureInfo.InvariantCulture),
             fields[2],
             fields[3]
-        );
+        )
+        {
+            Scope = fields is [_, _, _, _, var scope] ? ParseScope(scope) : EstimateScope(fields[3]),
+        };
+    }
+
+    /// <summary>Returns a user's records, or null if the metadata store does not respond.</summary>
+    public static async Task<IEnumerable<IssuedToken>?> ReadAsync(IOperationContext context, uint uid)
+    {
+        var reply = await context.AskInstanceAsync(new InstanceProtocol.ReadRows(RowsOf(uid)));
+        return (reply as InstanceProtocol.Rows)?.Values.Select(Parse);
     }
 
     /// <summary>Stores a token's record and removes the records of expired tokens.</summary>
@@ -67,19 +92,37 @@ internal sealed record IssuedToken(string Row, string Id, long Created, long Exp
     )
     {
         var now = facts.Now;
-        if (
-            await context.AskInstanceAsync(new InstanceProtocol.ReadRows(RowsOf(uid))) is not InstanceProtocol.Rows rows
-        )
+        if (await ReadAsync(context, uid) is not { } others)
             return false;
         var label = PlainText.OneLine($"{token.Permission} {string.Join(' ', token.Paths)}");
         label = string.Concat(label.EnumerateRunes().Take(MaxLabel));
         var text = $"{now.Seconds}\n{token.Expires.Seconds}\n{token.Lineage} {SignersOf(facts)[0]}\n{label}";
-        var change = rows
-            .Values.Select(Parse)
+        var scope = string.Join(PathSeparator, token.RealPaths.Prepend(token.Tree ? TreeFlag : ""));
+        if (facts.Format >= Levels.PrivacyFormat && scope.Length <= MaxScope)
+            text += $"\n{scope}";
+        var change = others
             .OrderByDescending(other => other.Expires)
             .Where((other, index) => other.Expires <= now.Seconds || index >= MaxListed - 1)
             .Aggregate(Revision.None.AndRow(RowsOf(uid) + IdOf(token), text), (all, old) => all.AndRow(old.Row, null));
         return await context.AskInstanceAsync(new InstanceProtocol.WriteRows(change.Rows))
             is InstanceProtocol.RowWritten;
+    }
+
+    private static TokenScope ParseScope(string text)
+    {
+        var parts = text.Split(PathSeparator);
+        return new([.. parts[1..]], Tree: parts[0] == TreeFlag);
+    }
+
+    /// <summary>
+    /// Reads the paths in a label, which does not say whether the token is for a tree. A path that was cut off stands
+    /// for all of its directory.
+    /// </summary>
+    private static TokenScope EstimateScope(string label)
+    {
+        var paths = label.Split(" /").Skip(1).Select(path => $"/{path}").ToArray();
+        if (paths is [.., var last] && label.EnumerateRunes().Count() >= MaxLabel)
+            paths[^1] = last[..(last.LastIndexOf('/') + 1)];
+        return new([.. paths], Tree: true);
     }
 }

@@ -37,6 +37,17 @@ internal sealed class AccessFinder(AdminFacts admin, OperationFacts facts, IOper
         };
     }
 
+    /// <summary>Returns the entry's path, and those of its other hard links.</summary>
+    public async Task<List<string>> FindNamesAsync(AccessProbe probe)
+    {
+        List<string> names = [$"{probe.Real}"];
+        if (!probe.HasHardLinks)
+            return names;
+        await foreach (var path in Shared.FindPathsAsync(probe.Directory.Id, SharedNames.Of(probe.File!)))
+            names.Add($"{path}");
+        return names;
+    }
+
     /// <summary>Returns the holders by the probe's own path.</summary>
     public async Task<AccessHolders> FindHoldersAsync(AccessProbe probe)
     {

@@ -20,9 +20,12 @@ internal abstract class AccessOperation(AdminFacts admin, OperationFacts facts) 
 
     protected AccessFinder Finder => field ??= new(Admin, Facts, Context);
 
-    protected static string Summarize(IEnumerable<AccessHolder> holders)
+    protected static string Summarize(IEnumerable<AccessHolder> holders) =>
+        Summarize(holders.OrderBy(holder => holder.Kind).Select(holder => $"{holder}"));
+
+    protected static string Summarize(IEnumerable<string> all)
     {
-        var names = holders.OrderBy(holder => holder.Kind).Select(holder => $"{holder}").Distinct().ToList();
+        var names = all.Distinct().ToList();
         var rest = names.Count > MaxNamed ? $" and {names.Count - MaxNamed} more" : "";
         return string.Join(", ", names.Take(MaxNamed)) + rest;
     }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
@@ -49,10 +50,11 @@ internal sealed class OpenToSharesOperation(AdminFacts admin, OperationFacts fac
 }
 
 /// <summary>
-/// Implements <c>share close PATH</c>, which makes an entry private, and ends its shares and those of its owner below
-/// it, also in the recycle bin. Those of other users become inactive if they can no longer enter. Safe to repeat.
+/// Implements <c>share close PATH</c>, which makes an entry private. It ends the entry's shares, the grants in its
+/// owner's ACLs, and the owner's shares and tokens at or below it, also in the recycle bin. Those of other users become
+/// inactive if they can no longer enter. Safe to repeat.
 /// </summary>
-internal sealed class CloseToSharesOperation(AdminFacts admin, OperationFacts facts) : AccessOperation(admin, facts)
+internal sealed class CloseToSharesOperation(AdminFacts admin, OperationFacts facts) : ClosingOperation(admin, facts)
 {
     protected override async Task<IFinal> RunAsync()
     {
@@ -61,7 +63,7 @@ internal sealed class CloseToSharesOperation(AdminFacts admin, OperationFacts fa
             return end;
         if (!MaySeeHolders(probe))
             return Refuse(Errno.NotPermitted, $"{probe.Real}: you can close only what you can share");
-        if (probe.File is { } file && !PosixRules.ModeApplies(probe.Directory, file))
+        if (!HasOwnPermissions(probe))
             return Refuse(Errno.NotSupported, $"{probe.Real}: has no permissions of its own; close its directory");
         if (Decide(EntryAction.ChangeMode, probe.Found) is { IsAllowed: false, Rule: AccessRule.Owner })
             return Refuse(
@@ -70,34 +72,90 @@ internal sealed class CloseToSharesOperation(AdminFacts admin, OperationFacts fa
                     + "'eos share rm' ends its shares"
             );
 
-        var chmod = new ChangeMode(Admin.Request.Head, $"{probe.Real}", PrivateModeOf(probe));
+        var chmod = new ChangeMode(Admin.Request.Head, $"{probe.Real}", ClosedModeOf(probe));
         var changed = await new OwnershipOperation(chmod, Requester, Facts).RunAsync(Context);
         if (changed is not Done)
             return changed;
 
         // Closing what a recipient has created takes it over.
         (probe, end) = await FindProbeAsync();
-        if (end is not null)
-            return end;
+        return end ?? await EndAccessAsync(probe);
+    }
+
+    private async Task<IFinal> EndAccessAsync(AccessProbe probe)
+    {
+        var acls = ClosedAclsOf(probe);
+        if (await StoreAclsAsync(probe, acls) is { } refused)
+            return refused;
+
         var below = await FindWithinAsync(probe, CurrentShares);
         var ofOwner = below.Where(share => share.Owner == probe.Owner.Uid).Select(share => share.Id).ToHashSet();
-        (var recycled, end) = await FindRecycledAsync(probe);
+        var (recycled, end) = await FindRecycledAsync(probe);
         if (end is not null)
             return end;
+        (var tokens, end) = await FindTokensAsync(probe);
+        if (end is not null)
+            return end;
+
         ofOwner.UnionWith(recycled.Select(share => share.Id));
         var entry = EntryOf(probe.Found);
         var ended = CurrentShares.Where(IsEnded).Select(share => AccessHolder.Of(share, default, Admin.Users)).ToList();
-        if (await ChangeSharesAsync(now => EndShares(now, IsEnded)) is { } failed)
+        var revoked = ChooseRevoked(probe, tokens);
+        if (await ChangeSharesAsync(now => Revoke(EndShares(now, IsEnded), revoked)) is { } failed)
             return failed;
 
         // This node may not have received the new configuration yet.
         var others = (await ListOthersAsync(probe)).FindAll(holder => holder.Share is null || !IsEnded(holder.Share));
         others.AddRange(await ListRecipientsAsync(below.Where(share => !IsEnded(share))));
-        string[] note = others.Count > 0 ? [$"note: still open to {Summarize(others)}; see 'eos permissions who'"] : [];
-        string[] endings = ended.Count > 0 ? [$"note: ended the shares with {Summarize(ended)}"] : [];
-        return new Report(Op, [], [$"success: closed {probe.Real}", .. endings, .. note]);
+        List<string> lines = [$"success: closed {probe.Real}"];
+        if (ended.Count > 0)
+            lines.Add($"note: ended the shares with {Summarize(ended)}");
+        if (!acls.IsEmpty)
+            lines.Add("note: ended what its owner's ACL granted to others");
+        if (revoked.Count > 0)
+            lines.Add($"note: revoked {Summarize(revoked.Select(token => token.Id))}");
+        if (others.Count > 0)
+            lines.Add($"note: still open to {Summarize(others)}; see 'eos permissions who'");
+        return new Report(Op, [], [.. lines, .. DescribeRemaining(probe, [.. tokens.Except(revoked)])]);
 
         bool IsEnded(Share share) => share.Entry == entry || ofOwner.Contains(share.Id);
+    }
+
+    /// <summary>Acts as root, because whoever could change the mode may narrow the ACLs too.</summary>
+    private async Task<IFinal?> StoreAclsAsync(AccessProbe probe, ImmutableSortedDictionary<string, string> acls)
+    {
+        if (acls.IsEmpty)
+            return null;
+        var (directory, name) = (probe.Directory.Id, (probe.Found as FoundFile)?.Entry.Name ?? "");
+        var empty = acls.Keys.Where(key => acls[key].Length == 0).ToImmutableArray();
+        var reply = await Facts.OwnIds.UseAsync(Caller.Root, call =>
+            AskAsync(new DirectoryProtocol.SetAttributes(directory, call, name, acls.RemoveRange(empty), empty, false))
+        );
+        Facts.Cache.Forget(directory);
+        return reply is DirectoryProtocol.Done ? null : Refuse(reply, probe.Real);
+    }
+
+    /// <summary>Returns the tokens that are only for the entry, as far as their users' limits allow.</summary>
+    private List<CoveringToken> ChooseRevoked(AccessProbe probe, List<CoveringToken> tokens)
+    {
+        var earlier = CredentialTable.Of(Facts.Instance()).RevokedIds;
+        return
+        [
+            .. tokens
+                .Where(token => !token.CoversMore && IsOwn(token, probe))
+                .GroupBy(token => token.Uid)
+                .SelectMany(ofUser => ofUser.Take(CredentialVerbs.MaxRevoked - earlier[ofUser.Key].Count())),
+        ];
+    }
+
+    private IEnumerable<string> DescribeRemaining(AccessProbe probe, List<CoveringToken> tokens)
+    {
+        var own = tokens.Where(token => IsOwn(token, probe)).Select(token => token.Id).ToList();
+        if (own.Count > 0)
+            yield return $"note: these tokens may still give access: {Summarize(own)}; "
+                + "see 'eos user credentials' and 'eos user revoke'";
+        if (tokens.Count > own.Count)
+            yield return "note: a token that root has issued may still give access; ask an administrator";
     }
 
     /// <summary>Returns the owner's shares of what was deleted at or below the entry's path.</summary>
@@ -117,19 +175,19 @@ internal sealed class CloseToSharesOperation(AdminFacts admin, OperationFacts fa
         return walk.Found;
     }
 
-    private static uint PrivateModeOf(AccessProbe probe)
-    {
-        if (probe.File is { } file)
-            return file.Mode & Modes.OwnerBits;
-        var mode = probe.Directory.Mode;
-        var inheritance = (mode & Permission.Inherit) == 0 ? OwnershipRules.NoInheritance : 0;
-        return (mode & (Modes.OwnerBits | Permission.Sticky)) | inheritance;
-    }
-
     private Revision EndShares(InstanceState instance, Func<Share, bool> isEnded)
     {
         var shares = ShareTable.Of(instance).All.Where(isEnded).ToList();
         var logged = Revision.None with { Note = ShareLog.Describe("rm", shares, Requester, Admin.Users) };
         return shares.Count == 0 ? Revision.None : ShareRemoval.AddTo(logged, shares, instance, Facts);
+    }
+
+    private Revision Revoke(Revision revision, List<CoveringToken> tokens)
+    {
+        if (tokens.Count == 0)
+            return revision;
+        var note = $"revoke {Summarize(tokens.Select(token => token.Id))} by {Requester.Name}";
+        revision = revision with { Note = revision.Note.Length > 0 ? $"{revision.Note}; {note}" : note };
+        return tokens.Aggregate(revision, (all, token) => all.And(Lineage.RevokedSection, token.Id, $"{token.Uid}"));
     }
 }

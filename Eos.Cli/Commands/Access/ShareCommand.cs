@@ -67,7 +67,7 @@ internal static class ShareCommand
             Verb(
                 session,
                 "close",
-                "Make an entry of yours private, and end its shares and links, and yours below it.",
+                "Make an entry of yours private, and end its shares, links and tokens, and yours below it.",
                 new("path")
             ),
         };

@@ -37,13 +37,15 @@ internal static class ConsoleAccess
         var stranger = StrangerOf(call);
         var names = await call.Dependencies.Names.ReadAsync();
         var self = await call.Client.StatAsync(top, call.Cancel);
+        var summary = await SummarizeAsync(call, top);
         var directory = new Access(
             "",
             names.User(self.Attributes.Owner.Uid),
             Readable: true,
             await MayAsync(stranger, top, RightsToRead(self), call.Cancel),
             WithoutTeamRule(await AclOfAsync(call, top)),
-            await FindVisibilityAsync(call, top)
+            summary.Visibility,
+            summary.Closable
         );
         var mayDiffer = !directory.Open && await MayAsync(stranger, top, Rights.Enter, call.Cancel);
 
@@ -59,13 +61,15 @@ internal static class ConsoleAccess
         {
             var path = NamespaceCall.Join(top, entry.Name);
             var acl = entry.Attributes.Extended ? WithoutTeamRule(await AclOfAsync(call, path)) : "";
+            var (visibility, closable) = await SummarizeAsync(call, path);
             return new Access(
                 entry.Name,
                 names.User(entry.Attributes.Owner.Uid),
                 await MayReadAsync(call.Client, path, entry, call.Cancel),
                 Open: mayDiffer && await MayAsync(stranger, path, RightsToRead(entry), call.Cancel),
                 acl == directory.Acl ? "" : acl,
-                await FindVisibilityAsync(call, path)
+                visibility,
+                closable
             );
         }
     }
@@ -132,16 +136,21 @@ internal static class ConsoleAccess
     private static string WithoutTeamRule(string acl) =>
         string.Join(',', acl.Split(',').Where(rule => rule.Split(':') is not ["g", _, "t"]));
 
-    private static async Task<string> FindVisibilityAsync(ConsoleCall call, string path)
+    private static async Task<(string Visibility, bool Closable)> SummarizeAsync(ConsoleCall call, string path)
     {
         try
         {
             var options = NoOptions.Add("summary", "");
-            return (await call.Client.AdministerAsync("permissions", "who", [path], options, call.Cancel)).Lines[0];
+            var report = await call.Client.AdministerAsync("permissions", "who", [path], options, call.Cancel);
+            if (report.Records is [var record])
+                return (report.Lines[0], record["closable"] == "yes");
+
+            // A gateway of format 7 sends no record, and calls every unshared entry private.
+            return (report.Lines[0] == "private" ? "unknown" : report.Lines[0], true);
         }
         catch (EosException error) when (IsDenial(error) || error.Why is Errno.Invalid or Errno.NotSupported)
         {
-            return ""; // The caller may not ask, or the gateway is of an earlier release.
+            return ("", false); // The caller may not ask, or the gateway is of an earlier release.
         }
     }
 
@@ -151,5 +160,14 @@ internal static class ConsoleAccess
     /// <param name="Readable">Whether the caller can read the entry.</param>
     /// <param name="Open">Whether every user can read it.</param>
     /// <param name="Visibility">The summary of <c>permissions who</c>, or empty if the caller gets none.</param>
-    private sealed record Access(string Name, string User, bool Readable, bool Open, string Acl, string Visibility);
+    /// <param name="Closable">Whether making it private is allowed, and would change something.</param>
+    private sealed record Access(
+        string Name,
+        string User,
+        bool Readable,
+        bool Open,
+        string Acl,
+        string Visibility,
+        bool Closable
+    );
 }

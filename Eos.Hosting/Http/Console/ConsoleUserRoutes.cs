@@ -45,7 +45,9 @@ internal static class ConsoleUserRoutes
             new(Get, "shares/who", "List who has access to an entry, and why", "permissions who", "{path}"),
             new(Post, "shares/close", "Make private", "share close", "{path}")
             {
-                Warning = "Only its owner keeps access. Its shares and links end, and the owner's inside it too.",
+                Warning =
+                    "It stays closed when a directory above it is shared. Its shares, links and tokens end, and "
+                    + "the owner's inside it too. So does the access that the owner gave by its ACL.",
             },
             new(Post, "shares/add", "Let a user or team view", "share add", "{path}")
             {

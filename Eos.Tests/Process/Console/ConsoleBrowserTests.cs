@@ -52,9 +52,10 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
         await tab.SeesAsync("uploaded");
         await tab.ClickAsync("report.html", "report.html");
         await tab.ClickAsync("Direct link");
-        Assert.Equal($"eos file share {home}/report.html 1h", await tab.SubmitAsync(("lifetime", "1h")));
+        Assert.Contains("--link --expires 1h", await tab.SubmitAsync(("lifetime", "1h")));
         var shared = new Uri(await tab.TextOfAsync("dialog textarea"));
         await tab.ClickAsync("Close");
+        await tab.SeesAsync("public link");
         using var stranger = new HttpFiles();
         Assert.Equal(bytes, await stranger.ReadAsync(shared.Authority, shared.PathAndQuery));
 

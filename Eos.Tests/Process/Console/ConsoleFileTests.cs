@@ -114,6 +114,7 @@ public sealed class ConsoleFileTests(ConsoleInstance eos)
         );
         var listed = (await user.GetAsync($"files/access?path={top}")).Records;
         Assert.Equal(["private", "", "shared", ""], listed.Select(one => $"{one!["visibility"]}"));
+        Assert.Equal([true, false, true, false], listed.Select(one => (bool)one!["closable"]!));
         var holders = (await user.GetAsync($"shares/who?path={top}/ruled")).Records;
         Assert.Equal(["write owner", "read acl"], holders.Select(one => $"{one!["access"]} {one["reason"]}"));
         Assert.Equal(HttpStatusCode.Forbidden, (await user.GetAsync("shares/all")).Status);

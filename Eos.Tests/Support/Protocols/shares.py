@@ -61,13 +61,14 @@ class Entry:
 class Link:
     """The URL of the newest link, by which only the shared entry and those below it can be named."""
 
-    def __init__(self):
-        self.entry = self.url = None
+    def __init__(self, node):
+        self.node, self.entry = node, None
 
     def call(self, method, path, body=None):
         if not self.entry or not f"{path}/".startswith(f"{self.entry.path}/"):
             raise Refused(f"{path} is outside the link")
-        return request(self.url.netloc, method, self.url.path + path.removeprefix(self.entry.path), body).body
+        target = f"/s/{self.node.token}{path.removeprefix(self.entry.path)}"
+        return request(self.node.at["http"], method, target, body).body
 
     def read(self, user, path):
         return self.call("GET", path)
@@ -89,7 +90,7 @@ class Home:
             f"user add stranger --uid {STRANGER} --gid {STRANGER}",
             "team add lab owner colleague",
         )
-        node.token, self.link = "none", Link()
+        node.token, self.link = "none", Link(node)
         for _ in range(10):
             self.create()
 
@@ -115,8 +116,8 @@ class Home:
         if name == "link":
             for other in self.entries:  # Only the newest link is tried.
                 other.shares.pop("link", None)
-            url = re.search(r"\S+/s/(\S+)", eos("share", "add", entry.path, "--link"))
-            self.link.entry, self.link.url, self.node.token = entry, urllib.parse.urlsplit(url[0]), url[1]
+            self.node.token = re.search(r"/s/(\S+)", eos("share", "add", entry.path, "--link"))[1]
+            self.link.entry = entry
         entry.shares[name] = name != "link" and self.chance.random() < 0.5
         if name != "link":
             eos("share", "add", entry.path, "--with", name, *["--write"] * entry.shares[name])

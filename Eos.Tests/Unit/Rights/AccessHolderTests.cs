@@ -70,8 +70,8 @@ public sealed class AccessHolderTests
     }
 
     [Theory]
-    [InlineData(null, "private")]
-    [InlineData("--upload=1M", "private")]
+    [InlineData(null, "unshared")]
+    [InlineData("--upload=1M", "unshared")]
     [InlineData("--with=cem", "shared")]
     [InlineData("--with=lab", "shared")]
     [InlineData("--link", "public")]

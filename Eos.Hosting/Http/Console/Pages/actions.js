@@ -35,10 +35,11 @@ export const action = (label, route, options = {}) =>
 /**
  * Opens a route's dialog. `about` names the target, and `given` holds values that the user is not asked for.
  * `fields` overrides inputs by parameter: `value` is the initial value, and `send` converts what was typed.
- * If `keep` is set, the response is shown for copying under that caption. `done` is called on success.
+ * If `keep` is set, the response, or what `extract` finds in it, is shown for copying under that caption.
+ * `done` is called on success, with the values and the response.
  * `outcome` is the notice for a command that prints nothing.
  */
-export function ask(route, { title, about, given = {}, fields = {}, warning, keep, done, outcome = "done" }) {
+export function ask(route, { title, about, given = {}, fields = {}, warning, keep, extract, done, outcome = "done" }) {
     const description = routeOf(route);
     const schema = description.requestBody.content["application/json"].schema;
     const inputs = Object.entries(schema.properties)
@@ -55,7 +56,7 @@ export function ask(route, { title, about, given = {}, fields = {}, warning, kee
         content: [inputs, description["x-eos-command"] && command],
         run: async () => {
             const { message } = await act(route, values());
-            if (keep) showToCopy(keep, message);
+            if (keep) showToCopy(keep, extract?.(message) ?? message);
             else
                 notify(
                     message
@@ -63,7 +64,7 @@ export function ask(route, { title, about, given = {}, fields = {}, warning, kee
                         .at(-1)
                         .replace(/^success: /, "") || `${title}: ${outcome}`,
                 );
-            done?.(values());
+            done?.(values(), message);
             refreshPanels();
         },
     });

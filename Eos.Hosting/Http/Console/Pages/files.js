@@ -9,7 +9,7 @@ import { places, startPath, trail, withSidebar } from "./places.js";
 import { preview } from "./preview.js";
 import { searchForm } from "./search.js";
 import { selection } from "./selection.js";
-import { makePrivateButton, mayShare, shareDialog, shareMarks, sharesCovering } from "./shares.js";
+import { directLinkButton, makePrivateButton, mayShare, shareDialog, shareMarks, sharesCovering } from "./shares.js";
 import { replaceButton, takeDrops, uploadButtons, uploadList } from "./uploads.js";
 
 /** The node asks about each entry to find the marks, so they are polled less often than the listing. */
@@ -41,6 +41,7 @@ export function files(query) {
         path: join(path, entry.name),
         isDirectory: entry.type === "directory",
         visibility: view.access.get(entry.name)?.visibility,
+        closable: view.access.get(entry.name)?.closable,
     });
     const view = { itemOf, redraw, selected: selection(path, itemOf, redraw), access: new Map(), renamed: null };
     view.rights = watchRights(join(path, ""), redraw);
@@ -182,7 +183,7 @@ function actionsOf(item, { readable, movable, rename, done }) {
         look: readable && !isDirectory && button("Preview", () => preview(path, item.size)),
         download: readable && h("a.choice", { href: download, download: true }, "Download"),
         share: readable && mayShare(item) && button("Share", () => shareDialog(item)),
-        close: readable && mayShare(item) && item.visibility !== "private" && makePrivateButton(path),
+        close: readable && mayShare(item) && item.closable !== false && makePrivateButton(path),
         rename: movable && button("Rename", rename),
         move: movable && button("Move", () => transfer("Move", [item], done)),
         copy: readable && hasAccount() && button("Copy", () => transfer("Copy", [item])),
@@ -235,7 +236,7 @@ export function entry(query) {
             h(
                 "div.tools",
                 Object.values(actionsOf(item, { readable: own.readable, movable: parent.writable, rename, done })),
-                isFile && isOwner(info) && downloadLink(path),
+                isFile && own.readable && mayShare(item) && directLinkButton(path),
                 isFile && !info.target && own.writable && replaceButton(path),
             ),
             summary(info, isFile),
@@ -259,15 +260,6 @@ export function entry(query) {
 }
 
 const isOwner = (info) => isAdministrator() || Number(info.uid) === Number(session.caller.uid);
-
-const downloadLink = (path) =>
-    action("Direct link", "files/share", {
-        title: "Create a direct download link",
-        about: path,
-        given: { path },
-        fields: { lifetime: { value: "7d" } },
-        keep: "Anyone with this link can read the file until it expires:",
-    });
 
 const targetOf = ({ path, target }) => (target.startsWith("/") ? target : join(parentOf(path), target));
 

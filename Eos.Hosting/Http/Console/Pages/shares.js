@@ -94,12 +94,13 @@ export const sharesCovering = (path, includesParents) =>
     );
 
 /**
- * Marks an entry as private, shared or public. The user's own shares add the details.
+ * Marks an entry as private, shared or public. One that is merely unshared has no mark. Own shares add the details.
  * @param {Share[]} shares
  * @param {string} [visibility] The node's answer, which also covers the shares of others, teams, modes and ACLs.
  */
 export function shareMarks(shares, visibility) {
-    const readers = visibility === "private" ? [] : shares.filter(({ access }) => access !== "upload");
+    const isClosed = visibility === "private" || visibility === "unshared";
+    const readers = isClosed ? [] : shares.filter(({ access }) => access !== "upload");
     const names = [...new Set(readers.filter(({ kind }) => kind !== "link").map((share) => share.with))];
     const shown = names.length > MAX_MARKS ? `${names[0]} and ${names.length - 1} more` : names.join(", ");
     const hasLink = readers.some(({ kind }) => kind === "link");
@@ -111,9 +112,31 @@ export function shareMarks(shares, visibility) {
     ];
 }
 
-/** @param {string} path @param {() => unknown} [done] */
-export const makePrivateButton = (path, done) =>
-    action("Make private", "shares/close", { title: "Make private", about: path, given: { path }, done });
+/** @param {string} path @param {() => unknown} [onClosed] */
+export function makePrivateButton(path, onClosed) {
+    /** @param {unknown} _ @param {string} message */
+    function done(_, message) {
+        const remaining = [...message.matchAll(/^note: (.*\bstill (?:open|give).*)/gm)];
+        const notes = remaining.map(([, note]) => h("p.caution", "Note: ", name(note)));
+        if (notes.length > 0) show(`Others may still have access to ${baseName(path)}`, notes);
+        onClosed?.();
+    }
+    return action("Make private", "shares/close", { title: "Make private", about: path, given: { path }, done });
+}
+
+/** Returns the button that creates an ordinary link to a file, and shows its URL. @param {string} path */
+export const directLinkButton = (path) =>
+    action("Direct link", "shares/link", {
+        title: "Create a direct download link",
+        about: path,
+        given: { path, size: "", password: "" },
+        fields: { lifetime: { value: "7d" } },
+        keep: "Anyone with this link can read the file until it expires or you remove it:",
+        extract: (/** @type {string} */ message) => {
+            const url = message.match(/^\S*\/s\/\S+$/m)?.[0];
+            return url && new URL(url, location.href).href;
+        },
+    });
 
 /** @param {Holder} holder */
 export const recipientOf = (holder) => [KINDS[holder.kind], name(holder.with)];
@@ -197,7 +220,7 @@ export function shareDialog({ path, isDirectory }) {
 
     const forms = [recipientForm(path, change), linkForm(path, isDirectory, change)];
     const head = h("div.head.holders", h("h3", "Who has access"), makePrivateButton(path, refresh));
-    const unlisted = h("small.quiet", "Administrators can read everything. Tokens and direct links cannot be listed.");
+    const unlisted = h("small.quiet", "Administrators can read everything. Tokens cannot be listed here.");
     show(`Share ${baseName(path)}`, forms, problem, notes, head, list, unlisted, command);
     refresh();
 }
