@@ -73,7 +73,7 @@ internal abstract class ClosingOperation(AdminFacts admin, OperationFacts facts)
                 names ??= [Admin.Word(0).TrimEnd('/'), .. await Finder.FindNamesAsync(probe)];
                 var scope = token.Scope;
                 var within = scope.Paths.Count(path => names.Exists(name => IsWithin(path, name)));
-                if (within > 0 || names.Exists(probe.File is null ? scope.HasDirectory : scope.HasFile))
+                if (within > 0 || names.Exists(name => Authorization.Covers(scope, name, probe.File is not null)))
                     found.Add(new(uid, token.Id, CoversMore: within < scope.Paths.Length));
             }
         }

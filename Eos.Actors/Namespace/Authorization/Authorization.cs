@@ -33,6 +33,10 @@ internal static class Authorization
     public static bool IsWithin(KeyScope scope, string bucket, IReadOnlyList<string> actions, string? key) =>
         ScopeRules.IsWithin(scope, bucket, actions, key);
 
+    /// <summary>Checks whether a token's paths let it read a file, or list a directory.</summary>
+    public static bool Covers(TokenScope scope, string path, bool isFile) =>
+        isFile ? scope.HasFile(path) : scope.HasDirectory(path);
+
     /// <summary>
     /// Applies a bucket's policy and grants to an S3 request. Unless it is denied, the request runs with the returned
     /// grant, or with the caller's own permissions if there is none.
