@@ -314,6 +314,7 @@ internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = 
             {
                 Attributes = StoredAttributes.FromStored(stored, mode),
                 HasPosixRules = isPosix,
+                IsPrivate = isPosix && kind != LocalKind.Link && PrivateEntries.IsPrivate(mode, stored),
                 KeepsPermissions =
                     described.IsDirectory
                     && (

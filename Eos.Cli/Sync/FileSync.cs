@@ -21,13 +21,18 @@ internal sealed class FileSync(SyncOptions options, SyncReport report)
     private readonly ConcurrentDictionary<(ulong, ulong), bool> _claimed = [];
 
     public Task SyncAsync(SyncPair pair, CancellationToken cancel) =>
-        pair.Entry!.HardLinkId is { } id && pair.Target is not { HoldsKeys: true }
+        pair.Entry!.HardLinkId is { } id && pair.Target is not { HoldsKeys: true } && !StaysPrivate(pair)
             ? SyncHardLinkAsync(pair, id, cancel)
             : SyncFileAsync(pair, cancel);
+
+    /// <summary>Checks for a file that keeps its own permissions, and so cannot become a hard link either.</summary>
+    private static bool StaysPrivate(SyncPair pair) => pair.Existing is { IsPrivate: true } && pair.IsHeldBack();
 
     private async Task SyncFileAsync(SyncPair pair, CancellationToken cancel)
     {
         var wanted = pair.FindWanted(pair.Existing);
+        if (StaysPrivate(pair))
+            report.Warn($"{pair.Path}: stays private; use --widen to give it the permissions of its source");
         var action = await CompareAsync(pair, wanted, cancel);
         var copies = action is SyncAction.Create or SyncAction.Replace;
         if (action == SyncAction.Update && !options.IsDryRun)

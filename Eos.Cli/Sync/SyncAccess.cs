@@ -32,11 +32,20 @@ internal static class SyncAccess
     }
 
     /// <summary>
-    /// Returns the wanted properties of a directory if they open it to nobody. Otherwise it keeps its owner and ACL,
-    /// and only loses permissions.
+    /// Returns the wanted properties of an entry if they open it to nobody. Otherwise it keeps its owner and ACL, and
+    /// only loses permissions. A private entry stays private.
     /// </summary>
     /// <param name="setsOwner">Whether the user has asked for the wanted owner.</param>
     public static SyncEntry Limit(SyncEntry wanted, SyncEntry existing, bool setsOwner)
+    {
+        // Even a mode that only loses permissions, as from 640 to 440, can open an entry to shares.
+        var limited = Narrow(wanted, existing, setsOwner);
+        return existing.IsPrivate && !PrivateEntries.IsPrivate(limited.Mode)
+            ? limited.WithMode(limited.Mode & ~Modes.GroupAndOthers)
+            : limited;
+    }
+
+    private static SyncEntry Narrow(SyncEntry wanted, SyncEntry existing, bool setsOwner)
     {
         if (setsOwner || IsPublicPlaceholder(existing))
             existing = existing with { Owner = wanted.Owner };

@@ -50,6 +50,9 @@ internal sealed record SyncEntry(string Name, LocalKind Kind, ulong Size, Instan
     /// <summary>Whether the entry's own mode controls access. False if EOS directory permissions apply.</summary>
     public bool HasPosixRules { get; init; } = true;
 
+    /// <summary>Whether the entry is in Eos, and closed to the shares and the team above it.</summary>
+    public bool IsPrivate { get; init; }
+
     /// <summary>Whether the source has no owners or modes, so that existing target entries keep theirs.</summary>
     public bool HasDefaultOwnership { get; init; }
 

@@ -115,7 +115,7 @@ internal sealed record SyncPair(
 
     /// <summary>Returns the properties that the target entry should have.</summary>
     /// <param name="current">The entry that will get them, or null if it is yet to be created.</param>
-    /// <param name="mayOpen">Whether an existing directory may become accessible to more users.</param>
+    /// <param name="mayOpen">Whether an existing directory or private file may become accessible to more users.</param>
     public SyncEntry FindWanted(SyncEntry? current, bool mayOpen = false)
     {
         var entry = FindMapped(current) with { Name = Name };
@@ -136,10 +136,13 @@ internal sealed record SyncPair(
                 current?.Owner ?? creator with { Gid = Target.Team ?? creator.Gid },
                 Options.Widens
             );
-        if (old is { IsDirectory: true } && !Options.Widens && !mayOpen)
+        if (old is { IsDirectory: true } or { IsPrivate: true } && !Options.Widens && !mayOpen)
             entry = SyncAccess.Limit(entry, old, Options.SetsOwner);
         return Target?.Adapt(entry, old ?? current) ?? entry;
     }
+
+    /// <summary>Checks whether the existing entry gets less access than its source has, for lack of consent.</summary>
+    public bool IsHeldBack() => !FindWanted(Existing).HasAccessOf(FindWanted(Existing, mayOpen: true));
 
     /// <summary>Returns the source entry with the target's ids. Only root's sync is exact in a team.</summary>
     private SyncEntry FindMapped(SyncEntry? current)

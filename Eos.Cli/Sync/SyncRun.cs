@@ -116,7 +116,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
         CancellationToken cancel
     )
     {
-        var isHeldBack = !wanted.HasAccessOf(pair.FindWanted(old, mayOpen: true));
+        var isHeldBack = pair.IsHeldBack();
         if (
             (isHeldBack || old.KeepsPermissions || old.Owner.Uid != (pair.Target!.Creator ?? old.Owner).Uid)
             && !pair.Entry!.HasDefaultOwnership

@@ -113,6 +113,11 @@ public sealed class SyncTests(MountedInstance eos)
             fails 'd: stays closed' eos sync in $E/t; is "700 new" "$(stat -c %a $B/t/d) $(cat $B/t/d/g)"
             eos sync in $E/t --widen; uncache; is 755 "$(stat -c %a $B/t/d)"
 
+            chmod 644 in/d/g; eos chmod 600 $E/t/d/g; echo newer > in/d/g
+            eos sync in $E/t 2>&1 | grep 'g: stays private'; uncache
+            is "600 newer" "$(stat -c %a $B/t/d/g) $(cat $B/t/d/g)"
+            eos sync in $E/t --widen; uncache; is 644 "$(stat -c %a $B/t/d/g)"
+
             chmod 750 in; chgrp 4001 in; eos mkdir $E/group; eos chmod 750 $E/group; eos chown 0:4002 $E/group
             fails 'would let other users read' eos sync in $E/group
             eos mkdir $E/rules $E/linked; eos attr set sys.acl=u:4005:rx $E/rules; eos attr link $E/rules $E/linked

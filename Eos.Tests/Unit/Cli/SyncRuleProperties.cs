@@ -35,6 +35,20 @@ public sealed class SyncRuleProperties
         }
     }
 
+    [Fact]
+    public void A_private_file_stays_private_whatever_mode_its_source_has()
+    {
+        foreach (var mode in ((string[])["600", "640", "400", "750"]).Select(Modes.Parse))
+        {
+            var old = new SyncEntry("f", LocalKind.File, 0, default, mode, new(1, 1)) { IsPrivate = true };
+            for (var wanted = 0u; wanted <= Modes.Permissions; wanted++)
+            {
+                var limited = SyncAccess.Limit(old.WithMode(wanted), old, setsOwner: false).Mode;
+                Assert.Equal((true, 0u), (PrivateEntries.IsPrivate(limited), limited & ~mode & Modes.GroupAndOthers));
+            }
+        }
+    }
+
     [Theory]
     [InlineData("user 1")]
     [InlineData("user -1 2")]
