@@ -69,6 +69,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format in which a link works only at its URL, and a token's record has its scope.</summary>
     public const int PrivacyFormat = 8;
 
+    /// <summary>The first format in which a deletion records the shares that covered the entry.</summary>
+    public const int RecycledSharesFormat = 8;
+
     /// <summary>
     /// Each range runs from the highest level of the previous release to this build's own. An instance with an older
     /// format is converted to the lowest one before it serves.

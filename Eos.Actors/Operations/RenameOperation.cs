@@ -72,7 +72,10 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         if (request.IsTrial)
             return new Done(Op);
 
-        return await MoveAsync(from, source, found, target);
+        var readers = new NewReaders(request.Head, Caller, Facts, Context);
+        return await readers.GuardMoveAsync(request.NewReaders, source, target.Path, RunMoveAsync);
+
+        Task<IFinal> RunMoveAsync() => MoveAsync(from, source, found, target);
     }
 
     private Refusal? CheckTarget(EosPath source, DirectoryProtocol.Found found, EosPath to, Target target)

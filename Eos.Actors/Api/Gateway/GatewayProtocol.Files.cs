@@ -100,6 +100,10 @@ public static partial class GatewayProtocol
         [Field(7)]
         internal bool IsExchange { get; init; }
 
+        /// <summary>What to do if the move gives the entry new readers. Nodes before 0.7.0 ignore this.</summary>
+        [Field(8)]
+        internal NewReaderPolicy NewReaders { get; init; }
+
         string IRequest.Command => "Rename";
 
         ImmutableArray<(string Key, string Text)> IRequest.Subject => [("path", From), ("target", To)];

@@ -44,6 +44,11 @@ internal sealed record HistoryLimit(uint Owner)
     /// <summary>Whether the directory is an ancestor, which must only allow entering.</summary>
     public bool IsAbove { get; init; }
 
+    /// <summary>
+    /// The directory to which the entry itself was moved, if <see cref="Directory"/> is that or above it. Otherwise 0.
+    /// </summary>
+    public DirectoryId MovedTo { get; init; }
+
     /// <summary>Whether the permissions are not known, so that they allow nothing.</summary>
     public bool IsUnknown => Directory is null && File is null;
 

@@ -10,12 +10,16 @@ namespace Eos.Operations;
 
 /// <summary>
 /// Records how many of a recycled entry's nearest ancestors were open to the shares and the team above them, so that a
-/// restore can create them like that again.
+/// restore can create them like that again. It also records those shares, so that a restore can name new readers.
 /// </summary>
 internal sealed class OpenParents(OperationFacts facts, IOperationContext context)
     : DirectoryClient(new Head(facts.NewOp(), 0, Claim.Nobody), RecycleBin.Keeper, facts, context)
 {
-    private const string Field = "open";
+    private const string Field = "open",
+        SharesField = "shares";
+
+    /// <summary>The max number of shares in a trace. A restore takes the others for new ones.</summary>
+    private const int MaxShares = 20;
 
     private static readonly string[] RuleKeys =
     [
@@ -28,9 +32,12 @@ internal sealed class OpenParents(OperationFacts facts, IOperationContext contex
         BucketPolicy.Key,
     ];
 
-    public static long CountIn(string trace) => RecycleBin.Read(trace, Field) ?? 0;
+    public static long CountIn(string trace) => RecycleBin.Read<long?>(trace, Field) ?? 0;
 
-    /// <summary>Adds the number to the trace in the attributes that an entry gets in the bin.</summary>
+    /// <summary>Returns the ids of the shares that opened the entry's directory when the entry was deleted.</summary>
+    public static string[] SharesIn(string trace) => RecycleBin.Read<string>(trace, SharesField)?.Split(',') ?? [];
+
+    /// <summary>Adds both records to the trace in the attributes that an entry gets in the bin.</summary>
     public async Task<ImmutableSortedDictionary<string, string>> AddAsync(
         EosPath path,
         ImmutableSortedDictionary<string, string> marks
@@ -41,17 +48,23 @@ internal sealed class OpenParents(OperationFacts facts, IOperationContext contex
 
         var count = 0;
         var parent = default(DirectoryRecord);
+        var ancestors = new List<DirectoryRecord>();
         for (var depth = 1; depth < path.Names.Length; depth++)
         {
             var directory = (await GetCachedDirectoryAsync(path.Above(depth))).Value?.Record;
             count = directory is not null && parent is not null && IsOpen(directory, parent) ? count + 1 : 0;
             parent = directory;
+            if (directory is not null)
+                ancestors.Add(directory);
         }
 
-        if (count == 0)
+        var shares = Facts.Format >= Levels.RecycledSharesFormat ? AccessSite.SharesOf(ancestors, null, Facts) : [];
+        if (count == 0 && shares.IsEmpty)
             return marks;
         var trace = JsonNode.Parse(marks[RecycleNames.TraceKey])!;
         trace[Field] = count;
+        if (!shares.IsEmpty)
+            trace[SharesField] = string.Join(',', shares.Take(MaxShares).Select(share => share.Id));
         return marks.SetItem(RecycleNames.TraceKey, trace.ToJsonString());
     }
 

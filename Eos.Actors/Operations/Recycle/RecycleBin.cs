@@ -141,21 +141,21 @@ public static class RecycleBin
             .Add(RecycleNames.TraceKey, Trace(who.Author, now));
 
     /// <summary>Returns the removal time in a trace, or null if it has none.</summary>
-    public static long? TimeOf(string trace) => Read(trace, "time");
+    public static long? TimeOf(string trace) => Read<long?>(trace, "time");
 
     /// <summary>Returns the uid in a trace, or null if it has none.</summary>
-    internal static long? RemoverOf(string trace) => Read(trace, "uid");
+    internal static long? RemoverOf(string trace) => Read<long?>(trace, "uid");
 
-    internal static long? Read(string trace, string key)
+    internal static T? Read<T>(string trace, string key)
     {
         try
         {
-            return (long?)JsonNode.Parse(trace)?[key];
+            return JsonNode.Parse(trace)?[key] is { } value ? value.GetValue<T>() : default;
         }
         catch (Exception broken)
             when (broken is System.Text.Json.JsonException or InvalidOperationException or FormatException)
         {
-            return null;
+            return default;
         }
     }
 }

@@ -31,9 +31,12 @@ public sealed class RecycleRestoreOperation(
 
     private readonly List<string> _lines = [];
     private string? _restored;
+    private string _warning = "";
 
     /// <summary>The contents of the requested directory, from the check of the quota until their restore.</summary>
     private RecycleListing? _contents;
+
+    private NewReaders Readers => new(request.Head, Caller, Facts, Context);
 
     internal override string? RealNameOf(string text) => text.Length > 0 ? _restored : null;
 
@@ -50,7 +53,7 @@ public sealed class RecycleRestoreOperation(
     protected override async Task<IFinal> RunAsync()
     {
         var restored = await RestoreAsync(key, versions);
-        return restored is Done ? new Report(Op, [], [.. _lines]) : restored;
+        return restored is Done ? new Report(Op, [], [.. _lines]) { Warning = _warning } : restored;
     }
 
     /// <param name="isPermitted">Whether these are the versions of a file that the caller may restore.</param>
@@ -78,6 +81,9 @@ public sealed class RecycleRestoreOperation(
             return bad;
         if (wanted == key && await CheckQuotaAsync(path, recycled) is { } exceeded)
             return exceeded;
+        var keepsReaders = wanted == key && request.Options.GetValueOrDefault("new-readers") == "refuse";
+        if (keepsReaders && await Readers.CheckRestoreAsync(place, path, recycled.Trace) is { } widens)
+            return widens;
         var (home, end) = await FindTargetDirectoryAsync(path, recycled, origin);
         if (end is not null)
             return end;
@@ -178,7 +184,8 @@ public sealed class RecycleRestoreOperation(
             );
         if (isAsked || path.Role.IsFileHistory())
             _lines.Add($"success: restored path={path}");
-        _restored = isAsked ? $"{path}" : _restored;
+        if (isAsked)
+            (_restored, _warning) = ($"{path}", await Readers.WarnOfRestoreAsync(path, restored.Trace));
         return new Done(Op);
     }
 
@@ -367,28 +374,11 @@ public sealed class RecycleRestoreOperation(
         if (renamed is not DirectoryProtocol.Done)
             return Refuse(renamed, path);
         _lines.Add($"warning: renamed restore path={path} to backup-path={path.Parent.Child(aside)}");
-        if (!path.Role.IsFileHistory() && await IsSharedAsync(taken))
+        if (!path.Role.IsFileHistory() && await Facts.ShareLocations.IsSharedAsync(Context, taken, Who.Uid, Facts))
             _lines.Add(
                 $"warning: shares and links stay with {path.Parent.Child(aside)}; see 'eos share ls', "
                     + "end them with 'eos share rm', and share what you restored with 'eos share add'"
             );
         return null;
-    }
-
-    /// <summary>Checks for a share of an entry, or one of the caller's below it.</summary>
-    private async Task<bool> IsSharedAsync(DirectoryEntry entry)
-    {
-        var table = ShareTable.Of(Facts.Instance());
-        if (entry is not ChildEntry tree)
-            return ((FileEntry)entry).File.ShareId is { } id
-                && table.OfEntry(new(IsFile: true, id)).Any(share => !share.HasExpired(Facts.Now));
-        var shares = table.OwnedBy(Who.Uid).Union(table.OfEntry(new(IsFile: false, tree.Id.Value)));
-        foreach (var share in shares.Where(share => !share.HasExpired(Facts.Now)))
-        {
-            if (await Facts.ShareLocations.IsWithinAsync(Context, share.Entry, tree.Id, Facts.Now))
-                return true;
-        }
-
-        return false;
     }
 }

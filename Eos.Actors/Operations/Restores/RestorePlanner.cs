@@ -8,8 +8,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Chooses the properties of an entry that is restored from a snapshot. It gets the first permissions that give nobody
-/// more access: the snapshot's, those of the file that it replaces, or private ones.
+/// Limits <see cref="ExactProperties"/> for a default restore. An entry gets the first permissions that give nobody
+/// more access: those of an exact restore, those of the file that it replaces, or private ones.
 /// </summary>
 internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFacts facts, IOperationContext context)
     : DirectoryClient(head, who, facts, context)
@@ -18,6 +18,12 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
         Errno.NotPermitted,
         "the ACL of its directory would give more users access than the snapshot does; restore it elsewhere, or copy it"
     );
+
+    /// <summary>A token that may create an entry may also give it the properties that its user could.</summary>
+    private ExactProperties Exact =>
+        Caller is { Token: not null, Uid: not 0 }
+            ? new(Caller.As(new(Caller.Uid, Caller.Gid, Caller.Gids, Caller.Groups)), Facts)
+            : new(Caller, Facts);
 
     /// <summary>Adds the properties of the snapshot's file to the plan of the upload that restores it.</summary>
     public async Task<(DirectoryProtocol.OpenPlan? Plan, Refusal? Error)> PlanFileAsync(
@@ -45,12 +51,8 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
             return (null, denied);
 
         var way = await ReadWayAsync(directory.Path);
-        var file = PosixRules.Leaving(source.Directory, original) with { InSnapshot = null };
-        file = file with
-        {
-            Owner = OwnerFor(file.Owner, found.Self),
-            Attributes = Allowed(file.Attributes, existing?.Attributes ?? NoOptions),
-        };
+        var file = Exact.ForNew(new(source.Directory, original), found.Self, name).File!;
+        file = file with { Attributes = Allowed(file.Attributes, existing?.Attributes ?? NoOptions) };
         var closed = file with
         {
             Mode = file.Mode & ~Modes.GroupAndOthers,
@@ -64,7 +66,7 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
                 ? null
                 : file with
                 {
-                    Owner = OwnerFor(existing.Owner, found.Self),
+                    Owner = Exact.ForNew(new(found.Self, existing), found.Self, name).Owner,
                     Mode = existing.Mode,
                     Attributes = RestoredProperties.Merge(
                         file.Attributes,
@@ -86,15 +88,14 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
                 Owner = OwnershipRules.OwnerOfNew(Caller, found.Self),
             },
         ];
-        AccessSite[] earlier = existing is null ? [source] : [source, new(way, found.Self, existing)];
+        AccessSite[] earlier = existing is null
+            ? [source]
+            : [source, new AccessSite(way, found.Self, existing).WithShares(Facts)];
         var chosen = candidates.FirstOrDefault(one => one is not null && IsSafe(new(way, found.Self, one), earlier));
         if (chosen is null)
             return (null, WideningError);
 
-        var setIds =
-            ReferenceEquals(chosen, file) && file.Owner == original.Owner
-                ? OwnershipRules.AllowedSetIds(Caller, file.Owner, file.SetIds)
-                : 0;
+        var setIds = ReferenceEquals(chosen, file) ? file.SetIds : 0;
         var attributes = RestoredProperties.Merge(NoOptions, chosen.Attributes, RestoredProperties.IsRestored);
         return (
             plan with
@@ -118,18 +119,9 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
             return new(end ?? Refuse(Errno.NotADirectory, $"{sourcePath}: is not a directory"));
 
         var inherited = AttributeRules.Inherited(parent, target.Name);
-        var attributes = RestoredProperties.Merge(inherited, Allowed(original.Attributes, inherited), IsCopied);
-        var directory = new DirectoryRecord(
-            default,
-            parent.Id,
-            OwnerFor(original.Owner, parent),
-            original.Mode,
-            original.Times.ChangedAt(Facts.Now),
-            parent.IsPosix() ? attributes.SetItem(PosixRules.Key, PosixRules.Posix) : attributes
-        )
-        {
-            SetIds = original.SetIds,
-        };
+        var directory = Exact.ForNew(new(original, null), parent, target.Name).Directory;
+        var attributes = RestoredProperties.Merge(directory.Attributes, inherited, StaysInherited);
+        directory = directory with { Attributes = attributes, Times = original.Times.ChangedAt(Facts.Now) };
         var closed = directory with
         {
             Mode = directory.Mode & ~Modes.GroupAndOthers,
@@ -150,28 +142,32 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
             ? chosen
             : Refuse(WideningError, target);
 
-        // Root also restores the policies, but neither shares nor notifications. The quota is set separately.
-        bool IsCopied(string key) =>
-            RestoredProperties.IsRestored(key)
-            || (
-                Caller.IsRoot
-                && key is not (AttributeKeys.ShareOwner or QuotaRules.EnforceKey or ObjectAttributes.Notifications)
-            );
+        // Only root restores policies. The copy may be elsewhere, so it takes no share's owner and no quota along.
+        bool StaysInherited(string key) =>
+            key is AttributeKeys.ShareOwner or QuotaRules.EnforceKey
+            || (key == PosixRules.Key && parent.IsPosix())
+            || (!Caller.IsRoot && (IsSetByAdministrator(key) || !RestoredProperties.IsRestored(key)));
     }
 
-    /// <summary>Checks whether the directories above a target admit more users than those of that time.</summary>
+    /// <summary>Checks whether the directories above a target admit more users than they did at that time.</summary>
     public async Task<bool> HasWiderPathAsync(string sourcePath, EosPath target)
     {
         var (source, _) = await ReadSourceAsync(sourcePath);
         if (source is null)
             return false;
         var way = await ReadWayAsync(target);
-        return !new AccessComparison(Caller, Facts).IsNoWider(source with { Way = way }, [source]);
+        var shares = AccessSite.SharesOf([.. way.Select(step => step.Directory)], null, Facts);
+        var isPrivate = PrivateEntries.IsPrivate(source.Directory, source.File);
+        var restored = source with { Way = way, Shares = isPrivate ? [] : shares };
+        return !new AccessComparison(Caller, Facts).IsNoWider(restored, [source]);
     }
 
+    /// <param name="earlier">The original, and the replaced file. That stays private if it has the same owner.</param>
     private bool IsSafe(AccessSite restored, AccessSite[] earlier) =>
-        earlier.Any(site => AccessComparison.KeepsPrivacy(restored, site))
-        && new AccessComparison(Caller, Facts).IsNoWider(restored, earlier);
+        earlier
+            .Where(site => site.File?.Owner.Uid == earlier[0].File?.Owner.Uid)
+            .All(site => AccessComparison.KeepsPrivacy(restored, site))
+        && new AccessComparison(Caller, Facts).IsNoWider(restored.WithShares(Facts), earlier);
 
     private static bool IsSetByAdministrator(string key) => key is EntryAcl.SysKey or EntryAcl.EvaluateKey;
 
@@ -196,17 +192,6 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
             inherited
         );
 
-    /// <summary>
-    /// Returns the original owner for root. Others own what they restore, and keep a group that they are in.
-    /// </summary>
-    private Owner OwnerFor(Owner original, DirectoryRecord directory)
-    {
-        var own = OwnershipRules.OwnerOfNew(Caller, directory);
-        return Caller.IsRoot ? original
-            : own.Uid == Caller.Uid && Caller.IsIn(original.Gid) ? own with { Gid = original.Gid }
-            : own;
-    }
-
     private async Task<Result<AccessSite?>> ReadSourceAsync(string text)
     {
         var (path, end) = await ParseAsync(text);
@@ -223,15 +208,12 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
             { } denied
         )
             return Refuse(denied, path);
-        return new AccessSite(
-            await ReadWayAsync(file is null ? found.Path : found.Path.Parent),
-            directory,
-            file?.Record
-        );
+        var way = await ReadWayAsync(file is null ? found.Path : found.Path.Parent);
+        return new AccessSite(way, directory, file?.Record).WithPastShares(Facts);
     }
 
     /// <summary>Reads the directories above one that the caller has reached.</summary>
-    private async Task<ImmutableArray<(DirectoryRecord, DirectoryEntry?)>> ReadWayAsync(EosPath path)
+    private async Task<ImmutableArray<(DirectoryRecord Directory, DirectoryEntry? Entry)>> ReadWayAsync(EosPath path)
     {
         var way = ImmutableArray<(DirectoryRecord, DirectoryEntry?)>.Empty;
         for (var depth = 0; depth < path.Names.Length; depth++)

@@ -85,4 +85,26 @@ internal sealed class ShareLocations
 
         return false;
     }
+
+    /// <summary>Checks for a share of an entry, or one of a user's below it.</summary>
+    public async Task<bool> IsSharedAsync(
+        IOperationContext context,
+        DirectoryEntry entry,
+        uint uid,
+        OperationFacts facts
+    )
+    {
+        var table = ShareTable.Of(facts.Instance());
+        if (entry is not ChildEntry tree)
+            return ((FileEntry)entry).File.ShareId is { } id
+                && table.OfEntry(new(IsFile: true, id)).Any(share => !share.HasExpired(facts.Now));
+        var shares = table.OwnedBy(uid).Union(table.OfEntry(new(IsFile: false, tree.Id.Value)));
+        foreach (var share in shares.Where(share => !share.HasExpired(facts.Now)))
+        {
+            if (await IsWithinAsync(context, share.Entry, tree.Id, facts.Now))
+                return true;
+        }
+
+        return false;
+    }
 }

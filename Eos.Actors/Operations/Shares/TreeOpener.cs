@@ -46,15 +46,15 @@ internal sealed class TreeOpener(Head head, VirtualIdentity who, OperationFacts 
     bool ITreeVisitor.HasEnough =>
         Handling == PrivateHandling.FindFirst && (FirstPrivate is not null || _visited >= MaxChecked);
 
+    /// <summary>Checks whether a move between two directories brings an entry to a team.</summary>
+    public static bool IsNewToTeam(DirectoryRecord from, DirectoryRecord to) =>
+        TeamDirectory.Is(to) && !(TeamDirectory.Is(from) && from.Owner.Gid == to.Owner.Gid);
+
     /// <summary>Gives a team access to an entry that has come into its directory from elsewhere.</summary>
     /// <returns>A warning if part of it stays closed, or else null.</returns>
     public async Task<string?> AfterMoveAsync(EosPath path, DirectoryRecord from, DirectoryRecord to)
     {
-        if (
-            !TeamDirectory.Is(to)
-            || (TeamDirectory.Is(from) && from.Owner.Gid == to.Owner.Gid)
-            || TreeRules.IsMirror(Caller)
-        )
+        if (!IsNewToTeam(from, to) || TreeRules.IsMirror(Caller))
             return null;
 
         _move = (from, to.Id);
@@ -62,7 +62,8 @@ internal sealed class TreeOpener(Head head, VirtualIdentity who, OperationFacts 
             return $"the team cannot use all of it ({error.Text}); run 'eos share open {path}'";
         return FirstPrivate is null
             ? null
-            : $"private entries such as {FirstPrivate} stay closed to the team; 'eos share open --all {path}' opens them";
+            : $"private entries such as {FirstPrivate} stay closed to the team; "
+                + $"'eos share open --all {path}' opens them";
     }
 
     /// <returns>An error if the path cannot be resolved, or else null.</returns>

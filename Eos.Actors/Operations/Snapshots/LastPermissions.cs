@@ -35,7 +35,7 @@ internal sealed class LastPermissions(
 
             var target = await FindTargetAsync(await _present.ReadDeparturesAsync(present), then.Owner, last.Owner);
             if (target is not null && target.Id != name.Directory)
-                limits = limits.AddRange(await OfTargetAsync(target, then.Owner, null));
+                limits = limits.AddRange(await OfTargetAsync(target, then.Owner, null, then.Id == way[0].Record.Id));
         }
 
         return limits;
@@ -120,7 +120,7 @@ internal sealed class LastPermissions(
         DirectoryId origin
     ) =>
         await FindTargetAsync(departures, owner, last.Owner) is { } target && target.Id != origin
-            ? await OfTargetAsync(target, owner, last)
+            ? await OfTargetAsync(target, owner, last, isOwnMove: true)
             : [new(owner.Uid) { File = last }];
 
     /// <summary>
@@ -143,8 +143,15 @@ internal sealed class LastPermissions(
     /// <summary>
     /// Returns the limits of a move's target and its ancestors, as they are or last were in the tree.
     /// </summary>
-    private async Task<List<HistoryLimit>> OfTargetAsync(PresentDirectory at, Owner owner, FileRecord? file)
+    /// <param name="isOwnMove">Whether the entry itself has moved, and not a directory above it.</param>
+    private async Task<List<HistoryLimit>> OfTargetAsync(
+        PresentDirectory at,
+        Owner owner,
+        FileRecord? file,
+        bool isOwnMove
+    )
     {
+        var movedTo = isOwnMove ? at.Id : default;
         List<HistoryLimit> limits = file is null ? [] : [new(owner.Uid) { File = file }];
         var visited = new HashSet<DirectoryId>();
         while (visited.Add(at.Id) && await ReadLastAsync(at) is { } record)
@@ -155,6 +162,7 @@ internal sealed class LastPermissions(
                     Directory = record,
                     File = file,
                     IsAbove = file is null,
+                    MovedTo = movedTo,
                 }
             );
             if (at.Id == top)

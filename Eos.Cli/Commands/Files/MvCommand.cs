@@ -1,4 +1,5 @@
 using System.CommandLine;
+using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
 
@@ -31,12 +32,18 @@ internal static class MvCommand
         var to = new Argument<string>("new");
         command.Add(from);
         command.Add(to);
+        var readers = NewReadersOption.Create();
+        command.Add(readers);
         command.SetAction(
             async (parsed, cancel) =>
             {
                 var old = session.Path(parsed.GetValue(from)!);
                 var target = session.Path(parsed.GetValue(to)!);
-                await session.Client.RenameAsync(old, target, overwrite, cancel);
+                var policy = NewReadersOption.PolicyOf(parsed.GetValue(readers));
+                await session.Client.AskAsync<Done>(
+                    head => new Rename(head, old, target, overwrite) { NewReaders = policy },
+                    cancel
+                );
                 session.Out.WriteLine($"success: renamed '{old}' to '{target}'");
                 return 0;
             }

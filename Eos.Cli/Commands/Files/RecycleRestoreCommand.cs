@@ -26,6 +26,7 @@ internal static class RecycleRestoreCommand
             Flag("--force", "-f", "If the original path is in use, rename the existing entry."),
             Flag("--parents", "-p", "Create missing parent directories."),
             Flag("--versions", "-r", "Also restore the file's versions."),
+            NewReadersOption.Create(),
         ];
         var command = new Command("restore", "Restore a deleted file or directory tree.") { entry };
         Array.ForEach(flags, command.Add);

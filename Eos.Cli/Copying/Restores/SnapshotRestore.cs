@@ -20,6 +20,7 @@ internal sealed class SnapshotRestore(Session session, bool overwrites, Cancella
     private int _restored;
     private int _unchanged;
     private int _different;
+    private int _closed;
     private int _failed;
     private Errno _error = Errno.NotPermitted;
 
@@ -66,11 +67,15 @@ internal sealed class SnapshotRestore(Session session, bool overwrites, Cancella
         var counts = $"{_restored} entries restored, {_unchanged} unchanged";
         if (_failed > 0)
             counts += $", {_failed} failed";
+        if (_closed > 0)
+            counts += $", {_closed} came back private";
         if (_different > 0)
             counts += $", {_different} with other permissions" + (_isCopy ? "" : "; --exact restores those too");
         if (_failed > 0 || _locksOwnerOut)
             throw new EosException(_error, $"{target}: {counts}");
-        session.Out.WriteLine($"{(_different == 0 ? "success" : "warning")}: {PlainText.OneLine(target)}: {counts}");
+        session.Out.WriteLine(
+            $"{(_different + _closed == 0 ? "success" : "warning")}: {PlainText.OneLine(target)}: {counts}"
+        );
         return 0;
     }
 
@@ -95,7 +100,7 @@ internal sealed class SnapshotRestore(Session session, bool overwrites, Cancella
         await RestoreParentsAsync(ParentOf(source), ParentOf(target), top);
         var parent = await FindAsync(ParentOf(source), ParentOf(target));
         await MakeDirectoryAsync(parent);
-        await CompareAsync(parent, await GetAsync(parent.Client, parent.Target));
+        await CompareAsync(parent, existing: null);
     }
 
     private async Task RestoreAsync(Item item)
@@ -106,10 +111,7 @@ internal sealed class SnapshotRestore(Session session, bool overwrites, Cancella
             var isDirectory = item.Entry.Kind == EntryKind.Directory;
             var isNew = await (isDirectory ? RestoreDirectoryAsync(item, existing) : RestoreFileAsync(item, existing));
             if (isNew || !(_isCopy && isDirectory))
-                await CompareAsync(
-                    item,
-                    isNew || existing is null ? await GetAsync(item.Client, item.Target) : existing
-                );
+                await CompareAsync(item, isNew ? null : existing);
             Interlocked.Increment(ref isNew ? ref _restored : ref _unchanged);
         }
         catch (EosException error) when (error.Why != Errno.NoNetwork)
@@ -123,8 +125,20 @@ internal sealed class SnapshotRestore(Session session, bool overwrites, Cancella
     }
 
     /// <summary>Names an entry whose permissions are not those of the snapshot.</summary>
-    private async Task CompareAsync(Item item, Entry restored)
+    /// <param name="existing">The entry if it was left as it is, or null if it was restored.</param>
+    private async Task CompareAsync(Item item, Entry? existing)
     {
+        var restored = existing ?? await GetAsync(item.Client, item.Target);
+        if (existing is null && IsPrivate(restored) && !IsPrivate(item.Entry))
+            lock (_errorLock)
+            {
+                _closed++;
+                session.Terminal.Error.WriteLine(
+                    $"warning: {PlainText.OneLine(item.Target)}: came back private, because a share, link or team "
+                        + "could give it new readers; 'eos share open' opens it"
+                );
+            }
+
         var (then, now) = (item.Entry.Attributes, restored.Attributes);
         var isSame = (then.Owner, then.Mode, item.Entry.SetIds) == (now.Owner, now.Mode, restored.SetIds);
         if (isSame && !then.Extended && !now.Extended)
@@ -315,6 +329,9 @@ internal sealed class SnapshotRestore(Session session, bool overwrites, Cancella
             : Modes.OthersRead;
         return then.Owner.Uid != 0 && (then.Mode & Modes.OwnerRead) != 0 && (now.Mode & needed) == 0;
     }
+
+    private static bool IsPrivate(Entry entry) =>
+        PrivateEntries.IsPrivate(entry.Attributes.Mode) && !entry.IsModeInherited;
 
     private static bool IsWider(Entry existing, Entry entry) =>
         (existing.Attributes.Mode & ~entry.Attributes.Mode) != 0;

@@ -45,6 +45,7 @@ internal static class ConsoleParameters
         ["prefix"] = new("Prefix", "The key may use only objects whose names start with this prefix."),
         ["protocol"] = new("Authentication method", "", "https", "krb5", "gsi", "sss", "unix", "voms", "oauth2"),
         ["quota"] = new("Quota", "Raw disk space including all replicas. Default: 100G."),
+        ["readers"] = new("New readers", "What to do if more users could read the entry.", "warn", "refuse"),
         ["recipient"] = new("User or team", "The name."),
         ["replacement"] = new("New password", "At least 8 characters."),
         ["rule"] = new("Rule", "u:ann=rx sets an entry, and u:ann= removes it. g:, egroup: and z also work."),

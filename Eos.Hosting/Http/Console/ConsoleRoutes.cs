@@ -205,7 +205,7 @@ internal static class ConsoleRoutes
                 RightOverride = AdminRight.Root,
                 Warning = "The owner will no longer be able to restore it.",
             },
-            new(Post, "bin/restore", "Restore", "recycle restore", "{key}") { Options = "-p" },
+            new(Post, "bin/restore", "Restore", "recycle restore", "{key}") { Options = "-p --new-readers={readers?}" },
             new(Post, "bin/purge", "Delete permanently", "recycle purge")
             {
                 Options = "--key={key}",

@@ -23,7 +23,10 @@ internal static class ConsoleUserRoutes
                 ExtraParameters = "{path}",
                 Handler = ConsoleAccess.DescribeRightsAsync,
             },
-            new(Post, "files/move", "Move or rename to a path that is not in use", "file rename", "{path} {to}"),
+            new(Post, "files/move", "Move or rename to a path that is not in use", "file rename", "{path} {to}")
+            {
+                Options = "--new-readers={readers?}",
+            },
             new(Post, "files/copy", "Copy to a path that is not in use", "cp", "{path} {to}")
             {
                 Options = "-r -k",

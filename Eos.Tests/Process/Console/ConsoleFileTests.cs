@@ -49,6 +49,31 @@ public sealed class ConsoleFileTests(ConsoleInstance eos)
         Assert.Empty(tab.Faults);
     }
 
+    [ChromiumFact]
+    public async Task A_move_into_a_linked_folder_waits_for_a_confirmation()
+    {
+        const string home = "/eos/dev/home/wary",
+            question = "dialog[aria-label='New readers']";
+        await using var tab = await AddUserAsync("wary");
+        await tab.Page.EvaluateExpressionAsync(
+            $"fetch('api/files/contents?path={home}/f.txt', {{ method: 'PUT', body: 'text' }}).then(() => true)"
+        );
+        await tab.ClickAsync("New directory");
+        await tab.SubmitAsync(("path", "folder"));
+        await eos.EosAsync("-r", "wary", "wary", "share", "add", $"{home}/folder", "--link");
+
+        await tab.ChooseAsync("Move", "f.txt");
+        await tab.SeesAsync("folder/", "dialog");
+        await tab.ClickAsync("folder/");
+        await tab.ClickAsync("Move here");
+        await tab.SeesAsync("anyone with a link", question);
+        Assert.Equal("", await eos.EosAsync("ls", $"{home}/folder"));
+
+        await tab.Page.ClickAsync($"{question} .buttons > :last-child");
+        await tab.SeesAsync("Moved", "#notices");
+        Assert.Equal("f.txt", await eos.EosAsync("ls", $"{home}/folder"));
+    }
+
     [Fact]
     public async Task A_tree_is_copied_and_moved_but_never_onto_an_existing_name_or_into_itself()
     {

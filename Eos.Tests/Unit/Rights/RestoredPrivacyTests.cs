@@ -38,10 +38,13 @@ public sealed class RestoredPrivacyTests
     [InlineData(Doc, "close", false)]
     [InlineData(Doc, "hide", false)]
     [InlineData(Sub, "hide", false)]
+    [InlineData(Doc, "leave", false)]
+    [InlineData(Sub, "leave", false)]
     public void A_copy_from_a_snapshot_is_as_private_as_its_original_last_was(string path, string steps, bool isOpen)
     {
         _lab.Run(Ann, $"share add {Top} --with=cem");
         _lab.Mkdir(Ann, $"{Top}/private", "700");
+        Eos.Now += TimeSpan.FromSeconds(2);
         _tree.Create("s");
         foreach (var step in steps.Split(' '))
         {
@@ -50,22 +53,60 @@ public sealed class RestoredPrivacyTests
                 "delete" => Eos.Do(head => new RemoveTree(head, path), Ann),
                 "purge" => Eos.Do(head => new RemoveTree(head, path) { IsForced = true }),
                 "hide" => Eos.Do(head => new Rename(head, path, $"{Top}/private/moved", false), Ann),
+                "leave" => Eos.Do(head => new Rename(head, path, $"{Homes}/ann/moved", false), Ann),
                 _ => _lab.Try(Ann, $"share {step} {path}"),
             };
             Assert.IsNotType<Refused>(answer);
             Eos.ClearPathCache();
         }
 
-        _lab.Run(Ann, $"snapshot mkdir {Top}/.snap/s/sub {Sub}");
-        var options = NoOptions.Add(CopyOptions.Restores, $"{Top}/.snap/s/sub/f");
-        var opened = Eos.Do(head => new OpenWrite(head, Doc, 3, true, null) { Options = options }, Ann);
-        Eos.Commit(Assert.IsType<Redirect>(opened), 3);
+        RestoreDoc();
 
         Assert.Equal((true, isOpen), (_lab.Reads(Ann, Doc), _lab.Reads(Cem, Doc)));
         Assert.Equal(isOpen ? [] : [path], new[] { Sub, Doc }.Where(Differs));
 
         bool Differs(string one) =>
             _lab.Run(Ann, $"snapshot compare {one} {Top}/.snap/s{one[Top.Length..]} --access").Lines[0].Length > 0;
+    }
+
+    [Theory]
+    [InlineData(Doc)]
+    [InlineData(Sub)]
+    public void What_was_deleted_before_a_share_comes_back_private(string deleted)
+    {
+        _tree.Create("s");
+        _lab.Remove(Ann, deleted);
+        _lab.Run(Ann, $"share add {Top} --with=cem");
+
+        RestoreDoc();
+        Assert.Equal((true, false), (_lab.Reads(Ann, Doc), _lab.Reads(Cem, Doc)));
+        _lab.Run(Ann, $"share open {deleted}");
+        Eos.ClearPathCache();
+        Assert.True(_lab.Reads(Cem, Doc));
+    }
+
+    [Fact]
+    public void A_file_that_is_overwritten_stays_open_to_a_newer_share()
+    {
+        _tree.Create("s");
+        _lab.Put(Ann, Doc);
+        _lab.Run(Ann, $"share add {Top} --with=cem");
+
+        RestoreDoc();
+        Assert.True(_lab.Reads(Cem, Doc));
+    }
+
+    [Fact]
+    public async Task Both_kinds_of_restore_report_a_newer_link_above_the_entry()
+    {
+        _lab.Remove(Ann, Doc);
+        _tree.Create("s");
+        _lab.Remove(Ann, Sub);
+        _lab.Run(Ann, $"share add {Top} --link");
+        var restore = new RestoreInMemory(_tree);
+
+        Assert.Contains($"widen   {Sub}/", await restore.ExactAsync(Ann, Sub, isDryRun: true));
+        Assert.Contains($"warning: {Sub}: came back private", await restore.ForceAsync(Ann, Sub));
     }
 
     [Theory]
@@ -109,5 +150,13 @@ public sealed class RestoredPrivacyTests
 
         Assert.Equal(warns, lines[1].StartsWith($"warning: shares and links stay with {path}.0"));
         Assert.Equal(!warns, _lab.Reads(Cem, Doc));
+    }
+
+    private void RestoreDoc()
+    {
+        _lab.Run(Ann, $"snapshot mkdir {Top}/.snap/s/sub {Sub}");
+        var options = NoOptions.Add(CopyOptions.Restores, $"{Top}/.snap/s/sub/f");
+        var opened = Eos.Do(head => new OpenWrite(head, Doc, 3, true, null) { Options = options }, Ann);
+        Eos.Commit(Assert.IsType<Redirect>(opened), 3);
     }
 }

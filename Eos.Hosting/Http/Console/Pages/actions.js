@@ -28,6 +28,32 @@ export function copyButton(text, kind = "") {
     return navigator.clipboard && h(`button.${kind}`, { type: "button", onclick }, "Copy");
 }
 
+/**
+ * Returns a function like act() that asks before a move or a restore gives an entry new readers. It remembers the
+ * answer, so that several entries with the same new readers need one question.
+ */
+export function askingAct() {
+    const answers = new Map();
+    return async (route, values) => {
+        if (!("readers" in schemaOf(route).properties)) return act(route, values);
+        try {
+            return await act(route, { ...values, readers: "refuse" });
+        } catch (error) {
+            const [, path, readers] = error.message.match(/^(.*): could then also be read by ([^()\n]*[^()\s])/) ?? [];
+            if (!readers) throw error;
+            if (!answers.has(readers)) {
+                const warning = `This gives access to ${readers}.`;
+                const choices = ["Cancel", "Give access"];
+                answers.set(readers, await choose({ title: "New readers", about: path, warning, choices }));
+            }
+            if (answers.get(readers) === "Cancel") throw new Error(`Cancelled, because of new readers: ${readers}.`);
+            return act(route, values);
+        }
+    };
+}
+
+const schemaOf = (route) => routeOf(route).requestBody.content["application/json"].schema;
+
 /** Returns a button that opens a route's dialog, or false if the user lacks permission. */
 export const action = (label, route, options = {}) =>
     may(route) && h("button", { type: "button", onclick: () => ask(route, options) }, label);
@@ -41,9 +67,9 @@ export const action = (label, route, options = {}) =>
  */
 export function ask(route, { title, about, given = {}, fields = {}, warning, keep, extract, done, outcome = "done" }) {
     const description = routeOf(route);
-    const schema = description.requestBody.content["application/json"].schema;
+    const schema = schemaOf(route);
     const inputs = Object.entries(schema.properties)
-        .filter(([key]) => !(key in given))
+        .filter(([key]) => !(key in given) && key !== "readers")
         .map(([key, field]) => inputOf(key, { ...field, required: schema.required?.includes(key), ...fields[key] }));
     const values = () => ({ ...given, ...Object.fromEntries(inputs.map((input) => input.read())) });
     const command = h("code.command", commandOf(route, values()));
@@ -55,7 +81,7 @@ export function ask(route, { title, about, given = {}, fields = {}, warning, kee
         about,
         content: [inputs, description["x-eos-command"] && command],
         run: async () => {
-            const { message } = await act(route, values());
+            const { message } = await askingAct()(route, values());
             if (keep) showToCopy(keep, extract?.(message) ?? message);
             else
                 notify(

@@ -1,6 +1,6 @@
 // The recycle bins of the user and of the user's teams. Root sees those of everybody.
-import { action, confirm, notify } from "./actions.js";
-import { act, may, read, routeOf } from "./api.js";
+import { action, askingAct, confirm, notify } from "./actions.js";
+import { may, read, routeOf } from "./api.js";
 import { button, bytes, count, go, h, link, name, number, table, time, update } from "./dom.js";
 import { panel, refreshPanels } from "./panels.js";
 import { baseName, isWithin, parentOf } from "./paths.js";
@@ -160,9 +160,10 @@ function applyToAll(route, outcome, items, onDone) {
 
     async function run() {
         let problem = "";
+        const send = askingAct();
         for (const item of pending) {
             if (!status.isConnected) return;
-            const result = await act(route, { key: keyOf(item) }).catch((error) => error);
+            const result = await send(route, { key: keyOf(item) }).catch((error) => error);
             const isGone = result.status === 404 && leftWithTree(item);
             if (result instanceof Error && !isGone) {
                 problem ||= result.message;

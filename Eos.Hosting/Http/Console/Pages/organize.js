@@ -1,5 +1,5 @@
 // Moves, copies, renames and deletes entries. Nothing here replaces an entry that already exists.
-import { confirm, notify } from "./actions.js";
+import { askingAct, confirm, notify } from "./actions.js";
 import { act, commandOf, read } from "./api.js";
 import { count, h, name, quiet, update } from "./dom.js";
 import { refreshPanels } from "./panels.js";
@@ -53,8 +53,9 @@ export function remove(items, done) {
 /** @param {string[]} keys */
 async function restore(keys) {
     const failures = [];
+    const send = askingAct();
     for (const key of keys) {
-        const failure = await act("bin/restore", { key }).then(
+        const failure = await send("bin/restore", { key }).then(
             () => "",
             (error) => error.message,
         );
@@ -126,10 +127,11 @@ export async function transfer(verb, items, done) {
         heading: [`${verb} `, name(titleOf(items))],
         content: [picker.element, items.length === 1 && h("label", "Name", newName)],
         run: async () => {
+            const send = askingAct();
             for (const { path } of pending.slice()) {
                 const to = pathIn(picker.path(), items.length === 1 ? newName.value : baseName(path));
                 if (isSame(to, path)) throw new Error("Choose another directory or another name.");
-                await act(route, { path, to });
+                await send(route, { path, to });
                 pending.shift();
             }
             const place = stepsTo(picker.path()).at(-1)?.title ?? "/";

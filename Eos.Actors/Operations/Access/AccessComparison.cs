@@ -6,18 +6,9 @@ using Eos.Namespace;
 
 namespace Eos.Operations;
 
-/// <summary>A file or directory, with everything on its path that decides on access to it.</summary>
-/// <param name="Way">The directories above <paramref name="Directory"/>, each with its entry if that matters.</param>
-/// <param name="File">The file in the directory, or null for the directory itself.</param>
-internal sealed record AccessSite(
-    ImmutableArray<(DirectoryRecord Directory, DirectoryEntry? Entry)> Way,
-    DirectoryRecord Directory,
-    FileRecord? File
-);
-
 /// <summary>
-/// Checks that a restored entry gives nobody more access than before. It tries every user and group that the
-/// permissions name, and a stranger, through <see cref="Authorization"/>.
+/// Finds who gains access by a change of an entry's permissions or location. It tries every user and group that the
+/// permissions and shares name, and a stranger, through <see cref="Authorization"/>.
 /// </summary>
 internal sealed class AccessComparison(Caller caller, OperationFacts facts)
 {
@@ -27,16 +18,42 @@ internal sealed class AccessComparison(Caller caller, OperationFacts facts)
     private static readonly EntryAction[] FileActions = [EntryAction.Inspect, EntryAction.Write.WithoutLocks],
         DirectoryActions = [EntryAction.Enter, EntryAction.List, EntryAction.Create.WithoutLocks];
 
-    /// <summary>Checks that whoever may use the new entry could use one of the earlier ones in the same way.</summary>
+    /// <summary>A caller who stands for a user, or for a class of users.</summary>
+    private sealed record Probe(string Name, Caller Caller)
+    {
+        public bool Includes(Caller other) =>
+            Caller.Uid == Stranger
+            && Caller.Gids.All(other.IsIn)
+            && Caller.Groups.All(other.Groups.Contains)
+            && (string.IsNullOrEmpty(Caller.Key) || Caller.Key == other.Key);
+    }
+
+    /// <summary>
+    /// Names those who may use the changed entry in a way in which they could use none of the earlier ones. The members
+    /// of a group that is named are left out.
+    /// </summary>
+    public IEnumerable<string> FindGains(AccessSite changed, IReadOnlyList<AccessSite> earlier, EntryAction[] actions)
+    {
+        if (changed.Shares.Except(earlier.SelectMany(site => site.Shares)).Any(share => share.Kind == ShareKind.Link))
+            yield return "anyone with a link";
+
+        var named = new List<Probe>();
+        foreach (var probe in ProbesOf([changed, .. earlier], [.. earlier.SelectMany(LimitsOf)]))
+        {
+            if (named.Exists(one => one.Includes(probe.Caller)) || !actions.Any(action => Gains(probe.Caller, action)))
+                continue;
+            named.Add(probe);
+            yield return probe.Name;
+        }
+
+        bool Gains(Caller probe, EntryAction action) =>
+            (IsShared(changed, probe, action) || Allows(changed, probe, action, withChmod: false))
+            && !earlier.Any(site => IsShared(site, probe, action) || Allows(site, probe, action, withChmod: true));
+    }
+
+    /// <summary>Checks that nobody gains any kind of access.</summary>
     public bool IsNoWider(AccessSite restored, IReadOnlyList<AccessSite> earlier) =>
-        ProbesOf([restored, .. earlier], [.. earlier.SelectMany(LimitsOf)])
-            .All(probe =>
-                ActionsOf(restored)
-                    .All(action =>
-                        !Allows(restored, probe, action, withChmod: false)
-                        || earlier.Any(site => Allows(site, probe, action, withChmod: true))
-                    )
-            );
+        !FindGains(restored, earlier, ActionsOf(restored)).Any();
 
     /// <summary>Checks that whoever may use the new entry has the last permissions of its original.</summary>
     public bool IsWithin(AccessSite restored, ImmutableArray<HistoryLimit> limits) =>
@@ -45,20 +62,31 @@ internal sealed class AccessComparison(Caller caller, OperationFacts facts)
             .All(probe =>
                 ActionsOf(restored)
                     .All(action =>
-                        !Allows(restored, probe, action, withChmod: false)
-                        || limits.All(limit => Allows(limit, restored, probe, action))
+                        !Allows(restored, probe.Caller, action, withChmod: false)
+                        || limits.All(limit => Allows(limit, restored, probe.Caller, action))
                     )
             );
 
     /// <summary>
-    /// Checks that what was private, itself or by a directory above it, stays closed to shares and links, for which no
-    /// probe stands. Directories above both entries close them equally.
+    /// Checks that what was private, itself or by a directory above it, stays closed to future shares and links too.
+    /// Directories above both entries close them equally.
     /// </summary>
     public static bool KeepsPrivacy(AccessSite restored, AccessSite earlier) =>
         IsPrivate(restored)
         || (!IsPrivate(earlier) && (!HasOwnPrivateWay(earlier, restored) || HasOwnPrivateWay(restored, earlier)));
 
-    private static bool IsPrivate(DirectoryRecord one) => PrivateEntries.IsPrivate(one.Mode, one.Attributes);
+    private static bool IsPrivate(DirectoryRecord one) => PrivateEntries.IsPrivate(one);
+
+    private static bool IsShared(AccessSite site, Caller probe, EntryAction action) =>
+        site.Shares.Any(share =>
+            (share.IsWritable || !action.IsChange)
+            && share.Kind switch
+            {
+                ShareKind.User => share.With == probe.Uid,
+                ShareKind.Team => probe.IsIn(share.With),
+                _ => false,
+            }
+        );
 
     /// <summary>Checks whether any record of the entry is private, including its last one.</summary>
     private static bool IsPrivate(AccessSite site) =>
@@ -67,9 +95,7 @@ internal sealed class AccessComparison(Caller caller, OperationFacts facts)
         || RecordsOf(site)
             .Files.Concat(LimitsOf(site).Select(limit => limit.File))
             .OfType<FileRecord>()
-            .Any(one =>
-                PosixRules.ModeApplies(site.Directory, one) && PrivateEntries.IsPrivate(one.Mode, one.Attributes)
-            );
+            .Any(one => PrivateEntries.IsPrivate(site.Directory, one));
 
     private static bool HasOwnPrivateWay(AccessSite site, AccessSite other) =>
         DirectoriesOf(site).Where(IsPrivate).ExceptBy(DirectoriesOf(other).Select(IdOf), IdOf).Any();
@@ -167,7 +193,8 @@ internal sealed class AccessComparison(Caller caller, OperationFacts facts)
     private bool May(Caller probe, EntryAction action, DirectoryRecord directory, DirectoryEntry? entry) =>
         facts.AuthorizeWithoutPath(probe, action, directory, entry) is null;
 
-    private IEnumerable<Caller> ProbesOf(AccessSite[] sites, ImmutableArray<HistoryLimit> limits)
+    /// <summary>Returns the wider classes of users before their members.</summary>
+    private IEnumerable<Probe> ProbesOf(AccessSite[] sites, ImmutableArray<HistoryLimit> limits)
     {
         var directories = sites
             .SelectMany(site => RecordsOf(site).Directories.Concat(site.Way.Select(step => step.Directory)))
@@ -181,24 +208,45 @@ internal sealed class AccessComparison(Caller caller, OperationFacts facts)
                     .OfType<FileRecord>()
                     .SelectMany(file => SubjectsOf(file.Owner, file.Attributes))
             )
+            .Concat(
+                from share in sites.SelectMany(site => site.Shares)
+                where share.Kind != ShareKind.Link
+                select (
+                    Kind: share.Kind == ShareKind.User ? AclSubject.User : AclSubject.Group,
+                    Id: share.With,
+                    Name: ""
+                )
+            )
             .Distinct()
             .ToLookup(subject => subject.Kind);
         var stranger = caller.As(new(Stranger, Stranger, [], []));
         var users = facts.Users();
+        var inAllGroups = stranger with
+        {
+            Gids = [.. subjects[AclSubject.Group].Select(group => group.Id)],
+            Groups = [.. subjects[AclSubject.EGroup].Select(group => group.Name)],
+        };
         return
         [
-            stranger,
-            stranger with
-            {
-                Gids = [.. subjects[AclSubject.Group].Select(group => group.Id)],
-                Groups = [.. subjects[AclSubject.EGroup].Select(group => group.Name)],
-            },
-            .. subjects[AclSubject.Group].Select(group => stranger with { Gids = [group.Id] }),
-            .. subjects[AclSubject.EGroup].Select(group => stranger with { Groups = [group.Name] }),
-            .. subjects[AclSubject.Key].Select(key => stranger with { Key = key.Name }),
+            new("all users", stranger),
+            .. inAllGroups.Gids.Select(gid => new Probe(NameOfGroup(gid), stranger with { Gids = [gid] })),
+            .. inAllGroups.Groups.Select(name => new Probe($"group {name}", stranger with { Groups = [name] })),
+            .. from key in subjects[AclSubject.Key]
+            select new Probe("anyone with a key", stranger with { Key = key.Name }),
             .. from user in subjects[AclSubject.User]
             where user.Id != caller.Uid
-            select caller.As(Mapping.WithGroups(user.Id, VirtualIdentity.NobodyId, users)),
+            let identity = Mapping.WithGroups(user.Id, VirtualIdentity.NobodyId, users)
+            select new Probe(users.User(user.Id), caller.As(identity)),
+            new("members of several groups", inAllGroups),
         ];
+
+        // A user's personal group stands for the user.
+        string NameOfGroup(uint gid)
+        {
+            var name = users.Group(gid);
+            return users.Find(name)?.Gid == gid ? name
+                : users.Accounts.Team(name) is null ? $"group {name}"
+                : $"team {name}";
+        }
     }
 }

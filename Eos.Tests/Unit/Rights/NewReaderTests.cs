@@ -1,0 +1,94 @@
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Tests.Support;
+using static Eos.Gateway.GatewayProtocol;
+using static Eos.Tests.Support.LabInMemory;
+
+namespace Eos.Tests.Unit.Rights;
+
+/// <summary>Tests that a move and a restore from the recycle bin name those who gain access.</summary>
+public sealed class NewReaderTests
+{
+    private const string Home = $"{Homes}/ann",
+        Top = $"{Home}/top",
+        Doc = $"{Home}/f";
+
+    private readonly LabInMemory _lab = new();
+
+    public NewReaderTests()
+    {
+        _lab.Mkdir(Ann, Top);
+        _lab.Put(Ann, Doc);
+    }
+
+    private NamespaceInMemory Eos => _lab.Eos;
+
+    [Theory]
+    [InlineData("--with=cem", Top, "cem")]
+    [InlineData("--with=lab", Top, "team lab")]
+    [InlineData("--link", Top, "anyone with a link")]
+    [InlineData("--link", Lab, "team lab")]
+    public void A_move_names_its_new_readers_or_is_rejected(string share, string folder, string readers)
+    {
+        _lab.Run(Ann, $"share add {Top} {share}");
+
+        var refused = Assert.IsType<Refused>(Move(Doc, $"{folder}/f", NewReaderPolicy.Refuse));
+        Assert.Equal($"{folder}/f: could then also be read by {readers}", refused.Text);
+        Assert.Empty(Eos.Ls(folder));
+
+        var done = Assert.IsType<Done>(Move(Doc, $"{folder}/f", NewReaderPolicy.Warn));
+        Assert.Equal($"{folder}/f can now also be read by {readers}", done.Warning);
+    }
+
+    [Fact]
+    public void A_directory_gets_the_readers_above_it()
+    {
+        _lab.Mkdir(Ann, $"{Home}/d");
+        _lab.Run(Ann, $"share add {Home}/d --with=bob");
+        _lab.Run(Ann, $"share add {Top} --with=cem");
+
+        var done = Assert.IsType<Done>(Move($"{Home}/d", $"{Top}/d", NewReaderPolicy.Warn));
+        Assert.EndsWith("read by cem", done.Warning);
+    }
+
+    [Theory]
+    [InlineData($"share close {Doc}")]
+    [InlineData($"share add {Doc} --with=cem")]
+    public void A_move_without_new_readers_is_silent(string command)
+    {
+        _lab.Run(Ann, $"share add {Top} --with=cem");
+        _lab.Run(Ann, command);
+
+        Assert.Equal("", Assert.IsType<Done>(Move(Doc, $"{Top}/f", NewReaderPolicy.Refuse)).Warning);
+    }
+
+    [Fact]
+    public void A_recipient_does_not_learn_the_other_recipients()
+    {
+        _lab.Run(Ann, $"share add {Top} --with=cem --write");
+        _lab.Mkdir(Ann, $"{Top}/d");
+        _lab.Run(Ann, $"share add {Top}/d --with=bob");
+        _lab.Put(Ann, $"{Top}/g");
+
+        var done = Assert.IsType<Done>(Move($"{Top}/g", $"{Top}/d/g", NewReaderPolicy.Warn, Cem));
+        Assert.EndsWith("read by the readers of its directory", done.Warning);
+    }
+
+    [Fact]
+    public void A_restore_names_only_the_shares_that_are_newer_than_the_deletion()
+    {
+        _lab.Put(Ann, $"{Top}/f");
+        _lab.Run(Ann, $"share add {Top} --with=bob");
+        var key = _lab.Remove(Ann, $"{Top}/f");
+        Assert.Equal("", _lab.Run(Ann, $"recycle restore {key} --new-readers=refuse").Warning);
+
+        key = _lab.Remove(Ann, $"{Top}/f");
+        _lab.Run(Ann, $"share add {Top} --with=cem");
+        Assert.Equal(Errno.NotPermitted, _lab.Fails(Ann, $"recycle restore {key} --new-readers=refuse"));
+        Assert.Empty(Eos.Ls(Top));
+        Assert.Equal($"{Top}/f can now also be read by cem", _lab.Run(Ann, $"recycle restore {key}").Warning);
+    }
+
+    private IFinal Move(string from, string to, NewReaderPolicy policy, uint uid = Ann) =>
+        Eos.Do(head => new Rename(head, from, to, false) { NewReaders = policy }, uid);
+}
