@@ -28,6 +28,9 @@ internal enum ErrorReason
     /// The file is being copied for a snapshot. The client repeats the request until the copy is done.
     /// </summary>
     CopyPending = 5,
+
+    /// <summary>A recipient cannot move an entry out of a share, but may be able to copy and delete it.</summary>
+    ShareBoundary = 6,
 }
 
 /// <summary>

@@ -61,6 +61,8 @@ public sealed class MakeDirectoryOperation(MakeDirectory request, VirtualIdentit
             return missing;
         if (ReservedNames.CheckMakeDirectory(above.Path.Child(path.Name)) is { } reserved)
             return Refuse(reserved);
+        if (await Saves.PrepareFolderAsync(above.Directory, path) is { } failed)
+            return failed;
         var child = new DirectoryId(await Context.NextNumberAsync(IdProtocol.Counter.Directory));
         var ((_, reply), end) = await AskAtAsync(path.Parent, parent => new DirectoryProtocol.MakeChild(
             parent,

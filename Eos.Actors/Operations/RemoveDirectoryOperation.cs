@@ -31,6 +31,8 @@ public sealed class RemoveDirectoryOperation(RemoveDirectory request, VirtualIde
         if (found.Entry is not ChildEntry child)
             return Refuse(Errno.NoEntry, $"{path}: no such file or directory");
         Learn(found.Directory, child);
+        if (await Saves.AnnounceAsync(found.Directory, real, child) is { } failed)
+            return failed;
 
         var fate = PlanRemoval(new Removal.OfEmptyDirectory(real, found.Self, request.IsRecycled));
         return fate is EntryFate.Recycle

@@ -58,7 +58,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         }
 
         var ((removal, parent), end) = await InspectAsync(home, real);
-        end ??= await LinkPrivacy.AnnounceAsync(home.Directory, real);
+        end ??= await Saves.AnnounceFileAsync(home.Directory, real);
         if (end is not null)
             return end;
 
@@ -96,7 +96,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
             MaxVersions = VersionRules.Wanted(await EffectiveAsync(home.Record)),
         };
         var isInBucket = removal.Bucket is not null;
-        var dependsOnFile = isInBucket || removal.MaxVersions > 0 || request.IsTemporary;
+        var dependsOnFile = isInBucket || removal.MaxVersions > 0 || request.IsTemporary || MayBeTemporary(real);
         if (request.IsForced || !dependsOnFile)
             return new Inspection(removal, home.Record);
 
@@ -108,15 +108,20 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         if (isInBucket && EntryRoles.OfName(entry.Name).IsObjectHistory())
             return Refuse(Errno.NotPermitted, $"{real}: is an S3 version; remove it through S3 with its version id");
 
-        var hasTemporaryName = TemporaryNames.Matches(real.Name, file.Content.Size == 0);
+        var isTemporary = request.IsTemporary
+            ? TemporaryNames.Matches(real.Name, file.Content.Size == 0)
+            : MayBeTemporary(real) && Facts.Now - file.Times.Born <= TemporaryNames.MaxAge;
         removal = removal with
         {
             Entry = entry,
             BackupOf = removal.MaxVersions > 0 ? await FindOriginalAsync(real, found, file) : null,
-            IsTemporary = request.IsTemporary && hasTemporaryName && file.Owner.Uid == Who.Uid,
+            IsTemporary = isTemporary && file.Owner.Uid == Who.Uid,
         };
         return new Inspection(removal, found.Self);
     }
+
+    /// <summary>Unlike a mount, a WebDAV client does not say which files are temporary.</summary>
+    private bool MayBeTemporary(EosPath path) => Caller.HasNoModes && TemporaryNames.IsAuxiliary(path.Name);
 
     /// <summary>
     /// Finds the file that an editor has saved under the <see cref="FormerName"/> of its backup. Returns null unless

@@ -84,7 +84,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         var isIntoUpload = target.Path.Parent.Role.IsUnfinished();
         return Authorize(moveIn with { From = source }, target.Path, target.Directory)?.At(to)
             ?? ReservedNames.CheckRename(source, target.Path, found.Entry!)
-            ?? CheckShareBoundary(source, found, target.Directory)
+            ?? RecipientChecks.CheckBoundary(Session, source, found, target.Directory)
             ?? (isIntoUpload ? null : CheckTreeBoundary(source, found.Self, target.Directory));
     }
 
@@ -164,21 +164,6 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         return warning is null ? done : done with { Warning = warning };
     }
 
-    /// <summary>
-    /// Returns EXDEV if a recipient would move an entry out of a share. Programs then copy and delete it, so that the
-    /// copy is the recipient's and the owner can restore the original.
-    /// </summary>
-    private Refusal? CheckShareBoundary(EosPath source, DirectoryProtocol.Found found, DirectoryRecord target) =>
-        Caller.ShareIn(found.Directory) is { } scope
-        && !scope.Overlaps(Caller.ShareIn(target.Id))
-        && (
-            scope.IsExclusive
-            || Facts.AuthorizeWithoutPath(Caller with { Shares = [] }, EntryAction.MoveOut, found.Self, found.Entry)
-                is not null
-        )
-            ? new(Errno.CrossDevice, $"{source}: cannot be moved out of a share; copy it instead")
-            : null;
-
     /// <summary>Checks the POSIX rule that reparenting a directory needs ownership or write permission.</summary>
     private async Task<Refusal?> CheckReparentPermissionAsync(EosPath directory) =>
         (await GetCachedDirectoryAsync(directory)).Value is { Record: var record } && record.Owner.Uid != Caller.Uid
@@ -189,6 +174,8 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
     {
         if (request.Overwrite && target.Existing is ChildEntry empty && empty.Id != tree.Id)
         {
+            if (await Saves.AnnounceAsync(order.Target, target.Path, empty) is { } unannounced)
+                return unannounced;
             var left = await WithOwnIdAsync(call =>
                 RemoveDirectoryAsync($"{target.Path}", target.Directory, empty, call)
             );
@@ -196,6 +183,8 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
                 return Refuse(left);
         }
 
+        if (await Saves.PrepareTreeMoveAsync(order, tree) is { } failed)
+            return failed;
         var done = await MoveEntryAsync(order, Call);
         if (done is Done)
             await new MovedTree(Facts, Context).AdaptAsync(target.Path, tree.Id, parent, target.Directory, Caller.Uid);
@@ -214,10 +203,8 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         if (end is not null)
             return end;
         var (displacement, refused) = await PlanDisplacementAsync(file.File, to, target);
-        if (file.File.IsHardLink)
-            refused ??= await LinkPrivacy.AnnounceAsync(order.Source, source);
-        if (target.Existing is FileEntry { File.IsHardLink: true })
-            refused ??= await LinkPrivacy.AnnounceAsync(order.Target, target.Path);
+        refused ??= await Saves.AnnounceAsync(order.Source, source, file);
+        refused ??= await Saves.AnnounceAsync(order.Target, target.Path, target.Existing as FileEntry);
         if (refused is not null)
             return refused;
 
@@ -237,10 +224,12 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         if (await KeepSourceVersionAsync(from, file, to, target) is { } failure)
             return failure;
 
-        var done = await MoveEntryAsync(order with { Displaces = displacement }, Call);
+        order = Saves.PlanFileMove(order with { Displaces = displacement }, source, file.File);
+        var done = await MoveEntryAsync(order, Call);
         if (done is not Done)
             return done;
 
+        await Saves.FinishFileMoveAsync(order);
         if (BucketRulesOf(from) is not null)
             await MarkDeletedAsync(order.Source, order.Name);
         var mover = new VersionMover(Facts, Context) { KeepsAll = Authorization.IsRecipient(Caller, to.Record) };

@@ -25,6 +25,9 @@ internal sealed record NamespaceCall(HttpContext Http, EosClient Client, string 
     /// <summary>The entries if the URL names a folder that exists only in the top folder, otherwise null.</summary>
     public IAsyncEnumerable<Entry>? TopEntries { get; init; }
 
+    /// <summary>The path of the caller's home if the URL names the top folder itself, otherwise null.</summary>
+    public string? Home { get; init; }
+
     /// <summary>Whether this port relays file contents because the client cannot be redirected.</summary>
     public bool IsRelayed => IsDav || IsBrowsing || HttpCaller.IsRelayed(Http);
 

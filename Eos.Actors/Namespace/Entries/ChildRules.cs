@@ -50,6 +50,7 @@ public static class ChildRules
             && EntryRoles.OfName(c.Name).IsListed()
         )
             seed = seed with { Attributes = seed.Attributes.SetItem(PrivateEntries.InheritedKey, "1") };
+        seed = SaveRules.PlanDirectory(s, c, seed, facts);
         if (c.IsPosix && !parent.IsPosix())
         {
             if (OwnershipRules.MayChangeMode(c.Call.Caller, seed, null) is { } refusal)

@@ -23,6 +23,7 @@ public static class LookupRules
             Tree = s.TreeCounts,
             Writer = q.Writer,
             IsBeingWritten = WriterRules.IsBeingWritten(s, q.Name),
+            Private = q.Saver is { } uid ? SaveRules.FindPrivate(s, q.Name, uid, q.SavesAt) : null,
         };
     }
 

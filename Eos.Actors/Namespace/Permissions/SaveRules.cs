@@ -8,7 +8,8 @@ namespace Eos.Namespace;
 
 /// <summary>
 /// Keeps a document's shares and privacy when an editor saves it as a new file. Editors rename the new file over the
-/// old one, or first move the old one away, and some set the mode last.
+/// old one, or first move the old one away, and some set the mode last. On macOS, the new file comes from a temporary
+/// folder, and a document may be a directory.
 /// </summary>
 internal static class SaveRules
 {
@@ -42,7 +43,7 @@ internal static class SaveRules
             {
                 Headers = (plan.Headers ?? None).SetItem(PendingKey, $"{backup.File.ShareId}/{backup.Name}"),
             };
-        if (!c.Call.Caller.HasNoModes || FindPrivate(s, c.Name, c.Call.Caller.Uid, facts) is not { } old)
+        if (!c.Call.Caller.HasNoModes || FindPrivate(s, c.Name, c.Call.Caller.Uid, facts.Now) is not { } old)
             return plan;
 
         var closed = Close(file, old);
@@ -56,14 +57,60 @@ internal static class SaveRules
         };
     }
 
-    /// <summary>Decides whether a file from another directory becomes private when it arrives.</summary>
-    public static Displacement? PlanMove(DirectoryState s, PrepareMove c, Facts facts) =>
-        c.Call.Caller.HasNoModes && FindPrivate(s, c.Name, c.Call.Caller.Uid, facts) is not null
-            ? (c.Displaces ?? new(null, null)) with
-            {
-                KeepsPrivacy = true,
-            }
-            : c.Displaces;
+    /// <summary>Decides what a file from another directory takes over, because its arrival has no caller.</summary>
+    public static Displacement? PlanMove(DirectoryState s, PrepareMove c, Facts facts)
+    {
+        var (plan, caller) = (c.Displaces, c.Call.Caller);
+        if (plan is { Saver: { } saver })
+        {
+            var old = FindSaved(s, c.Name, saver, c.Source, facts);
+            if (old is null || c.Authorize(s, facts, EntryAction.Write.WithoutLocks, old) is not null)
+                plan = plan with { Saver = null };
+        }
+
+        if (caller.HasNoModes && FindPrivate(s, c.Name, caller.Uid, facts.Now) is not null)
+            plan = (plan ?? new(null, null)) with { KeepsPrivacy = true };
+        return plan;
+    }
+
+    /// <summary>Makes a new directory private if it follows a private entry, or is its temporary folder.</summary>
+    public static DirectoryRecord PlanDirectory(DirectoryState s, MakeChild c, DirectoryRecord seed, Facts facts)
+    {
+        var caller = c.Call.Caller;
+        if (!caller.HasNoModes || PrivateEntries.IsPrivate(seed) || !EntryRoles.OfName(c.Name).IsListed())
+            return seed;
+
+        var old = FindPrivate(s, TemporaryNames.DocumentOf(c.Name) ?? c.Name, caller.Uid, facts.Now);
+        return old is null ? seed : Close(seed, old);
+    }
+
+    /// <summary>Returns a directory's owner, mode and ACL as a file, the form in which steps store them.</summary>
+    public static FileRecord PermissionsOf(DirectoryRecord directory)
+    {
+        var attributes = RestoredProperties.Merge(None, directory.Attributes, key =>
+            key is PosixAcl.AccessKey or PrivateEntries.InheritedKey
+        );
+        return new(
+            default,
+            default,
+            directory.Owner,
+            directory.Mode & Modes.Permissions,
+            directory.Times,
+            new Content(0, Checksum.None, default, []),
+            attributes.SetItem(PosixRules.Key, PosixRules.Posix)
+        );
+    }
+
+    /// <summary>Makes a directory as private as its predecessor.</summary>
+    public static DirectoryRecord Close(DirectoryRecord directory, FileRecord old)
+    {
+        var mode = directory.Mode & (~Modes.GroupAndOthers | VersionModes.AllowedBy(old, PermissionsOf(directory)));
+        return directory with
+        {
+            Mode = PrivateEntries.IsPrivate(mode) ? mode : mode & ~Modes.GroupAndOthers,
+            Attributes = directory.Attributes.Remove(PrivateEntries.InheritedKey),
+        };
+    }
 
     /// <summary>Extends a decision that is a step of a save.</summary>
     public static Decision Add(DirectoryState s, object message, Decision decision, Facts facts)
@@ -107,20 +154,47 @@ internal static class SaveRules
     private static Decision TakeName(DirectoryState s, ICommand c, string name, Decision decision, Facts facts)
     {
         decision = PassShares(s, c, name, decision, facts);
-        return c.Call.Caller.HasNoModes && FindPrivate(s, name, c.Call.Caller.Uid, facts) is { } old
+        return c.Call.Caller.HasNoModes && FindPrivate(s, name, c.Call.Caller.Uid, facts.Now) is { } old
             ? KeepPrivacy(s, name, old, decision, facts)
             : decision;
     }
 
     private static Decision FinishArrival(DirectoryState s, MoveFinished moved, Decision decision, Facts facts)
     {
-        var keepsPrivacy = s.Prepared.GetValueOrDefault(moved.Name) is { Displaces.KeepsPrivacy: true };
-        if (!keepsPrivacy || moved.Entry is not FileEntry { File: var file })
+        if (s.Prepared.GetValueOrDefault(moved.Name) is not { Displaces: { } plan } held)
+            return decision;
+        if (moved.Entry is not FileEntry { File: var file })
             return decision;
 
-        var old = FindPrivate(s, moved.Name, file.Owner.Uid, facts) ?? file with { Id = default, Mode = 0 };
+        if (
+            plan.Saver == file.Owner.Uid
+            && FindSaved(s, moved.Name, file.Owner.Uid, held.Source, facts) is { } saved
+            && !file.IsLink
+            && CanCarryShares(file)
+        )
+            decision = MoveShareId(saved, moved.Name, decision, facts);
+        if (!plan.KeepsPrivacy)
+            return decision;
+
+        var old = FindPrivate(s, moved.Name, file.Owner.Uid, facts.Now) ?? file with { Id = default, Mode = 0 };
         return KeepPrivacy(s, moved.Name, old, decision, facts);
     }
+
+    /// <summary>
+    /// Returns the shared file that a save through a temporary folder replaces. It still has the name, or was renamed
+    /// aside, or was moved into that folder, in which case it is returned under its former name.
+    /// </summary>
+    private static FileEntry? FindSaved(DirectoryState s, string name, uint uid, DirectoryId folder, Facts facts)
+    {
+        var step = FindShareStep(s, name, uid, facts);
+        var old =
+            s.Entries.Find(name) as FileEntry
+            ?? (step is not null && step.MovedTo == folder ? new FileEntry(name, step.File) : FindBackup(s, step));
+        return old?.File.ShareId >= SurvivesSaves ? old : null;
+    }
+
+    private static bool CanCarryShares(FileRecord file) =>
+        file.ShareId is null && !PrivateEntries.IsPrivate(file.Mode, file.Attributes);
 
     private static Decision PassShares(DirectoryState s, ICommand c, string name, Decision decision, Facts facts)
     {
@@ -162,9 +236,8 @@ internal static class SaveRules
             file.Owner.Uid == OwnershipRules.OwnerOfNew(c.Call.Caller, s.Self!).Uid
             || (c.Call.Caller.IsRoot && file.Owner.Uid == old.File.Owner.Uid);
         return old.File.ShareId >= SurvivesSaves
-            && file.ShareId is null
             && isCreator
-            && !PrivateEntries.IsPrivate(file.Mode, file.Attributes)
+            && CanCarryShares(file)
             && s.Saves.IsNewHere(file, facts.Now)
             && c.Authorize(s, facts, EntryAction.Write.WithoutLocks, old) is null;
     }
@@ -202,9 +275,9 @@ internal static class SaveRules
     }
 
     /// <summary>Returns the file that has the name, or from which the user has taken it, if private.</summary>
-    private static FileRecord? FindPrivate(DirectoryState s, string name, uint uid, Facts facts)
+    public static FileRecord? FindPrivate(DirectoryState s, string name, uint uid, Instant now)
     {
-        var step = s.Saves.Find(name, uid, facts.Now) ?? s.Saves.Find("", uid, facts.Now);
+        var step = s.Saves.Find(name, uid, now) ?? s.Saves.Find("", uid, now);
         var file = VacatedNames.FindFile(s, name)?.File ?? step?.File;
         return file is not null && IsPrivate(s, file) ? file : null;
     }

@@ -5,7 +5,7 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>Records that a user has taken the name from a shared or private file, which may begin a save.</summary>
+/// <summary>Records that a user has taken the name from a shared or private entry, which may begin a save.</summary>
 /// <param name="Name">The name, or empty for all private names that exceed the user's limit.</param>
 /// <param name="File">The file, with only the attributes that control access.</param>
 /// <param name="NewName">The file's new name in this directory, or empty if it has none.</param>
@@ -21,6 +21,10 @@ internal sealed partial record NameVacated(
     [Field(6)] ulong Successor
 ) : IRepeatableEvent
 {
+    /// <summary>The directory that a shared file was moved to, or 0.</summary>
+    [Field(7)]
+    public DirectoryId MovedTo { get; init; }
+
     DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory with { Saves = directory.Saves.With(this) };
 
     Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;

@@ -5,7 +5,8 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// Announces that a hard link is about to lose its name, with its file from another directory.
+/// Announces that a hard link or a subdirectory is about to lose its name, with its permissions, which another
+/// directory stores.
 /// </summary>
 [Message("dir.vacate-link")]
 internal sealed partial record VacateLink(DirectoryId Directory, Call Call, string Name, [Field(4)] FileRecord File)

@@ -1,4 +1,5 @@
 using Eos.Api;
+using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
@@ -17,11 +18,16 @@ internal static class VacatedNames
             return Record(s, c, FindFile(s, rename.To), decision, facts, successor: successor);
         }
 
+        if (c is CommitMove move && decision.Reply is MoveCommitted)
+        {
+            var target = facts.Format >= Levels.FolderSavesFormat ? move.Target : default;
+            return Record(s, c, FindFile(s, move.Name), decision, facts, movedTo: target);
+        }
+
         var name = c switch
         {
             RemoveFile remove => remove.Name,
             HandOverFile recycle => recycle.Name,
-            CommitMove move when decision.Reply is MoveCommitted => move.Name,
             KeyCommands.AlterKey { Change.Action: KeyAction.Remove } marker => marker.Name,
             _ => null,
         };
@@ -36,7 +42,8 @@ internal static class VacatedNames
         Decision decision,
         Facts facts,
         string newName = "",
-        ulong successor = 0
+        ulong successor = 0,
+        DirectoryId movedTo = default
     )
     {
         if (old is null || !EntryRoles.OfName(old.Name).IsListed())
@@ -44,7 +51,8 @@ internal static class VacatedNames
 
         var caller = c.Call.Caller;
         var passesPrivacy = caller.HasNoModes && successor == 0 && SaveRules.IsPrivate(s, old.File);
-        var passesShares = old.File.ShareId >= SaveRules.SurvivesSaves && (newName.Length > 0 || successor != 0);
+        var passesShares =
+            old.File.ShareId >= SaveRules.SurvivesSaves && (newName.Length > 0 || successor != 0 || movedTo != default);
         var isKnown = s.Saves.Find(old.Name, caller.Uid, facts.Now) is not null;
         if (!passesPrivacy && !passesShares && !isKnown)
             return decision;
@@ -56,7 +64,9 @@ internal static class VacatedNames
         file = file with { Owner = old.File.Owner, Attributes = attributes };
         var stamp = SaveRules.StampOf(facts);
         if (isKnown || !s.Saves.IsFullFor(caller.Uid, facts.Now))
-            return decision.And(new NameVacated(stamp, old.Name, caller.Uid, file, newName, successor));
+            return decision.And(
+                new NameVacated(stamp, old.Name, caller.Uid, file, newName, successor) { MovedTo = movedTo }
+            );
         return passesPrivacy
             ? decision.And(new NameVacated(stamp, "", caller.Uid, file with { Mode = 0 }, "", 0))
             : decision;

@@ -207,6 +207,10 @@ public static partial class DirectoryProtocol
         [Field(5)]
         internal bool KeepsPrivacy { get; init; }
 
+        /// <summary>The user whose file from a temporary folder takes over the name's shares, or null.</summary>
+        [Field(6)]
+        internal uint? Saver { get; init; }
+
         /// <inheritdoc cref="OpenPlan.Bucket"/>
         [Field(4)]
         internal BucketRules? Bucket { get; init; }

@@ -130,6 +130,14 @@ public static partial class DirectoryProtocol
         [Field(5)]
         internal FsId? Writer { get; init; }
 
+        /// <summary>If set, asks for <see cref="Found.Private"/> on behalf of the user with this uid.</summary>
+        [Field(7)]
+        internal uint? Saver { get; init; }
+
+        /// <summary>The current time if there is a <see cref="Saver"/>, because the steps of saves expire.</summary>
+        [Field(8)]
+        internal Instant SavesAt { get; init; }
+
         /// <summary>Returns no names for a retry of the move that reserved the name, so it does not wait.</summary>
         IEnumerable<string> IQuery.NamesIn(DirectoryState directory) =>
             directory.Prepared.TryGetValue(Name, out var held) && held.Op == Earlier ? [] : [Name];
@@ -262,6 +270,10 @@ public static partial class DirectoryProtocol
         /// <inheritdoc cref="Facts.Epoch"/>
         [Field(10)]
         internal ulong Epoch { get; init; }
+
+        /// <summary>The permissions of the private entry that the saver has taken the name from, or null.</summary>
+        [Field(11)]
+        internal FileRecord? Private { get; init; }
     }
 
     [Message("dir.page")]

@@ -133,7 +133,7 @@ public class DirectoryClient
     /// <inheritdoc cref="DirectorySession.Walked"/>
     private protected IReadOnlyCollection<DirectoryId> Walked => _session.Walked;
     private protected QuotaRequests Quota => new(_session);
-    private protected LinkPrivacy LinkPrivacy => new(_session);
+    private protected SaveRequests Saves => new(_session);
 
     /// <summary>Whether the operation accepts a removed file that still has a record; others get ENOENT.</summary>
     protected virtual bool TakesDetached => false;

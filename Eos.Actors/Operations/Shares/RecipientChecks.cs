@@ -11,6 +11,33 @@ namespace Eos.Operations;
 internal sealed class RecipientChecks(Head head, VirtualIdentity who, OperationFacts facts, IOperationContext context)
     : DirectoryClient(head, who, facts, context)
 {
+    /// <summary>
+    /// Returns EXDEV if a recipient would move an entry out of a share. Programs then copy and delete it, so that the
+    /// copy is the recipient's and the owner can restore the original.
+    /// </summary>
+    public static Refusal? CheckBoundary(
+        DirectorySession session,
+        EosPath source,
+        DirectoryProtocol.Found found,
+        DirectoryRecord target
+    )
+    {
+        var caller = session.Caller;
+        if (caller.ShareIn(found.Directory) is not { } scope || scope.Overlaps(caller.ShareIn(target.Id)))
+            return null;
+
+        var alone = caller with { Shares = [] };
+        if (
+            !scope.IsExclusive
+            && session.Facts.AuthorizeWithoutPath(alone, EntryAction.MoveOut, found.Self, found.Entry) is null
+        )
+            return null;
+        return new(Errno.CrossDevice, $"{source}: cannot be moved out of a share; copy it instead")
+        {
+            Reason = ErrorReason.ShareBoundary,
+        };
+    }
+
     /// <summary>Returns an error if a move takes a private directory, or exceeds the quota of a share.</summary>
     public async Task<Refusal?> CheckMoveAsync(EosPath source, EosPath target)
     {

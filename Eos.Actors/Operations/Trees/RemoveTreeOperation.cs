@@ -68,7 +68,8 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         if (request.IsForced && !Who.IsRoot)
             return Refuse(Errno.NotPermitted, $"{real}: only root may bypass the recycle bin");
         _keepsHistory = above.Bucket is not null && !request.IsForced;
-        return await RemoveTopAsync(path, real, found, child);
+        end = await Saves.AnnounceAsync(found.Directory, real, child);
+        return end ?? await RemoveTopAsync(path, real, found, child);
     }
 
     private async Task<IFinal> RemoveTopAsync(EosPath path, EosPath real, DirectoryProtocol.Found above, ChildEntry top)

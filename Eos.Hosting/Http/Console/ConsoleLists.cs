@@ -41,6 +41,7 @@ internal static class ConsoleLists
                 Group = users.Group(entry.Attributes.Owner.Gid),
                 Modified = entry.Attributes.Times.Modified.Seconds,
                 entry.Target,
+                Auxiliary = TemporaryNames.IsAuxiliary(entry.Name),
             });
         var hasMore = entries.Count > 0 && (page.More || page.Entries.Length > PageSize);
         await call.SendRecordsAsync(records, hasMore ? entries[^1].Name : null);

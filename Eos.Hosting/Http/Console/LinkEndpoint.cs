@@ -105,6 +105,8 @@ internal sealed class LinkEndpoint(ConsoleDependencies dependencies, HttpMeter m
             return;
         }
 
+        if (names.Any(TemporaryNames.IsAuxiliary))
+            throw new EosException(Errno.NoEntry, "the entry is not shared");
         call = call with { Path = names.Aggregate(link.Path, NamespaceCall.Join) };
         entry = names.Length > 0 ? await StatSharedAsync(call) : entry;
         if (entry.Kind != EntryKind.Directory)
@@ -170,9 +172,13 @@ internal sealed class LinkEndpoint(ConsoleDependencies dependencies, HttpMeter m
                 .Where(async (entry, _) => await IsSharedAsync(call, NamespaceCall.Join(call.Path, entry.Name), entry));
     }
 
-    /// <summary>Private entries are not part of a share, so pages and archives leave them out.</summary>
-    private static Task<bool> IsSharedAsync(NamespaceCall call, string path, Entry entry) =>
-        ConsoleAccess.MayReadAsync(call.Client, path, entry, call.Cancel);
+    /// <summary>
+    /// Pages and archives leave out private entries, which are not part of a share, and auxiliary files such as
+    /// <c>.DS_Store</c>, which can contain private names.
+    /// </summary>
+    private static async Task<bool> IsSharedAsync(NamespaceCall call, string path, Entry entry) =>
+        !TemporaryNames.IsAuxiliary(path.Split('/')[^1])
+        && await ConsoleAccess.MayReadAsync(call.Client, path, entry, call.Cancel);
 
     /// <summary>Replaces the gateway's text, which contains the real path.</summary>
     private static string TextOf(Errno why) =>

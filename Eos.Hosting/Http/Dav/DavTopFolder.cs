@@ -31,7 +31,11 @@ internal static class DavTopFolder
             throw Unchangeable(call.Name);
         if (!isFolder)
             throw new EosException(Errno.NoEntry, $"{call.Name}: no such file or directory");
-        return call with { TopEntries = ListAsync(call, top) };
+        return call with
+        {
+            TopEntries = ListAsync(call, top),
+            Home = call.Name == Prefix ? top.Find(TopFolder.Home)?.Path : null,
+        };
     }
 
     /// <summary>Returns the real path, with names in their stored form, of a URL in a header.</summary>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Xml.Linq;
 using Eos.Api;
 using Eos.Client;
@@ -23,24 +24,31 @@ internal static class DavTrees
         if (depth == 1)
             throw new EosException(Errno.Invalid, "the Depth of COPY must be 0 or infinity");
         var (source, to, target) = await PrepareAsync(call);
-        if (target is not null && (source.Kind == EntryKind.Directory || target.Kind == EntryKind.Directory))
-        {
-            await RequireReadableAsync(call, source);
-            await RequireRemovableAsync(call, to, goes: source.Kind != target.Kind);
-            await RequireQuotaAsync(
-                call,
-                to,
-                depth == 0 && source.Kind == EntryKind.Directory ? 0 : source.Size,
-                target
-            );
-        }
-
-        var failures = new List<(string Path, EosException Error)>();
-        await CopyAsync(call, call.Name, source, to, target, isDeep: depth != 0, failures);
+        var failures = await CopyOverAsync(call, source, to, target, isDeep: depth != 0);
         if (failures.Count > 0)
             await ReportFailuresAsync(call, failures);
         else
             SetSuccessStatus(call, target);
+    }
+
+    private static async Task<List<(string Path, EosException Error)>> CopyOverAsync(
+        NamespaceCall call,
+        Entry source,
+        string to,
+        Entry? target,
+        bool isDeep
+    )
+    {
+        if (target is not null && (source.Kind == EntryKind.Directory || target.Kind == EntryKind.Directory))
+        {
+            await RequireReadableAsync(call, source);
+            await RequireRemovableAsync(call, to, goes: source.Kind != target.Kind);
+            await RequireQuotaAsync(call, to, !isDeep && source.Kind == EntryKind.Directory ? 0 : source.Size, target);
+        }
+
+        var failures = new List<(string Path, EosException Error)>();
+        await CopyAsync(call, call.Name, source, to, target, isDeep, failures);
+        return failures;
     }
 
     /// <summary>Copies to a path that is not in use, and returns the members that failed.</summary>
@@ -49,19 +57,25 @@ internal static class DavTrees
         call.Request.Headers["Overwrite"] = "F";
         var (source, _, _) = await PrepareAsync(call, to);
         await RequireReadableAsync(call, source);
-        var failures = new List<(string Path, EosException Error)>();
-        await CopyAsync(call, call.Name, source, to, null, isDeep: true, failures);
-        return failures;
+        return await CopyOverAsync(call, source, to, null, isDeep: true);
     }
 
     public static async Task MoveAsync(NamespaceCall call)
     {
         var (source, to, target) = await PrepareAsync(call);
         var locks = await DavLocks.RequireLockTokenAsync(call, call.Name);
-        if (target is null)
-            await call.Client.RenameAsync(call.Name, to, overwrite: false, call.Cancel);
-        else
-            await MoveOverAsync(call, to);
+        try
+        {
+            if (target is null)
+                await call.Client.RenameAsync(call.Name, to, overwrite: false, call.Cancel);
+            else
+                await MoveOverAsync(call, to);
+        }
+        catch (EosException boundary) when (boundary.Reason == ErrorReason.ShareBoundary)
+        {
+            await MoveOutOfShareAsync(call, source, to, target);
+            return;
+        }
 
         // Locks do not move with the resource.
         var above =
@@ -77,14 +91,40 @@ internal static class DavTrees
         SetSuccessStatus(call, target);
     }
 
+    /// <summary>Copies and deletes, so that the owner can restore the original. It stays if any copy fails.</summary>
+    private static async Task MoveOutOfShareAsync(NamespaceCall call, Entry source, string to, Entry? target)
+    {
+        await RequireRemovableAsync(call, call.Name, goes: true);
+        if (await CopyOverAsync(call, source, to, target, isDeep: true) is [_, ..] failures)
+        {
+            await ReportFailuresAsync(call, failures);
+            return;
+        }
+
+        await RemoveAsync(call, call.Name);
+        SetSuccessStatus(call, target);
+    }
+
     /// <summary>Deletes a directory, which must be empty unless <paramref name="takesAll"/> is set.</summary>
     public static async Task DeleteDirectoryAsync(NamespaceCall call, bool takesAll)
     {
         await DavLocks.RequireLockTokenAsync(call, call.Name);
         call.Response.StatusCode = StatusCodes.Status204NoContent;
-        if (!takesAll)
-            await call.Client.RemoveDirectoryAsync(call.Name, call.Cancel);
-        else if (await RemoveTreeAsync(call, call.Name) is ([var first, ..] failures, var hasRemoved))
+        try
+        {
+            // Unlike a tree, an empty directory does not go to the recycle bin.
+            if (!takesAll || TemporaryNames.IsAuxiliary(call.Name.Split('/')[^1]))
+            {
+                await call.Client.RemoveDirectoryAsync(call.Name, call.Cancel);
+                return;
+            }
+        }
+        catch (EosException error) when (takesAll && error.Why == Errno.NotEmpty)
+        {
+            // A temporary folder may hold the only copy of a document.
+        }
+
+        if (await RemoveTreeAsync(call, call.Name) is ([var first, ..] failures, var hasRemoved))
             await (hasRemoved ? ReportFailuresAsync(call, failures) : throw first.Error);
     }
 
@@ -273,7 +313,7 @@ internal static class DavTrees
                 new(call.Client, to),
                 new PutOptions(source.Size, DavHeaders.Overwrites(call.Request))
                 {
-                    Query = NoOptions.Add(CopyOptions.Source, from),
+                    Query = QueryOfCopy(call, from, source),
                 },
                 (bytes, cancel) =>
                     call.Client.GetListedAsync(
@@ -323,6 +363,13 @@ internal static class DavTrees
                 failures.Add((NamespaceCall.Join(to, name), error));
             }
         }
+    }
+
+    /// <summary>A file that is moved by copying keeps its modification time.</summary>
+    private static ImmutableSortedDictionary<string, string> QueryOfCopy(NamespaceCall call, string from, Entry source)
+    {
+        var query = NoOptions.Add(CopyOptions.Source, from);
+        return call.Request.Method == "MOVE" ? query.Add(ModifiedOption, $"{source.Attributes.Times.Modified}") : query;
     }
 
     private static IAsyncEnumerable<Entry> ListAsync(NamespaceCall call, string path) =>

@@ -147,7 +147,7 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? r
 
     /// <summary>
     /// Returns the properties of RFC 4331. Clients add both to get the capacity, so the requested directory reports the
-    /// usage of its quota. The directories that it lists report their own size.
+    /// usage of its quota, and the top folder that of the home. Listed directories report their own size.
     /// </summary>
     private async Task<XElement[]> QuotaPropertiesAsync(string path, Entry entry)
     {
@@ -157,7 +157,7 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? r
         var isTop = path == call.Name;
         var needsQuota =
             requested?.Any(name => name == QuotaAvailableBytes || (isTop && name == QuotaUsedBytes)) == true;
-        var quota = needsQuota ? await FindQuotaAsync(path) : null;
+        var quota = needsQuota ? await FindQuotaAsync(isTop ? call.Home ?? path : path) : null;
         var used = isTop && quota?.Bytes is { Max: > 0 } bytes ? bytes.Max - bytes.Left : entry.Size;
         return (quota?.Writable ?? quota?.Bytes?.Left) is { } free
             ? [new(QuotaUsedBytes, used), new(QuotaAvailableBytes, free)]

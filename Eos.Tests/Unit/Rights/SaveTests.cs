@@ -65,6 +65,94 @@ public sealed class SaveTests
     }
 
     [Theory]
+    [InlineData("put doc.sb-1/new; mv doc.sb-1/new doc", "old")]
+    [InlineData("put doc.sb-1/new; wait; mv doc old; mv doc.sb-1/new doc", "old")]
+    [InlineData("put doc.sb-1/new; mv doc doc.sb-1/old; mv doc.sb-1/new doc", "doc.sb-1/old")]
+    [InlineData("put .TemporaryItems/a/new; mv .TemporaryItems/a/new doc", "old")]
+    public void A_share_survives_a_save_through_a_temporary_folder(string steps, string backup)
+    {
+        Play(Ann, "mkdir doc.sb-1; mkdir .TemporaryItems; mkdir .TemporaryItems/a");
+        _lab.Run(Ann, $"share add {Top} --with=bob --write");
+        _lab.Run(Ann, $"share add {Doc} --with=cem");
+
+        foreach (var (writer, hasNoModes) in new[] { (Ann, true), (Bob, true), (Ann, false) })
+        {
+            Play(writer, steps, hasNoModes);
+
+            Assert.True(_lab.Reads(Cem, Doc));
+            Assert.False(_lab.Reads(Cem, $"{Top}/{backup}"));
+        }
+    }
+
+    [Theory]
+    [InlineData(Bob, "444")]
+    [InlineData(Ann, "644")]
+    public void A_save_through_a_folder_passes_a_share_on_only_to_a_file_of_a_writer(uint creator, string mode)
+    {
+        Play(Ann, "mkdir doc.sb-1");
+        _lab.Run(Ann, $"share add {Top} --with=bob --write");
+        _lab.Run(Ann, $"share add {Doc} --with=cem");
+        _lab.Chmod(Doc, mode);
+
+        Play(creator, "put doc.sb-1/new");
+        Play(Bob, "mv doc.sb-1/new doc");
+
+        Assert.False(_lab.Reads(Cem, Doc));
+    }
+
+    [Theory]
+    [InlineData("mkdir new; put new/f; mv pack old; mv new pack; rm-r old")]
+    [InlineData("mkdir new; put new/f; rm-r pack; wait; mv new pack")]
+    [InlineData("mkdir new; put new/f; rm pack/f; rmdir pack; mv new pack")]
+    [InlineData("mkdir new; put new/f; rm pack/f; mv new pack")]
+    [InlineData("mkdir sub/new; put sub/new/f; mv pack sub/old; mv sub/new pack; rm-r sub/old")]
+    [InlineData("mkdir pack.sb-1; put pack.sb-1/f; mv pack old; mv pack.sb-1 pack; rm-r old")]
+    [InlineData("mv pack old; mkdir pack; put pack/f; rm-r old")]
+    public void A_document_that_is_a_directory_stays_as_private_or_open_as_it_is(string steps)
+    {
+        Play(Ann, "mkdir pack; put pack/f");
+        _lab.Run(Ann, $"share add {Top} --with=cem");
+
+        foreach (var verb in new[] { "open", "close", "open" })
+        {
+            _lab.Run(Ann, $"share {verb} {Top}/pack");
+
+            Play(Ann, steps, hasNoModes: true);
+
+            Assert.Equal((true, verb == "open"), (_lab.Reads(Ann, $"{Top}/pack/f"), _lab.Reads(Cem, $"{Top}/pack/f")));
+        }
+    }
+
+    [Theory]
+    [InlineData("doc")]
+    [InlineData("sub")]
+    public void The_temporary_folder_of_a_private_document_is_private(string document)
+    {
+        _lab.Run(Ann, $"share add {Top} --with=cem");
+        _lab.Chmod($"{Top}/{document}", "700");
+
+        Play(Ann, $"mkdir {document}.sb-1; put {document}.sb-1/f; mkdir x.sb-1; put x.sb-1/f", hasNoModes: true);
+
+        Assert.False(_lab.Reads(Cem, $"{Top}/{document}.sb-1/f"));
+        Assert.True(_lab.Reads(Cem, $"{Top}/x.sb-1/f"));
+    }
+
+    [Fact]
+    public void A_protocol_with_modes_can_give_the_name_of_a_private_directory_to_an_open_one()
+    {
+        _lab.Run(Ann, $"share add {Top} --with=cem");
+        _lab.Chmod($"{Top}/sub", "700");
+
+        Play(Ann, "mkdir new; put new/f; mv sub old; mv new sub");
+
+        Assert.True(_lab.Reads(Cem, $"{Top}/sub/f"));
+    }
+
+    [Theory]
+    [InlineData("mkdir a.sb-1; create a.sb-1/new 600; mv a.sb-1/new doc")]
+    [InlineData("mkdir a.sb-1; put a.sb-1/new; mv doc sub/old; mv a.sb-1/new doc")]
+    [InlineData("mkdir a.sb-1; put a.sb-1/new; mv doc old; wait; mv a.sb-1/new doc")]
+    [InlineData("mkdir a.sb-1; put a.sb-1/new; rm doc; mv a.sb-1/new doc")]
     [InlineData("create new 600; mv new doc")]
     [InlineData("create new 600; mv new doc; wait; chmod doc 644")]
     [InlineData("put new; wait; mv new doc")]
@@ -266,7 +354,10 @@ public sealed class SaveTests
             "put" => new OpenWrite(head, path, 3, true, null),
             "create" => new TouchFile(head, path, true, false) { NewMode = Convert.ToUInt32(step[2], 8) },
             "chmod" => new ChangeMode(head, path, Convert.ToUInt32(step[2], 8)),
-            "mv" => new Rename(head, path, $"{Top}/{step[2]}", true),
+            "mv" => new Rename(head, path, $"{Top}/{step[2]}", true) { IsExact = true },
+            "mkdir" => new MakeDirectory(head, path, false, null),
+            "rmdir" => new RemoveDirectory(head, path),
+            "rm-r" => new RemoveTree(head, path),
             "ln" => new MountProtocol.MakeHardLink(head, path, $"{Top}/{step[2]}"),
             _ => new RemoveFile(head, path),
         };

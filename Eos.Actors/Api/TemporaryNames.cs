@@ -1,0 +1,44 @@
+using System.Text.RegularExpressions;
+
+namespace Eos.Api;
+
+/// <summary>Recognizes the files that programs keep beside documents. A name alone never causes a deletion.</summary>
+internal static class TemporaryNames
+{
+    /// <summary>The folder at the top of a volume in which macOS prepares saves.</summary>
+    private const string VolumeFolder = ".TemporaryItems";
+
+    /// <summary>The age up to which a file counts as temporary, if no mount knows who created it.</summary>
+    public static readonly TimeSpan MaxAge = TimeSpan.FromHours(1);
+
+    private static readonly Regex Auxiliary = new(
+        """
+        \A(
+          \._.+ | \.DS_Store | \.TemporaryItems | .+\.sb-[0-9a-f]{8}-\w{6}  # macOS
+        | Thumbs\.db | ~\$.+ | \.?~WR[A-Z][0-9]{4}(\.tmp)? | [0-9A-F]{8}\.tmp  # Windows and Microsoft Office
+        | \.~lock\..*\# | (\..*)?\.sw. | .*\.swpx | \.\#.*  # LibreOffice, Vim and Emacs
+        )\z
+        """,
+        RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture
+    );
+
+    private static readonly Regex Ambiguous = new(@"\A4913\z|\.(db|sqlite.*)-journal\z", RegexOptions.ExplicitCapture);
+
+    /// <summary>Checks for a name that programs choose and people don't, so that pages can leave it out.</summary>
+    public static bool IsAuxiliary(string name) => Auxiliary.IsMatch(name);
+
+    /// <summary>Checks for a name that need not be recycled if the mount that created the file removes it.</summary>
+    /// <param name="isEmpty">
+    /// Whether the file is empty. A non-empty file such as <c>Cargo.lock</c> is not a lock.
+    /// </param>
+    public static bool Matches(string name, bool isEmpty) =>
+        IsAuxiliary(name) || Ambiguous.IsMatch(name) || (isEmpty && name.EndsWith(".lock", StringComparison.Ordinal));
+
+    /// <summary>Returns the document that macOS saves through a folder of this name, or else null.</summary>
+    public static string? DocumentOf(string folder) =>
+        folder.LastIndexOf(".sb-", StringComparison.Ordinal) is > 0 and var end ? folder[..end] : null;
+
+    /// <summary>Checks whether a file is in a folder in which macOS prepares a save.</summary>
+    public static bool IsInSaveFolder(ReadOnlySpan<string> path) =>
+        path is [.., var folder, _] && (DocumentOf(folder) is not null || path[..^1].Contains(VolumeFolder));
+}
