@@ -9,6 +9,7 @@ internal static class Guide
     public const string Folder = "docs/guides/";
     public const string AnalyzeData = Folder + "analyze-data.md";
     public const string Backup = Folder + "backup.md";
+    public const string Certificate = Folder + "certificate.md";
     public const string ConnectClients = Folder + "connect-clients.md";
     public const string DotnetClient = Folder + "dotnet-client.md";
     public const string FirstDay = Folder + "first-day.md";
@@ -16,6 +17,7 @@ internal static class Guide
     public const string ImportData = Folder + "import-data.md";
     public const string Install = Folder + "install.md";
     public const string Kubernetes = Folder + "kubernetes.md";
+    public const string Laptop = Folder + "laptop.md";
     public const string Mirror = Folder + "mirror.md";
     public const string PlanALargeSite = Folder + "plan-a-large-site.md";
     public const string Runbook = Folder + "runbook.md";

@@ -1,3 +1,5 @@
+using Eos.Tests.Support;
+
 namespace Eos.Tests.Processes;
 
 /// <summary>Runs the packages without a container engine, on the machines of <c>site.sh</c>.</summary>
@@ -108,6 +110,27 @@ public sealed class PackageTests : IAsyncLifetime
         );
     }
 
+    [SiteFact]
+    public async Task The_tarball_runs_a_node_with_TLS_and_users_without_root()
+    {
+        await PackageAsync("x64");
+        await _site.FollowAsync(Guide.Install, "Without root", lines => $$"""
+                mkdir -p home/me; cp repository/artifacts/packages/eos-*-linux-x64.tar.gz home/me
+                cat - {{lines}} >as-user <<'LINES'
+                systemctl() {
+                  $(sed -n "s,%h,$HOME,g; s/^ExecStart=//p" ~/.config/systemd/user/eos.service) >log 2>&1 </dev/null &
+                }
+                loginctl() { :; }
+                LINES
+                on host1 as me bash -e /mnt/as-user >printed
+
+                echo 'a long password' | as ann eos login "$(grep -o 'https://.*invitation.*' printed)"
+                echo text >text; soon as ann eos cp /mnt/text /eos/dev/home/ann/text
+                is text "$(as ann eos cat /eos/dev/home/ann/text)"
+                is 4242 "$(stat -c %u home/me/eos-data/keytab)"
+                """);
+    }
+
     [SiteFact("qemu-aarch64", "rpmbuild")]
     public async Task The_ARM64_package_stores_replicated_and_erasure_coded_files()
     {
@@ -191,7 +214,7 @@ public sealed class PackageTests : IAsyncLifetime
         _site.RunAsync(
             """
             mkdir units; cp repository/deploy/*.service units
-            sed -i 's,=/usr/bin/,=/mnt/program/,' units/*
+            sed -i -E 's,=(/usr|%h/.local/opt/eos)/bin/,=/mnt/program/,' units/*
             verify() { systemd-analyze verify --man=no --recursive-errors=no "$@"; }
             for unit in units/*; do verify $unit; done
 

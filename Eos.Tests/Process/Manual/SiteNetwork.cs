@@ -112,6 +112,13 @@ public sealed partial class SiteNetwork : IAsyncLifetime
             """
         );
 
+    /// <summary>Writes the commands under a heading to a file, and runs the script made for its path.</summary>
+    public async Task<string> FollowAsync(string page, string heading, Func<string, string> scriptFor)
+    {
+        await File.WriteAllLinesAsync(_folder.Of("lines"), Guide.Section(page, heading));
+        return await RunAsync(scriptFor("/mnt/lines"));
+    }
+
     /// <summary>Runs bash commands on the laptop. All of them must succeed.</summary>
     public async Task<string> RunAsync(string lines)
     {

@@ -20,7 +20,13 @@ program sudo '[ "$1" != -u ] || { shift 2; export EOS_DATA=/var/lib/eos; }; exec
 program on 'exec nsenter -t "$(cat "/mnt/$1/pid")" -n -m -u --wd=/mnt "${@:2}"'
 program as 'mkdir -p "/mnt/home/$1" && cd "/mnt/home/$1" && chown 4242 . && HOME=$PWD exec setpriv --reuid 4242 --regid 4242 --clear-groups "${@:2}"'
 program browse 'exec node /mnt/repository/Eos.Tests/Support/Site/browse.js "$@"'
-program systemctl 'mkdir -p /run/eos
+program systemctl 'if [ "$1" = stop ] || [ "$1" = restart ]; then
+  . /mnt/repository/Eos.Tests/Support/checks.sh
+  node=$(cat "/mnt/$HOSTNAME/node"); kill "$node"
+  while grep -qs "^State:.[^Z]" "/proc/$node/status"; do backoff; done
+  [ "$1" = restart ] || exit 0
+fi
+mkdir -p /run/eos
 $(sed -n "s,/usr/bin/,,; s,/etc/eos/,/mnt/$HOSTNAME/,; s/^ExecStart=//p" /mnt/repository/deploy/eos.service) >"/mnt/$HOSTNAME/log" 2>&1 </dev/null &
 echo $! >"/mnt/$HOSTNAME/node"'
 
