@@ -121,6 +121,16 @@ public sealed class LaptopTests(SiteNetwork site) : IClassFixture<SiteNetwork>
             """
         );
 
+    [SiteFact("chromium", "node")]
+    public Task The_console_shows_auxiliary_files_on_request() =>
+        RunAsync(
+            """
+            U=ida; enroll ida; put home/.DS_Store text
+            browse open:https://host1:8443/console/ type:user=ida "type:password=ida's password" \
+              'click:Log in with password' 'see:This directory is empty' 'click:Show auxiliary files' see:.DS_Store
+            """
+        );
+
     [SiteFact("rclone", "fusermount")]
     public async Task Rclone_mounts_and_syncs_in_both_directions()
     {

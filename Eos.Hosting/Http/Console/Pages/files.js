@@ -54,6 +54,7 @@ export function files(query) {
     const marks = h("span");
     const paging = jump(path);
     let listed;
+    let showsAuxiliary = false;
 
     function watchMarks() {
         const dependsOn = () => [listed.map((one) => [one.name, one.mode, one.user, one.group]), places.shares];
@@ -63,9 +64,15 @@ export function files(query) {
         });
     }
 
-    function draw(entries, { next }) {
+    function toggleAuxiliary() {
+        showsAuxiliary = !showsAuxiliary;
+        redraw();
+    }
+
+    function draw(all, { next }) {
         const isFirst = !listed;
-        listed = entries;
+        const entries = all.filter((entry) => showsAuxiliary || !entry.auxiliary);
+        listed = all;
         if (isFirst) watchMarks();
         paging.hidden = !after && !next;
         const hint = view.rights.writable ? " Drop files here to upload them." : "";
@@ -76,6 +83,8 @@ export function files(query) {
                 "p.pages",
                 after && link("First page", "files", { path }),
                 next && link("Next page", "files", { path, after: next }),
+                all.some((entry) => entry.auxiliary) &&
+                    button(`${showsAuxiliary ? "Hide" : "Show"} auxiliary files`, toggleAuxiliary),
             ),
         ];
     }
