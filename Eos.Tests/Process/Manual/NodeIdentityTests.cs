@@ -50,7 +50,7 @@ public sealed class NodeIdentityTests : IAsyncLifetime
         await _site.FollowAsync(Guide.Certificate, "Renew it", lines => $$"""
                 cp tls2.pem tls.pem; on host2 bash -e {{lines}}
                 serial() { openssl s_client -connect host2:8444 </dev/null | openssl x509 -noout -serial; }
-            renewed() { [ "$(serial)" = serial=02 ]; }
+                renewed() { [ "$(serial)" = serial=02 ]; }
                 soon renewed
                 """);
     }
