@@ -38,7 +38,8 @@ internal static class Connection
         {
             throw new EosException(
                 Errno.NoNetwork,
-                "no instance is running on this machine; start one with 'eos up', or specify one with --mgm or EOS_MGM_URL"
+                "no instance is running on this machine; log in to one with 'eos login URL', start one with 'eos up', "
+                    + "or specify one with --mgm or EOS_MGM_URL"
             );
         }
     }

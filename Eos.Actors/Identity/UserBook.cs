@@ -116,6 +116,10 @@ public sealed class UserBook
         : _userNames.TryGetValue(uid, out var name) && Accounts.User(name) is null ? name
         : uid.ToString(CultureInfo.InvariantCulture);
 
+    /// <summary>Returns a name for display. A removed user's is marked, as another user may have it now.</summary>
+    internal string DisplayName(uint uid) =>
+        Accounts.User(uid) is { IsRemoved: true } former ? $"{former.Name}(removed)" : User(uid);
+
     /// <inheritdoc cref="User"/>
     public string Group(uint gid) =>
         Accounts.GroupName(gid)

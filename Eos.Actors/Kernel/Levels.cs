@@ -60,6 +60,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format in which the recycle bin of a home or team has an allowance.</summary>
     public const int BinAllowanceFormat = 8;
 
+    /// <summary>The first format in which a user has a full name.</summary>
+    public const int FullNamesFormat = 8;
+
     /// <summary>The first format that records which keys each version of the configuration changed.</summary>
     public const int ConfigurationDeltasFormat = 8;
 

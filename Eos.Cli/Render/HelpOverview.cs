@@ -11,7 +11,7 @@ internal static class HelpOverview
         Everyday commands:
           login URL                      Log in to an instance.
           mount DIR --my                 Show your home, teams and shares in DIR.
-          ls -l PATH                     List a directory.
+          ls -l PATH                     List a directory, such as home: (your home).
           cp -r FROM TO                  Upload or download files.
           sync FROM TO                   Copy only what has changed.
           mkdir, mv, rm, cat, find, du   Work with files, as in a shell.
@@ -22,7 +22,7 @@ internal static class HelpOverview
           recycle restore PATH           Undo a deletion.
           file versions PATH             List the earlier versions of a file.
           snapshot history PATH          Find an earlier state in the snapshots.
-          quota                          Show how much space you use.
+          quota left                     Show how much space you have left.
           console                        Get a link to the web console.
 
         Without a command, eos starts an interactive shell.

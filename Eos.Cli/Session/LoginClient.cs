@@ -20,6 +20,10 @@ internal sealed class LoginClient(Uri node, X509Certificate2? authority) : IDisp
     private readonly HttpClient _http = CreateClient(DirectHttp.Handler(Timeout).Trusting(authority));
 
     /// <summary>Downloads the instance's CA certificate and verifies its SHA-256 fingerprint.</summary>
+    /// <returns>
+    /// An empty string if the instance no longer has an authority of its own. The system's authorities must then vouch
+    /// for the node; they are accepted beside the instance's in any case.
+    /// </returns>
     [SuppressMessage(
         "Security",
         "CA5359",
@@ -30,9 +34,9 @@ internal sealed class LoginClient(Uri node, X509Certificate2? authority) : IDisp
         var handler = DirectHttp.Handler(Timeout);
         handler.SslOptions.RemoteCertificateValidationCallback = (_, _, _, _) => true;
         using var http = CreateClient(handler);
-        var pem = await SendAsync(http, new Uri(node, "/ca.pem"), null, cancel);
         try
         {
+            var pem = await SendAsync(http, new Uri(node, "/ca.pem"), null, cancel);
             using var found = X509Certificate2.CreateFromPem(pem);
             if (
                 found
@@ -40,6 +44,10 @@ internal sealed class LoginClient(Uri node, X509Certificate2? authority) : IDisp
                     .Equals(fingerprint, StringComparison.OrdinalIgnoreCase)
             )
                 return found.ExportCertificatePem() + "\n";
+        }
+        catch (EosException none) when (none.Why == Errno.NoEntry)
+        {
+            return "";
         }
         catch (CryptographicException)
         {

@@ -89,6 +89,7 @@ internal sealed class Session(Terminal terminal, Func<GlobalOptions, EosClient> 
         if (typed.Length == 0)
             throw new EosException(Errno.NoEntry, "a path is empty");
         Schemes.RejectRootUrl(typed);
+        typed = this.ExpandHome(typed);
         if (EntryNumber.IsOne(typed))
             return typed;
         var path = RemotePath.Resolve(Directory, typed);

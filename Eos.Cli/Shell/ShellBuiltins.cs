@@ -69,7 +69,7 @@ internal static class ShellBuiltins
                         home,
                         below[2..]
                     ),
-                    var typed => RemotePath.Resolve(session.Directory, typed),
+                    var typed => RemotePath.Resolve(session.Directory, session.ExpandHome(typed)),
                 };
                 var entry = await session.Client.StatAsync(target, cancel);
                 if (entry.Kind != EntryKind.Directory)

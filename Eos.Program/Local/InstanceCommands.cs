@@ -80,7 +80,10 @@ internal sealed class InstanceCommands(Home home, TextWriter output)
     {
         var options = new LocalCommandOptions(home, "restore", args, 1, "--data=", "--cluster=", "--host=");
         if (options.Operands is not [var from] || options["--cluster"] is not { } cluster)
-            throw options.Invalid("specify the directory of a backup or member, and --cluster with a new id");
+            throw options.Invalid(
+                "to get a file back, use 'eos recycle restore PATH' or 'eos snapshot restore'; to restore a whole "
+                    + "instance, specify the directory of a backup or member, and --cluster with a new id"
+            );
         var data = CreateDataDirectory(options);
         var parent = ThisProgram.InstanceIn(Path.GetDirectoryName(data) ?? data);
         var instance = parent.HasFirstNode(data) ? parent : ThisProgram.InstanceIn(data);

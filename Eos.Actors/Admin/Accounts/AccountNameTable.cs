@@ -15,7 +15,7 @@ internal static class AccountNameTable
         return AdminVerdict.Rows([
             .. users.Select(user =>
                 AdminRecord
-                    .Empty.Add("name", user.Name)
+                    .Empty.Add("name", f.Users.DisplayName(user.Uid))
                     .Add("uid", user.Uid)
                     .Add("gid", user.Gid)
                     .Add("group", f.Users.Group(user.Gid))
@@ -29,11 +29,11 @@ internal static class AccountNameTable
         if (f.Has("uid") || f.Has("name"))
         {
             var uid = f.Users.Uid(f.Option(f.Has("uid") ? "uid" : "name"));
-            return (uid is { } id && accounts.User(id) is { IsRemoved: false } user ? [user] : [], []);
+            return (uid is { } id && accounts.User(id) is { } user ? [user] : [], []);
         }
 
         if (!f.Has("gid") && !f.Has("group"))
-            return (accounts.Users, accounts.Teams);
+            return (accounts.Users.Concat(accounts.UsersWithRemoved.Where(user => user.IsRemoved)), accounts.Teams);
         if (f.Users.Gid(f.Option(f.Has("gid") ? "gid" : "group")) is not { } gid)
             return ([], []);
         return (

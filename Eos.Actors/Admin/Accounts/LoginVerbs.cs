@@ -16,7 +16,9 @@ internal static class LoginVerbs
 {
     public const string WrongPassword = "the user or the password is wrong";
 
-    private const string InvitationUsed = "this invitation was used already or has expired; ask for a new one";
+    private const string InvitationUsed =
+        "this invitation was used already or has expired; if you have entered a password for it, even without an "
+        + "answer, log in with your user name and that password; otherwise ask for a new one";
 
     private const int MaxLogins = 50,
         MaxLabel = 100;

@@ -9,7 +9,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>Implements <c>user add|ls|show|invite|disable|enable|rm|names</c> for stored user accounts.</summary>
+/// <summary>Implements <c>user add|ls|show|set|invite|disable|enable|rm|names</c> for stored accounts.</summary>
 internal static class UserVerbs
 {
     private const int MaxName = 32,
@@ -20,7 +20,16 @@ internal static class UserVerbs
 
     public static readonly AdminVerb[] All =
     [
-        ManagementVerb("user", "add", Add),
+        ManagementVerb("user", "add", f => FullNames.Admit(f, Add(f))),
+        ManagementVerb("user", "set", f =>
+            FullNames.Admit(
+                f,
+                Change(
+                    now => Revise(f, now, user => user with { FullName = FullNames.Of(f) }),
+                    $"success: {(FullNames.Of(f) is null ? "removed" : "set")} the full name of {f.Word(0)}"
+                )
+            )
+        ),
         ManagementVerb("user", "invite", f => WithUser(f, user => Invite(f, user))),
         ManagementVerb("user", "disable", f =>
             Update(f, user => user with { IsDisabled = true, AwaitsPromotion = false })
@@ -39,8 +48,9 @@ internal static class UserVerbs
                 f.Request,
                 f.Users.Accounts.UsersFrom(f.Request.Cursor),
                 user => user.Name,
-                user => RecordOf(f, user).Add("role", RoleOf(f, user)),
+                user => FullNames.AddIfRequested(f, RecordOf(f, user).Add("role", RoleOf(f, user)), user),
                 "name",
+                FullNames.Key,
                 "teams"
             )
         ),
@@ -189,6 +199,7 @@ internal static class UserVerbs
             CountsBuckets = true,
             HasOwnGroup = !f.Users.IsSystemId(gid) && f.Users.Gid(name) is null && book.GroupName(gid) is null,
             Email = f.Option("email").ToLowerInvariant(),
+            FullName = FullNames.Of(f),
         };
         var revision = AccountTable.Store(
             Revision.None with
@@ -297,6 +308,8 @@ internal static class UserVerbs
     private static AdminVerdict Show(AdminFacts f, Account user)
     {
         var record = RecordOf(f, user).Add("gid", user.Gid);
+        if (user.FullName is { } fullName)
+            record = record.Add(FullNames.Key, fullName);
         if (f.Who.IsSudoer || f.Who.Uid == user.Uid)
             record = record.Add("email", user.Email);
         return Rows([record], record.Pairs.Select(pair => $"{pair.Key + ':', -7} {pair.Value}".TrimEnd()));

@@ -54,6 +54,16 @@ internal abstract class ClosingOperation(AdminFacts admin, OperationFacts facts)
     protected static bool HasOwnPermissions(AccessProbe probe) =>
         probe.File is not { } file || PosixRules.ModeApplies(probe.Directory, file);
 
+    /// <summary>Checks for a removed user's directory that the caller, as a member of its team, has in full.</summary>
+    protected bool MayTakeOver(AccessProbe probe) =>
+        probe.File is null
+        && Admin.Users.Accounts.User(probe.Owner.Uid) is { IsRemoved: true }
+        && TeamDirectory.Is(probe.Directory)
+        && (probe.Directory.Mode & Permission.Sticky) == 0
+        && Admin.Users.Accounts.TeamsOf(Requester.Uid).Contains(probe.Owner.Gid)
+        && Decide(EntryAction.ChangeDirectory, probe.Found).IsAllowed
+        && Decide(EntryAction.List, probe.Found).IsAllowed;
+
     /// <summary>Checks for the entry's owner or the caller, whose tokens end when the entry is closed.</summary>
     protected bool IsOwn(CoveringToken token, AccessProbe probe) =>
         token.Uid == probe.Owner.Uid || token.Uid == Requester.Uid;

@@ -48,7 +48,10 @@ internal sealed class ListHoldersOperation(AdminFacts admin, OperationFacts fact
             visibility = probe.File is not null && direct.Count > 0 ? "unknown" : "private";
 
         var isOpen = !isPrivate || direct.Exists(token => IsOwn(token, probe)) || await HasGrantsAsync(probe);
-        var isClosable = isOpen && HasOwnPermissions(probe) && (await probe.DecideAsync(Requester, Chmod)).IsAllowed;
+        var isClosable =
+            isOpen
+            && HasOwnPermissions(probe)
+            && (MayTakeOver(probe) || (await probe.DecideAsync(Requester, Chmod)).IsAllowed);
         return new Report(Op, [AdminRecord.Empty.Add("closable", isClosable ? "yes" : "no")], [visibility]);
     }
 

@@ -65,12 +65,11 @@ internal sealed class CloseToSharesOperation(AdminFacts admin, OperationFacts fa
             return Refuse(Errno.NotPermitted, $"{probe.Real}: you can close only what you can share");
         if (!HasOwnPermissions(probe))
             return Refuse(Errno.NotSupported, $"{probe.Real}: has no permissions of its own; close its directory");
-        if (Decide(EntryAction.ChangeMode, probe.Found) is { IsAllowed: false, Rule: AccessRule.Owner })
-            return Refuse(
-                Errno.NotPermitted,
-                $"{probe.Real}: only its owner ({Admin.Users.User(probe.Owner.Uid)}) or root can close it; "
-                    + "'eos share rm' ends its shares"
-            );
+        if (
+            Decide(EntryAction.ChangeMode, probe.Found) is { IsAllowed: false, Rule: AccessRule.Owner }
+            && await TakeOverAsync(probe) is { } denied
+        )
+            return denied;
 
         var chmod = new ChangeMode(Admin.Request.Head, $"{probe.Real}", ClosedModeOf(probe));
         var changed = await new OwnershipOperation(chmod, Requester, Facts).RunAsync(Context);
@@ -80,6 +79,24 @@ internal sealed class CloseToSharesOperation(AdminFacts admin, OperationFacts fa
         // Closing what a recipient has created takes it over.
         (probe, end) = await FindProbeAsync();
         return end ?? await EndAccessAsync(probe);
+    }
+
+    /// <summary>Makes the caller the owner of what a removed user has left to a team. Returns any error.</summary>
+    private async Task<IFinal?> TakeOverAsync(AccessProbe probe)
+    {
+        if (!MayTakeOver(probe))
+            return Refuse(
+                Errno.NotPermitted,
+                $"{probe.Real}: only its owner ({Admin.Users.DisplayName(probe.Owner.Uid)}) or root can close it; "
+                    + "'eos share rm' ends its shares"
+            );
+
+        var id = probe.Directory.Id;
+        var reply = await Facts.OwnIds.UseAsync(Caller.Root, call =>
+            AskAsync(new DirectoryProtocol.ChangeOwner(id, call, "", Requester.Uid, null))
+        );
+        Facts.Cache.Forget(id);
+        return reply is DirectoryProtocol.Done ? null : Refuse(reply, probe.Real);
     }
 
     private async Task<IFinal> EndAccessAsync(AccessProbe probe)

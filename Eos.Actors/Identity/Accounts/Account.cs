@@ -46,6 +46,10 @@ internal sealed record Account(string Name, uint Uid, uint Gid)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool CountsBuckets { get; init; }
 
+    /// <summary>The name that people know the user by, or null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? FullName { get; init; }
+
     public Account WithoutCredentials() => this with { PasswordHash = "", Invitation = "", Subject = "", Email = "" };
 
     /// <summary>The credential id of the current password.</summary>

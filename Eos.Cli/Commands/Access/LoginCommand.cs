@@ -9,7 +9,8 @@ namespace Eos.Cli.Commands;
 /// <summary>The <c>login</c> and <c>logout</c> commands, which manage the credential for commands and mounts.</summary>
 internal static class LoginCommand
 {
-    private const int DefaultPollSeconds = 5;
+    private const int DefaultPollSeconds = 5,
+        DefaultCodeSeconds = 600;
 
     /// <summary>How much each <c>slow_down</c> lengthens the polling interval (RFC 8628).</summary>
     private static readonly TimeSpan SlowDownStep = TimeSpan.FromSeconds(5);
@@ -66,7 +67,7 @@ internal static class LoginCommand
                 await UseAsync(session, saved);
                 (saved with { Nodes = await NodesAsync(session, node, cancel) }).Write();
                 Reports.WriteLines(session.Out, [$"logged in as {answer["user"]}, with the home {answer["home"]}"]);
-                if (fingerprint is not null)
+                if (fingerprint is not null && authority.Length > 0)
                 {
                     session.Out.WriteLine($"on other machines: eos login '{node}#ca={fingerprint}'");
                     session.Out.WriteLine($"the certificate authority, for other programs: {SavedLogin.AuthorityFile}");
@@ -235,15 +236,25 @@ internal static class LoginCommand
         Reports.WriteLines(session.Terminal.Error, [$"Open {page} and confirm the code {device["user_code"]}"]);
         request["deviceCode"] = (string?)device["device_code"];
         var interval = TimeSpan.FromSeconds(Math.Max(1, (int?)device["interval"] ?? DefaultPollSeconds));
-        JsonObject answer;
-        do
+        var expiry = session.Clock.Now + TimeSpan.FromSeconds((int?)device["expires_in"] ?? DefaultCodeSeconds);
+        while (session.Clock.Now < expiry)
         {
             await Task.Delay(interval, cancel);
-            answer = await client.AskAsync(request, cancel);
-            if ((bool?)answer["slowDown"] == true)
-                interval += SlowDownStep;
-        } while (answer["login"] is null);
-        return answer;
+            try
+            {
+                var answer = await client.AskAsync(request, cancel);
+                if (answer["login"] is not null)
+                    return answer;
+                if ((bool?)answer["slowDown"] == true)
+                    interval += SlowDownStep;
+            }
+            catch (EosException lost) when (lost.Why is Errno.NoNetwork or Errno.TimedOut or Errno.InputOutput)
+            {
+                session.Terminal.Error.WriteLine($"warning: {lost.Message}; still waiting");
+            }
+        }
+
+        throw new EosException(Errno.KeyExpired, "the code has expired before it was confirmed; run 'eos login' again");
     }
 
     private static string Prompt(Session session, string question, bool isSecret)

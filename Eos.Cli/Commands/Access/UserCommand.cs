@@ -16,12 +16,13 @@ internal static class UserCommand
                 "add",
                 "Add users, each with a private home, and print their invitation links.",
                 [
-                    Value("--quota", "The volume limit of the home (default: 100G).", "bytes"),
+                    Quota("home"),
                     Value("--files", "The file count limit of the home (default: 1M).", "number"),
                     Value("--home", "The home directory (default: /eos/INSTANCE/home/NAME).", "path"),
                     Value("--uid", "The uid (default: that of the system's account, or a new one).", "number"),
                     Value("--gid", "The gid of the primary group (default: as for the uid).", "number"),
                     Email(),
+                    FullName(),
                     ReuseName(),
                     Flag("--admin", "Make the user a sudoer."),
                 ]
@@ -32,7 +33,8 @@ internal static class UserCommand
                 "Print a new invitation link, for example to replace a lost password.",
                 [Email()]
             ),
-            Reports.Verb(session, "user", "ls", "List the users."),
+            Reports.Verb(session, "user", "ls", "List the users.", [], [Flag("--full-names", "Add the full names.")]),
+            Reports.Verb(session, "user", "set", "Set or remove a user's full name.", [User()], [FullName()]),
             Reports.Verb(session, "user", "show", "Show a user.", [OptionalUser()]),
             Reports.Verb(session, "user", "disable", "Refuse all credentials of a user.", [User()]),
             Reports.Verb(session, "user", "enable", "Accept the credentials of a disabled user again.", [User()]),
@@ -74,7 +76,7 @@ internal static class UserCommand
                 "Add a team and its shared directory.",
                 [TeamName(), Members(ArgumentArity.ZeroOrMore)],
                 [
-                    Value("--quota", "The volume limit of the directory (default: 100G).", "bytes"),
+                    Quota("directory"),
                     Value("--files", "The file count limit of the directory (default: 1M).", "number"),
                     Value("--directory", "The shared directory (default: /eos/INSTANCE/teams/NAME).", "path"),
                     Value("--gid", "The gid (default: a new one).", "number"),
@@ -118,7 +120,8 @@ internal static class UserCommand
             var users = parsed.GetValue(names)!;
             if (
                 users.Length > 1
-                && options.Find(option => option.Key is "uid" or "gid" or "home" or "email").Key is { } single
+                && options.Find(option => option.Key is "uid" or "gid" or "home" or "email" or "full-name").Key
+                    is { } single
             )
                 throw new EosException(Errno.Invalid, $"--{single} can be used with only one user");
 
@@ -218,6 +221,15 @@ internal static class UserCommand
 
     private static Option<bool> ReuseName() =>
         new("--reuse-name") { Description = "Allow the name of a removed user or team." };
+
+    private static Option<string> Quota(string place) =>
+        Value(
+            "--quota",
+            $"The volume limit of the {place} on disk (default: 100G, which holds 50 GB of files in two replicas).",
+            "bytes"
+        );
+
+    private static Option<string> FullName() => Value("--full-name", "The name that people know the user by.", "text");
 
     private static Option<string> Email() =>
         Value("--email", "The email address that identifies the user in single sign-on.", "address");

@@ -83,7 +83,7 @@ internal static class CpCommand
             async (parsed, cancel) =>
             {
                 session.Terminal.RequireLocalFiles();
-                var all = parsed.GetValue(places)!.Select(TransferPath.Parse).ToList();
+                var all = parsed.GetValue(places)!.Select(session.ExpandHome).Select(TransferPath.Parse).ToList();
                 Encryption.RequireNoSecret();
                 foreach (var (key, value) in all.SelectMany(place => place.Query))
                     Encryption.RequireNoOption(key, value);

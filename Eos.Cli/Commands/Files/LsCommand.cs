@@ -61,6 +61,8 @@ internal static class LsCommand
                 Copies = parsed.GetValue(copies),
             };
             var paths = parsed.GetValue(path) is { Length: > 0 } given ? given : ["."];
+            if (paths is ["."] && session is { Directory: "/", Options.Login: not null, ShowsProgress: true })
+                session.Terminal.Error.WriteLine($"note: this is /; 'eos ls {HomePaths.Prefix}' lists your home");
             if (paths is [var only])
                 return await ListAsync(only);
 

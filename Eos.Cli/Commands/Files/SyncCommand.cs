@@ -89,7 +89,11 @@ internal static class SyncCommand
             {
                 session.Terminal.RequireLocalFiles();
                 Encryption.RequireNoSecret();
-                string[] typed = [parsed.GetValue(source)!, parsed.GetValue(target)!];
+                string[] typed =
+                [
+                    session.ExpandHome(parsed.GetValue(source)!),
+                    session.ExpandHome(parsed.GetValue(target)!),
+                ];
                 var to = TransferPath.Parse(typed[1]);
                 var isForeign =
                     typed[0].StartsWith(S3Bucket.Scheme, StringComparison.Ordinal)

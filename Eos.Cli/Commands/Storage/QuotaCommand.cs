@@ -61,8 +61,8 @@ internal static class QuotaCommand
                     Group(),
                     Value(
                         "-v",
-                        "The volume limit in bytes on disk, including all replicas. Suffixes are "
-                            + "powers of 1000, as in 500M, 10G or 2T.",
+                        "The volume limit in bytes on disk, including all replicas: with two, 100G holds 50 GB of "
+                            + "files. Suffixes are powers of 1000, as in 500M, 10G or 2T.",
                         "bytes"
                     ),
                     Value("-i", "The maximum number of files.", "number"),

@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Net.Http.Json;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.IdentityModel.Protocols.OpenIdConnect;
@@ -79,9 +80,24 @@ internal sealed class DeviceLogins(OidcSettings settings, HttpClient http)
         var form = new Dictionary<string, string> { ["grant_type"] = GrantType, ["device_code"] = grant.Code };
         if (grant.Verifier.Length > 0)
             form["code_verifier"] = grant.Verifier;
-        var answer = await PostAsync(provider.TokenEndpoint, form, cancel);
-        if ($"{answer["error"]}" is ("authorization_pending" or "slow_down") and var pending)
-            return new(null, pending == "slow_down");
+        JsonObject answer;
+        try
+        {
+            answer = await PostAsync(provider.TokenEndpoint, form, cancel);
+        }
+        catch (Exception e)
+            when (e
+                    is HttpRequestException
+                        or JsonException
+                        or TaskCanceledException { InnerException: TimeoutException }
+            )
+        {
+            return new(null, SlowDown: false); // The code is still valid, so the next poll may succeed.
+        }
+
+        var error = $"{answer["error"]}";
+        if (error is "authorization_pending" or "slow_down" or "temporarily_unavailable" or "server_error")
+            return new(null, error == "slow_down");
 
         using var request = new HttpRequestMessage(HttpMethod.Get, provider.UserInfoEndpoint);
         request.Headers.Authorization = new("Bearer", (string?)answer["access_token"] ?? throw ErrorOf(answer));

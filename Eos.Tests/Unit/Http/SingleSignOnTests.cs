@@ -143,6 +143,19 @@ public sealed class SingleSignOnTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_login_keeps_waiting_while_the_provider_fails_or_is_offline()
+    {
+        const string pending = """{"pending":true,"slowDown":false}""";
+        var node = Node();
+        var code = (string?)(await PostAsync(node, []))["device_code"];
+
+        _token = new { error = "temporarily_unavailable" };
+        Assert.Equal(pending, await PollAsync(node, code));
+        await _provider.StopAsync();
+        Assert.Equal(pending, await PollAsync(node, code));
+    }
+
+    [Fact]
     public async Task The_error_description_of_the_provider_reaches_the_user()
     {
         _token = new { error = "invalid_client", error_description = "AADSTS7000218: a secret is\r\nmissing" };

@@ -1,0 +1,38 @@
+using Eos.Identity;
+using Eos.Kernel;
+using static Eos.Admin.AdminVerdict;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>Handles the full names of users, which are only shown and never identify anybody.</summary>
+internal static class FullNames
+{
+    /// <summary>The name of the option, and of the field in records.</summary>
+    public const string Key = "full-name";
+
+    private const int MaxLength = 100;
+
+    /// <summary>Returns the full name that a command gives, or null.</summary>
+    public static string? Of(AdminFacts f) => f.Option(Key).Trim() is { Length: > 0 } name ? name : null;
+
+    /// <summary>Returns the verdict, or an error if the command has a full name that cannot be stored.</summary>
+    public static AdminVerdict Admit(AdminFacts f, AdminVerdict verdict)
+    {
+        if (Of(f) is not { } name)
+            return verdict;
+        if (name.Length > MaxLength || name.Any(char.IsControl))
+            return Refuse(Errno.Invalid, $"--{Key} takes one line of at most {MaxLength} characters");
+        return Run(facts =>
+        {
+            var early = Levels.Require(Levels.FullNamesFormat, facts.Format, "a full name");
+            var admitted = early is null ? verdict : Refuse(early.Why, early.Text);
+            return admitted is Start start
+                ? start.Operation(facts)
+                : new AdminOperation(f.Request, admitted, f.Who, facts);
+        });
+    }
+
+    public static AdminRecord AddIfRequested(AdminFacts f, AdminRecord record, Account user) =>
+        f.Has("full-names") ? record.Add(Key, user.FullName ?? "") : record;
+}
