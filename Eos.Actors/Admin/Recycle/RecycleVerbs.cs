@@ -37,6 +37,9 @@ internal static class RecycleVerbs
         ),
         new("recycle", "purge", AdminRight.Everybody, Purge),
         new("recycle", "restore", AdminRight.Everybody, Restore),
+        new("recycle", "keep", AdminRight.Everybody, f =>
+            f.Who.Caller.Token is null ? Run(facts => new RecycleKeepOperation(f, facts)) : RejectToken()
+        ),
         new("recycle", "project", AdminRight.Root, f => Run(facts => new RecycleProjectOperation(f, facts))),
         new("recycle", "config", AdminRight.Root, Configure),
         new("recycle", "clean", AdminRight.Root, f => Run(facts => new RecycleCleanOperation(f, facts))),

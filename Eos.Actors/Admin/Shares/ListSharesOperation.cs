@@ -88,6 +88,8 @@ internal sealed class ListSharesOperation(AdminFacts admin, OperationFacts facts
             Context.NoteProgress();
             var isListed = state is { } known && (known.Path is not null || IsOwn(share) || Admin.Has("all"));
             var record = isListed ? RecordOf(share, state!.Value) : null;
+            if (Admin.Has("created"))
+                record = record?.Add("created", (ulong)share.Created);
             page.Add($"{PositionOf(share)}", record);
             if (page.IsFull)
                 break;

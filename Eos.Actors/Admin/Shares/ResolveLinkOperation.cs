@@ -1,6 +1,7 @@
 using Eos.Api;
 using Eos.Identity;
 using Eos.Instance;
+using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Operations;
 using static Eos.Gateway.GatewayProtocol;
@@ -10,6 +11,7 @@ namespace Eos.Admin;
 /// <summary>
 /// Implements <c>share link</c>, which gives the HTTP endpoint the share of a <c>code</c>, with its token and password
 /// hash. With the <c>name</c> of a new file, it instead returns the path, the token and the bytes left for an upload.
+/// A <c>folder</c> goes below a directory that belongs to the link, so that a sender cannot reach or detect any other.
 /// </summary>
 internal sealed class ResolveLinkOperation(AdminFacts admin, OperationFacts facts) : ShareOperation(admin, facts)
 {
@@ -33,8 +35,16 @@ internal sealed class ResolveLinkOperation(AdminFacts admin, OperationFacts fact
         if (!share.IsUpload || found is not FoundDirectory { Counts: var counts })
             return end ?? Refuse(ShareLinks.Invalid);
 
+        var folders = directory.Child($"folders-{share.Id}");
+        (found, end) = await StatEntryAsync(folders);
+        if (end is not (null or Refused { Why: Errno.NoEntry }))
+            return end;
+        var tree = (found as FoundDirectory)?.Tree ?? default;
+        if (Admin.Option("folder") is { Length: > 0 } folder)
+            directory = folder.Split('/').Aggregate(folders, (above, next) => above.Child(next));
+
         // Otherwise the link could refill all that was removed from the directory, on top of its limit.
-        var usage = ShareLink.UsageOf(counts.Files, counts.Bytes);
+        var usage = ShareLink.UsageOf(counts.Files + tree.Files + tree.Directories, counts.Bytes + tree.Bytes);
         if (usage < share.InitialUsage && await ChangeInstanceAsync(now => CountFrom(usage, share, now)) is { } failed)
             return failed;
 

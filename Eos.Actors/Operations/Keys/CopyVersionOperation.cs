@@ -67,6 +67,9 @@ internal sealed class CopyVersionOperation : ReplicaOperation
                 ),
             };
 
+    /// <summary>The name is fixed, so a retry replaces the copy left by a failed attempt.</summary>
+    public static string StagedNameOf(FileRecord file) => $"{ObjectNames.Unpublished}{file.Id}";
+
     protected override async Task<IFinal> RunAsync()
     {
         var (file, path) = (_entry.File, _directory.Path.Child(_entry.Name));
@@ -79,8 +82,7 @@ internal sealed class CopyVersionOperation : ReplicaOperation
         if (!IsForBin && await Quota.AskVolumeLeftAsync(_directory, space, file.Owner) < Usage.Measure(file).Physical)
             return Refuse(Errno.QuotaExceeded, $"{path}: not enough quota to keep its S3 version");
 
-        // The staged name is fixed, so a retry replaces the copy left by a failed attempt.
-        var staged = _directory.Path.Child($"{ObjectNames.Unpublished}{file.Id}");
+        var staged = _directory.Path.Child(StagedNameOf(file));
         var upload = new OpenWrite(_head, $"{staged}", file.Content.Size, Overwrite: true, null)
         {
             Options = NoOptions.Add("eos.versioning", "0"),

@@ -1,4 +1,3 @@
-using System.IO.Compression;
 using Eos.Api;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
@@ -41,34 +40,48 @@ internal static class ConsoleArchives
         var entries = new List<(string Name, Entry Entry)>();
         await CollectAsync(call, path, "", includes, entries);
 
-        ConsoleFiles.SendAsAttachment(call.Http.Response, $"{(path == "/" ? "eos" : path.Split('/')[^1])}.zip");
+        ConsoleFiles.SetDisposition(call.Http.Response, $"{(path == "/" ? "eos" : path.Split('/')[^1])}.zip");
         call.Http.Response.ContentType = "application/zip";
         await call.Http.Response.StartAsync(call.Cancel);
         if (HttpMethods.IsHead(call.Request.Method))
             return;
-        // The body writer's stream allows the few synchronous writes that ZipArchive makes.
-        var archive = await ZipArchive.CreateAsync(
-            call.Http.Response.BodyWriter.AsStream(leaveOpen: true),
-            ZipArchiveMode.Create,
-            leaveOpen: true,
-            null,
-            call.Cancel
-        );
+
+        var archive = new ZipWriter(call.Response.Body);
+        var names = ArchiveNamesOf([.. entries.Select(one => one.Name)]);
         foreach (var (name, entry) in entries)
         {
-            var isFile = entry.Kind == EntryKind.File;
-            var member = archive.CreateEntry(
-                name.Replace('\\', '_') + (isFile ? "" : "/"),
-                CompressionLevel.NoCompression
-            );
-            if (entry.Attributes.Times.Modified.ToDateTimeOffset() is { Year: > 1980 and < 2107 } modified)
-                member.LastWriteTime = modified;
-            if (!isFile)
-                continue;
-            await using var contents = await member.OpenAsync(call.Cancel);
-            await call.Client.GetAsync(NamespaceCall.Join(path, name), contents, cancel: call.Cancel);
+            var modified = entry.Attributes.Times.Modified.ToDateTimeOffset();
+            if (entry.Kind == EntryKind.File)
+                await archive.AddFileAsync(names[name], modified, (long)entry.Size, CopyAsync, call.Cancel);
+            else
+                await archive.AddDirectoryAsync(names[name], modified, call.Cancel);
+
+            Task CopyAsync(Stream to) => call.Client.GetAsync(NamespaceCall.Join(path, name), to, cancel: call.Cancel);
         }
-        await archive.DisposeAsync();
+        await archive.FinishAsync(call.Cancel);
+    }
+
+    /// <summary>Replaces backslashes, which separate names on Windows, by enough underscores to stay unique.</summary>
+    /// <param name="paths">Relative paths, each after that of its directory.</param>
+    internal static Dictionary<string, string> ArchiveNamesOf(string[] paths)
+    {
+        var taken = paths.ToHashSet();
+        var names = new Dictionary<string, string>();
+        foreach (var path in paths)
+        {
+            var slash = path.LastIndexOf('/');
+            var (parent, name) = (slash < 0 ? "" : path[..slash], path[(slash + 1)..]);
+            var safe = name;
+            for (var filler = "_"; safe.Contains('\\'); filler += "_")
+            {
+                var candidate = name.Replace("\\", filler);
+                if (taken.Add(path[..(slash + 1)] + candidate))
+                    safe = candidate;
+            }
+            names[path] = slash < 0 ? safe : $"{names[parent]}/{safe}";
+        }
+
+        return names;
     }
 
     private static async Task CollectAsync(

@@ -66,7 +66,7 @@ internal sealed record ConsoleCall(
             records.Select(record =>
             {
                 var named = JsonObject.Create(record)!;
-                named["user"] = names.User(record.GetProperty("uid").GetUInt32());
+                named["user"] = names.DisplayName(record.GetProperty("uid").GetUInt32());
                 named["group"] = names.Group(record.GetProperty("gid").GetUInt32());
                 return named;
             })

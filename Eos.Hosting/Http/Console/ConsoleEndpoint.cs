@@ -16,8 +16,9 @@ internal sealed class ConsoleEndpoint(ConsoleDependencies dependencies, HttpMete
 
     /// <summary>The content security policy: scripts can't turn text into markup or load from other origins.</summary>
     private const string ContentSecurityPolicy =
-        "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; "
-        + "form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
+        "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src 'self'; "
+        + "frame-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "
+        + "require-trusted-types-for 'script'; trusted-types 'none'";
 
     public LinkEndpoint Links => new(dependencies, meter);
 

@@ -10,16 +10,26 @@ namespace Eos.Host.Http;
 /// <summary>Handles the console's file routes. Contents are proxied, as pages call only their own origin.</summary>
 internal static class ConsoleFiles
 {
-    /// <summary>Sends a file as an attachment, so that the browser saves it and never displays it.</summary>
+    /// <summary>Browsers' PDF viewers embed the file and style their page, and do not run in a sandbox.</summary>
+    private const string PdfPolicy =
+        "default-src 'none'; object-src 'self'; style-src 'unsafe-inline'; frame-ancestors 'self'";
+
     public static Task DownloadAsync(ConsoleCall call)
     {
-        SendAsAttachment(call.Http.Response, call["path"].Split('/')[^1]);
+        SetDisposition(call.Http.Response, call["path"].Split('/')[^1]);
         return call.Dependencies.Contents.GetAsync(TransferOf(call), sendsType: false);
     }
 
-    public static void SendAsAttachment(HttpResponse response, string name)
+    /// <summary>
+    /// Makes the browser save a file and never render it as a page. With <c>view=pdf</c>, a PDF file goes to its viewer
+    /// instead. That type is never sniffed, so other contents under such a name only fail to open.
+    /// </summary>
+    public static void SetDisposition(HttpResponse response, string name)
     {
-        var disposition = new ContentDispositionHeaderValue("attachment");
+        var isViewed =
+            response.HttpContext.Request.Query["view"] == "pdf"
+            && name.EndsWith(".pdf", StringComparison.OrdinalIgnoreCase);
+        var disposition = new ContentDispositionHeaderValue(isViewed ? "inline" : "attachment");
         disposition.SetHttpFileName(name);
         response.OnStarting(() =>
         {
@@ -27,12 +37,20 @@ internal static class ConsoleFiles
             if (response.StatusCode >= StatusCodes.Status400BadRequest)
                 return Task.CompletedTask;
             response.Headers.ContentDisposition = disposition.ToString();
-            response.Headers.ContentSecurityPolicy = "default-src 'none'; sandbox";
+            response.Headers.ContentSecurityPolicy = isViewed ? PdfPolicy : "default-src 'none'; sandbox";
+            if (isViewed && response.ContentType?.StartsWith("multipart/byteranges", StringComparison.Ordinal) != true)
+                response.ContentType = "application/pdf";
             return Task.CompletedTask;
         });
     }
 
     public static Task UploadAsync(ConsoleCall call) => call.Dependencies.Contents.PutAsync(TransferOf(call));
+
+    public static async Task KeepAsync(ConsoleCall call)
+    {
+        var report = await call.Client.AdministerAsync("recycle", "keep", [call["path"]], cancel: call.Cancel);
+        await call.SendMessageAsync(report.Lines[0]);
+    }
 
     /// <summary>Deletes a file and reports its restore key, which the command prints only for a tree.</summary>
     public static async Task RemoveAsync(ConsoleCall call)

@@ -37,7 +37,7 @@ internal static class ConsoleLists
                 Type = entry.Kind.ToString().ToLowerInvariant(),
                 entry.Size,
                 entry.Attributes.Mode,
-                User = users.User(entry.Attributes.Owner.Uid),
+                User = users.DisplayName(entry.Attributes.Owner.Uid),
                 Group = users.Group(entry.Attributes.Owner.Gid),
                 Modified = entry.Attributes.Times.Modified.Seconds,
                 entry.Target,

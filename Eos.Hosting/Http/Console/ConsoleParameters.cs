@@ -24,6 +24,7 @@ internal static class ConsoleParameters
         ["flags"] = new("Permissions", "ACL flags: rx for read access, rwx for read and write access."),
         ["folder"] = new("Directory", "The path, on the node, of an empty directory on the new disk."),
         ["fsid"] = new("Filesystem", "The filesystem id."),
+        ["fullname"] = new("Full name", "It is shown next to the user name."),
         ["group"] = new("Group", "A name or numeric id."),
         ["heir"] = new("Give the files to", "The user who receives the directory and its files."),
         ["id"] = new("Key", "The access key id."),
@@ -44,13 +45,14 @@ internal static class ConsoleParameters
         ["path"] = new("Path", "An absolute path starting with /eos/."),
         ["prefix"] = new("Prefix", "The key may use only objects whose names start with this prefix."),
         ["protocol"] = new("Authentication method", "", "https", "krb5", "gsi", "sss", "unix", "voms", "oauth2"),
-        ["quota"] = new("Quota", "Raw disk space including all replicas. Default: 100G."),
+        ["quota"] = new("Quota", "Raw disk space. Default: 100G, which holds 50 GB of files in two replicas."),
         ["readers"] = new("New readers", "What to do if more users could read the entry.", "warn", "refuse"),
         ["recipient"] = new("User or team", "The name."),
         ["replacement"] = new("New password", "At least 8 characters."),
         ["rule"] = new("Rule", "u:ann=rx sets an entry, and u:ann= removes it. g:, egroup: and z also work."),
         ["service"] = new("Service"),
         ["share"] = new("Share", "The id as shown in the listing."),
+        ["since"] = new("Since", "Seconds since 1970: the value of now in an earlier response."),
         ["size"] = new("Upload limit", "Such as 10G. The link then only adds files, up to this total."),
         ["space"] = new("Space", "The space name, such as default."),
         ["state"] = new("State", "", "on", "off"),
@@ -65,7 +67,7 @@ internal static class ConsoleParameters
             "lru",
             "wfe"
         ),
-        ["text"] = new("Text", "A part of the name. Case is ignored."),
+        ["text"] = new("Text", "A part of the name, or a pattern such as *.pdf in a search for files."),
         ["snapshot"] = new("Snapshot", "The name of the snapshot."),
         ["to"] = new("New path", "An absolute path starting with /eos/."),
         ["token"] = new("Token", "A token from this instance or from a trusted issuer."),
@@ -73,6 +75,7 @@ internal static class ConsoleParameters
         ["user"] = new("User", "A name or numeric id."),
         ["value"] = new("Value"),
         ["version"] = new("Version", "The version name as shown in the listing."),
+        ["view"] = new("Viewer", "Lets the browser show a PDF file instead of saving it.", "pdf"),
     };
 
     /// <summary>Validates a value. Relative paths would resolve against the node's working directory.</summary>

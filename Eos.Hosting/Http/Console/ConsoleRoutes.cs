@@ -145,7 +145,11 @@ internal static class ConsoleRoutes
             {
                 Handler = ConsoleFiles.DescribeAsync,
             },
-            new(Get, Contents, "Download a file", "cp", "{path} .") { Handler = ConsoleFiles.DownloadAsync },
+            new(Get, Contents, "Download a file", "cp", "{path} .")
+            {
+                ExtraParameters = "{view?}",
+                Handler = ConsoleFiles.DownloadAsync,
+            },
             new(Get, Archive, "Download a directory, or some of its entries, as a ZIP file", "cp", "{path} .")
             {
                 Options = "-r",
@@ -215,11 +219,12 @@ internal static class ConsoleRoutes
 
     private static ConsoleRoute[] Accounts() =>
         [
-            new ConsoleRoute(Get, "users", "List users", "user ls").WithPages(),
+            new ConsoleRoute(Get, "users", "List users", "user ls").WithPages("full-names"),
             new(Post, "users/add", "Add a user", "user add", "{name}")
             {
-                Options = "--quota={quota?} --email={email?}",
+                Options = "--quota={quota?} --email={email?} --full-name={fullname?}",
             },
+            new(Post, "users/set", "Set the full name", "user set", "{name}") { Options = "--full-name={fullname?}" },
             new(Post, "users/invite", "Create a new invitation", "user invite", "{name}")
             {
                 Warning = "Whoever has the link can choose a new password for this user.",

@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
-/// <summary>Searches a tree for names that contain a text, and skips closed directories.</summary>
+/// <summary>Searches a tree for names that contain a text or match a pattern, and skips closed directories.</summary>
 internal static class ConsoleSearch
 {
     private const int MaxResults = 200;
@@ -14,10 +14,19 @@ internal static class ConsoleSearch
     /// <summary>The time after which the results so far are sent. Pages wait 20 seconds for a response.</summary>
     private static readonly TimeSpan MaxDuration = TimeSpan.FromSeconds(15);
 
+    /// <summary>Returns a regular expression. A text with <c>*</c> or <c>?</c> must match a whole name.</summary>
+    internal static string PatternOf(string text)
+    {
+        var pattern = Regex.Escape(text);
+        return text.AsSpan().ContainsAny('*', '?')
+            ? $"(?is)^{pattern.Replace(@"\*", ".*").Replace(@"\?", ".")}$"
+            : $"(?i){pattern}";
+    }
+
     public static async Task RunAsync(ConsoleCall call)
     {
         var top = NamespaceCall.TrimTrailingSlash(call["path"]);
-        var query = new FindQuery { Name = $"(?i){Regex.Escape(call["text"])}", SkipVersions = true };
+        var query = new FindQuery { Name = PatternOf(call["text"]), SkipVersions = true };
         var found = new List<object>();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(call.Cancel);
         stop.CancelAfter(MaxDuration);

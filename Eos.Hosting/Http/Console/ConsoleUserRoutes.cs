@@ -8,7 +8,7 @@ internal static class ConsoleUserRoutes
 {
     public static ConsoleRoute[] Files() =>
         [
-            new(Get, "files/search", "Find entries whose name contains a text", "")
+            new(Get, "files/search", "Find entries whose name contains a text or matches a pattern", "")
             {
                 ExtraParameters = "{path} {text}",
                 Handler = ConsoleSearch.RunAsync,
@@ -22,6 +22,11 @@ internal static class ConsoleUserRoutes
             {
                 ExtraParameters = "{path}",
                 Handler = ConsoleAccess.DescribeRightsAsync,
+            },
+            new(Post, "files/keep", "Copy a file to the recycle bin before it is replaced", "")
+            {
+                ExtraParameters = "{path}",
+                Handler = ConsoleFiles.KeepAsync,
             },
             new(Post, "files/move", "Move or rename to a path that is not in use", "file rename", "{path} {to}")
             {
@@ -45,6 +50,11 @@ internal static class ConsoleUserRoutes
             {
                 RightOverride = AdminRight.Administrator,
             }.WithPages("all"),
+            new(Get, "shares/news", "List new shares with you, new uploads, and your links that expire soon", "")
+            {
+                ExtraParameters = "{since?}",
+                Handler = ConsoleNews.ListAsync,
+            },
             new(Get, "shares/who", "List who has access to an entry, and why", "permissions who", "{path}"),
             new(Post, "shares/close", "Make private", "share close", "{path}")
             {

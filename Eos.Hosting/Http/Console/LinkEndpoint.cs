@@ -136,7 +136,7 @@ internal sealed class LinkEndpoint(ConsoleDependencies dependencies, HttpMeter m
 
     private async Task SendFileAsync(NamespaceCall call, Entry file)
     {
-        ConsoleFiles.SendAsAttachment(call.Response, call.Name.Split('/')[^1]);
+        ConsoleFiles.SetDisposition(call.Response, call.Name.Split('/')[^1]);
         if (!HttpMethods.IsHead(call.Request.Method))
         {
             await dependencies.Contents.GetAsync(call, sendsType: false);

@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
-/// <summary>Writes the pages that a share's link opens. They load nothing, and only uploads use a script.</summary>
+/// <summary>Writes the pages that a share's link opens. Downloads work without scripts.</summary>
 internal static class LinkPage
 {
     public const string AfterParameter = "after";
@@ -26,7 +26,7 @@ internal static class LinkPage
         input, button { max-width: 100%; box-sizing: border-box; padding: .45rem; font: inherit }
         button { border: 0; cursor: pointer }
         form { margin: 1rem 0 }
-        [type=file] { width: 100%; margin-top: 1rem; padding: 3rem 1rem; border: 2px dashed #8888; border-radius: 6px }
+        [multiple] { width: 100%; margin-top: 1rem; padding: 3rem 1rem; border: 2px dashed #8888; border-radius: 6px }
         .error { color: light-dark(#b3261e, #ff8a80) }
         table { width: 100%; margin: 1rem 0; border-collapse: collapse }
         th, td { padding: .45rem 0; text-align: left }
@@ -39,10 +39,11 @@ internal static class LinkPage
         const input = document.querySelector("input");
         let queue = Promise.resolve();
         let pending = 0;
-        const send = (file, status) => new Promise((resolve) => {
+        const send = (file, path, status) => new Promise((resolve) => {
             if (file.size > Number(input.dataset.limit)) return resolve("This link has no room for the file.");
             const request = new XMLHttpRequest();
-            request.open("PUT", `${input.dataset.url}/${encodeURIComponent(file.name)}`);
+            request.open("PUT", `${input.dataset.url}/${path.split("/").map(encodeURIComponent).join("/")}`);
+            request.setRequestHeader("X-OC-Mtime", Math.max(0, Math.floor(file.lastModified / 1000)));
             request.setRequestHeader("Accept", "text/html");
             request.upload.onprogress = ({ loaded, total }) => {
                 status.textContent = `${Math.floor((100 * loaded) / (total || 1))}%`;
@@ -54,33 +55,60 @@ internal static class LinkPage
             };
             request.send(file);
         });
-        input.onchange = () => {
-            for (const file of input.files) {
-                const cell = document.querySelector("table").insertRow().insertCell();
-                cell.appendChild(document.createElement("bdi")).textContent = file.name;
-                const status = cell.appendChild(document.createElement("p"));
-                status.className = "quiet";
-                status.textContent = "Waiting";
-                pending++;
-                queue = queue.then(async () => {
-                    const error = await send(file, status);
-                    status.textContent = error || "Uploaded";
-                    if (error) status.className = "error";
-                    pending--;
-                });
-            }
-            input.value = "";
+        const enqueue = (file, path) => {
+            const cell = document.querySelector("table").insertRow().insertCell();
+            cell.appendChild(document.createElement("bdi")).textContent = path;
+            const status = cell.appendChild(document.createElement("p"));
+            status.className = "quiet";
+            status.textContent = "Waiting";
+            pending++;
+            queue = queue.then(async () => {
+                const error = file ? await send(file, path, status) : "It cannot be read.";
+                status.textContent = error || "Uploaded";
+                if (error) status.className = "error";
+                pending--;
+            });
         };
+        const enqueueDropped = (entry) => {
+            const fail = () => enqueue(null, entry.fullPath.slice(1));
+            if (entry.isFile) return entry.file((file) => enqueue(file, entry.fullPath.slice(1)), fail);
+            const reader = entry.createReader();
+            const next = () => reader.readEntries((part) => {
+                part.forEach(enqueueDropped);
+                if (part.length > 0) next();
+            }, fail);
+            next();
+        };
+        addEventListener("change", ({ target }) => {
+            for (const file of target.files) enqueue(file, file.webkitRelativePath || file.name);
+            target.value = "";
+        });
+        addEventListener("dragover", (event) => event.preventDefault());
+        addEventListener("drop", (event) => {
+            event.preventDefault();
+            for (const item of event.dataTransfer.items) {
+                const entry = item.webkitGetAsEntry();
+                if (entry?.isDirectory) enqueueDropped(entry);
+                else if (item.kind === "file") enqueue(item.getAsFile(), item.getAsFile().name);
+            }
+        });
         addEventListener("beforeunload", (event) => {
             if (pending > 0) event.preventDefault();
         });
         """;
 
+    /// <summary>Loads the console's viewer for the links that have a <c>data-size</c>.</summary>
+    private const string Viewer = $"""
+        <link rel="stylesheet" href="{ConsoleEndpoint.Path}/preview.css">
+        <script type="module" src="{ConsoleEndpoint.Path}/link.js"></script>
+
+        """;
+
     private static readonly string[] Units = ["B", "kB", "MB", "GB", "TB", "PB", "EB"];
 
     public static string ContentSecurityPolicy { get; } =
-        $"default-src 'none'; style-src 'sha256-{DigestOf(Style)}'; "
-        + $"script-src 'sha256-{DigestOf(UploadScript)}'; connect-src 'self'; "
+        $"default-src 'none'; style-src 'self' 'sha256-{DigestOf(Style)}'; img-src 'self' data:; "
+        + $"script-src 'self' 'sha256-{DigestOf(UploadScript)}'; connect-src 'self'; frame-src 'self'; "
         + "base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
 
     public static bool IsAccepted(HttpRequest request) =>
@@ -91,6 +119,7 @@ internal static class LinkPage
             http,
             link.Name,
             HeaderOf(link, Text(link.Name), UrlOf(link, [link.Name]), $"Download ({SizeOf(file.Size)})")
+                + $"<p><br>{FileAnchor(UrlOf(link, [link.Name]), file, "Preview")}</p>\n{Viewer}"
         );
 
     /// <param name="names">The path of the directory below the shared one.</param>
@@ -120,7 +149,7 @@ internal static class LinkPage
         );
         if (next is not null)
             body.Append(Anchor($"{url}?{AfterParameter}={Uri.EscapeDataString(next)}", "Next page"));
-        return WriteAsync(http, names.LastOrDefault(link.Name), body.ToString());
+        return WriteAsync(http, names.LastOrDefault(link.Name), body.Append(Viewer).ToString());
     }
 
     /// <summary>Asks for the password, and shows nothing about the share.</summary>
@@ -151,6 +180,7 @@ internal static class LinkPage
             <h1>Send files to {Text(link.Owner)}</h1>
             <p class="quiet">{Text(link.Name)} accepts {terms}. This link cannot show, change or delete files.</p>
             <input type="file" multiple aria-label="Files" data-url="{UrlOf(link, [])}" data-limit="{link.UploadLimit}">
+            <p><br><label>Or choose a folder: <input type="file" webkitdirectory></label></p>
             <table aria-live="polite"></table>
             <script>{UploadScript}</script>
             """;
@@ -197,10 +227,8 @@ internal static class LinkPage
     private static string RowOf(string directory, Entry entry)
     {
         var isDirectory = entry.Kind == EntryKind.Directory;
-        var name = Anchor(
-            $"{directory}/{Uri.EscapeDataString(entry.Name)}",
-            Text(entry.Name) + (isDirectory ? "/" : "")
-        );
+        var url = $"{directory}/{Uri.EscapeDataString(entry.Name)}";
+        var name = isDirectory ? Anchor(url, $"{Text(entry.Name)}/") : FileAnchor(url, entry, Text(entry.Name));
         var modified = DateOf(entry.Attributes.Times.Modified.ToDateTimeOffset());
         return $"<tr><td>{name}<td>{(isDirectory ? "" : SizeOf(entry.Size))}<td class=\"quiet\">{modified}\n";
     }
@@ -209,6 +237,9 @@ internal static class LinkPage
         string.Join('/', names.Prepend(link.Code).Select(Uri.EscapeDataString).Prepend(LinkEndpoint.Path));
 
     private static string Anchor(string url, string markup) => $"<a href=\"{url}\">{markup}</a>";
+
+    private static string FileAnchor(string url, Entry file, string markup) =>
+        $"<a href=\"{url}\" data-size=\"{file.Size}\">{markup}</a>";
 
     private static string Text(string text) => $"<bdi>{WebUtility.HtmlEncode(text)}</bdi>";
 

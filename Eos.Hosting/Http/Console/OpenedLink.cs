@@ -40,9 +40,15 @@ internal sealed class OpenedLink(HttpContext http, ConsoleDependencies dependenc
         new(http, dependencies, code, await ResolveAsync(http, dependencies, [new("code", code)]));
 
     /// <summary>Returns an unused path for a file, the token that creates it, and the link's remaining bytes.</summary>
-    public async Task<(string Path, string Token, ulong Left)> PlanUploadAsync(string name)
+    /// <param name="names">The folders that the sender has put the file in, and then its name.</param>
+    public async Task<(string Path, string Token, ulong Left)> PlanUploadAsync(string[] names)
     {
-        var plan = await ResolveAsync(http, dependencies, [new("code", code), new("name", name)]);
+        var folder = string.Join('/', names[..^1]);
+        var plan = await ResolveAsync(
+            http,
+            dependencies,
+            [new("code", code), new("name", names[^1]), new("folder", folder)]
+        );
         return (plan["path"]!, plan["token"]!, NumberOf(plan["left"]));
     }
 

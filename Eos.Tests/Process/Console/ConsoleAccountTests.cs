@@ -66,7 +66,7 @@ public sealed class ConsoleAccountTests(ConsoleInstance eos)
         Assert.Equal(["tree/", "tree/a.html", "tree/sub/", "tree/sub/b"], zip.Entries.Select(entry => entry.FullName));
 
         await tab.ClickAsync("tree/");
-        await tab.ClickAsync("Preview", "a.html");
+        await tab.ClickAsync("a.html");
         await tab.SeesAsync("<b>longer text</b>", "dialog pre");
         await tab.ClickAsync("Close");
         await tab.ClickAsync("Size");

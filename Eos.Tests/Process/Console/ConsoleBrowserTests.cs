@@ -50,7 +50,7 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
         var bytes = HttpFiles.Bytes(1, 3 << 20);
         await UploadAsync(tab, bytes);
         await tab.SeesAsync("uploaded");
-        await tab.ClickAsync("report.html", "report.html");
+        await tab.ChooseAsync("Details", "report.html");
         await tab.ClickAsync("Direct link");
         Assert.Contains("--link --expires 1h", await tab.SubmitAsync(("lifetime", "1h")));
         var shared = new Uri(await tab.TextOfAsync("dialog textarea"));
@@ -63,7 +63,7 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
         await UploadAsync(tab, [1, 2, 3]);
         await tab.ClickAsync("Replace the file");
         await tab.SeesAsync("3\u00a0B", "[data-route=files]");
-        await tab.ClickAsync("report.html", "report.html");
+        await tab.ChooseAsync("Details", "report.html");
         Assert.DoesNotContain("Replicas", await tab.SeesAsync("Checksum"));
         await tab.ClickAsync("Restore");
         await tab.SubmitAsync();

@@ -23,7 +23,7 @@ public sealed class FirstDayTests(SiteNetwork site) : IClassFixture<SiteNetwork>
               s3 $u s3api create-bucket --bucket of-$u
               s3 $u s3 cp home/$u/notes.txt s3://of-$u/notes.txt
               browse open:https://host1:8443/console/ type:user=$u "type:password=$u's password" \
-                'click:Log in with password' see:mounted.txt click:Preview "see:notes of $u" \
+                'click:Log in with password' click:mounted.txt "see:notes of $u" \
                 "open:https://host1:8443/console/#files?path=$O" 'see:no permission'
               fails denied as $u eos cat $O/notes.txt
               fails 403 dav $u $O/notes.txt
@@ -262,7 +262,7 @@ public sealed class FirstDayTests(SiteNetwork site) : IClassFixture<SiteNetwork>
             s3 ida s3 cp random s3://proxied/random
             web "$(s3 ida s3 presign s3://proxied/random)" | cmp - random
             browse open:https://proxy/console/ type:user=ida "type:password=ida's password" \
-              'click:Log in with password' see:moved click:Preview 'see:no preview'
+              'click:Log in with password' click:moved 'see:no preview'
             export SSL_CERT_FILE=$CA
             echo "ida's password" | as ida eos login https://proxy:443 --user ida
             as ida eos cp /mnt/random $H/command; as ida eos cat $H/moved | cmp - random

@@ -153,6 +153,7 @@ public sealed class GuideConsoleTests(GuideNode node) : IClassFixture<GuideNode>
         await cem.SeesAsync("letter");
         await cem.CaptureAsync("shared-with-me");
         await cem.ClickAsync("letter");
+        await cem.ClickAsync("Details");
         await cem.SeesAsync("Replace");
         Assert.DoesNotContain(".sys.v#", await cem.SeesAsync("previous versions"));
         await (await cem.Page.QuerySelectorAsync("input[type=file]")).UploadFileAsync(local.Of("edited"));

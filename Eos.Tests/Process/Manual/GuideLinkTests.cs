@@ -45,7 +45,7 @@ public sealed class GuideLinkTests(GuideNode node) : IClassFixture<GuideNode>
         await AssertStatusAsync(201, $"-T notes.txt {link}/", $"-T empty {link}/");
         await AssertStatusAsync(403, $"{link}/notes.txt", $"{link}/missing", $"{link}?zip");
         await AssertStatusAsync(405, $"-X DELETE {link}/notes.txt", $"-X PROPFIND {link}");
-        await AssertStatusAsync(400, $"-T notes.txt {link}/.profile", $"-T notes.txt {link}/sub/f");
+        await AssertStatusAsync(400, $"-T notes.txt {link}/.profile", $"-T notes.txt {link}/.sub/f");
         await AssertStatusAsync(400, $"-T notes.txt {link}/sub%2Ff");
         await AssertStatusAsync(411, $"-T - {link}/stream < notes.txt");
         Assert.DoesNotContain("notes", await node.RunAsync($"{Curl} -f {link}"));
@@ -55,6 +55,45 @@ public sealed class GuideLinkTests(GuideNode node) : IClassFixture<GuideNode>
         Assert.Matches(@"^big\nempty\nnotes-\w{8}\.txt\nnotes\.txt\n$", await node.RunAsync($"eos ls {Home}/inbox"));
         Assert.Equal("first\n", await node.RunAsync($"eos cat {Home}/inbox/notes.txt"));
         await node.RunAsync($"eos cat {Home}/inbox/big | cmp - big");
+    }
+
+    [CurlFact]
+    public async Task Files_in_folders_count_against_the_limit_at_once()
+    {
+        var link = await CreateAsync("nested", "--upload 5M");
+        await node.RunAsync("head -c 3M /dev/urandom > big");
+
+        await AssertStatusAsync(201, $"-T big {link}/a/b/c/first");
+        await AssertStatusAsync(413, $"-T big {link}/a/b/c/second", $"-T big {link}/third");
+    }
+
+    [ChromiumFact]
+    public async Task A_browser_sends_a_folder_with_its_modification_times()
+    {
+        var link = await CreateAsync("trips", "--upload 1M");
+        var local = await node.RunAsync(
+            "mkdir -p trip/day; cp notes.txt trip/day/; touch -d @1000000000 trip/day/*; pwd"
+        );
+        await using var tab = await node.OpenAsync(link);
+
+        await tab.UploadFolderAsync($"{local.Trim()}/trip");
+
+        Assert.Contains("trip/day/notes.txt", await tab.SeesAsync("Uploaded", "table"));
+        var folders = (await node.RunAsync($"eos ls {Home}/trips")).Trim();
+        Assert.Contains(
+            "1000000000",
+            await node.RunAsync($"eos fileinfo {Home}/trips/{folders}/trip/day/notes.txt -m")
+        );
+        Assert.Empty(tab.Faults);
+    }
+
+    [CurlFact]
+    public async Task The_home_has_a_short_name()
+    {
+        await node.RunAsync("eos mkdir home:short; eos cp notes.txt home:short/");
+
+        Assert.Equal(GuideNode.Notes, await node.RunAsync($"eos cat {Home}/short/notes.txt"));
+        Assert.Contains("short\n", await node.RunAsync("eos ls home:"));
     }
 
     [CurlFact]

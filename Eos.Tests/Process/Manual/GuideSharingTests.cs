@@ -190,7 +190,7 @@ public sealed class GuideSharingTests(GuideNode node) : IClassFixture<GuideNode>
         var page = await outsider.SeesAsync("Shared by ann");
         Assert.Contains(Hostile, page);
         Assert.DoesNotContain(Home, await outsider.Page.GetContentAsync());
-        Assert.Empty(await outsider.Page.QuerySelectorAllAsync("img, script"));
+        Assert.Empty(await outsider.Page.QuerySelectorAllAsync("img, script:not([src='/console/link.js'])"));
 
         var url = await outsider.Page.EvaluateExpressionAsync<string>("document.querySelector('td a').href");
         Assert.Equal(GuideNode.Notes, await node.RunAsync($"curl -fsS --cacert ~/.config/eos/ca.pem '{url}'"));

@@ -57,7 +57,7 @@ public sealed class NoticesTests : IDisposable
             Assert.Contains(part, notices, StringComparison.Ordinal);
         var urls = ReadBill()["components"]!.AsArray().Select(component => $"{component!["purl"]}");
         Assert.Matches(
-            @"^pkg:nuget/Some\.Library@2\.0\.0 pkg:nuget/Base@3\.0\.0 pkg:npm/uplot@[\d.]+$",
+            @"^pkg:nuget/Some\.Library@2\.0\.0 pkg:nuget/Base@3\.0\.0 pkg:npm/uplot@[\d.]+ pkg:npm/marked@[\d.]+$",
             string.Join(' ', urls)
         );
     }
@@ -74,7 +74,13 @@ public sealed class NoticesTests : IDisposable
         var uses = bill["dependencies"]!
             .AsArray()
             .ToDictionary(one => $"{one!["ref"]}", one => one!["dependsOn"]!.AsArray().GetValues<string>());
-        Assert.Equal(["pkg:nuget/Some.Library@2.0.0", $"{bill["components"]![2]!["bom-ref"]}"], uses["eos"]);
+        Assert.Equal(
+            [
+                "pkg:nuget/Some.Library@2.0.0",
+                .. bill["components"]!.AsArray().Skip(2).Select(one => $"{one!["bom-ref"]}"),
+            ],
+            uses["eos"]
+        );
         Assert.Equal(["pkg:nuget/Base@3.0.0"], uses["pkg:nuget/Some.Library@2.0.0"]);
         Assert.Empty(uses["pkg:nuget/Base@3.0.0"]);
     }

@@ -34,7 +34,7 @@ internal static class GrowthExemptions
         permissions posix
         qdb add, demote, lead, promote, rm
         quota buckets, rm, rmnode, set
-        recycle clean, config, project, purge, restore
+        recycle clean, config, keep, project, purge, restore
         route link, unlink
         service clear, config, release
         share add, close, leave, open, rm
@@ -46,7 +46,7 @@ internal static class GrowthExemptions
         token
         tree add, notify, rm
         upgrade finish
-        user add, disable, enable, invite, logout, revoke, rm
+        user add, disable, enable, invite, logout, revoke, rm, set
         vid add, anonymous, disable, enable, publicaccesslevel, remove, rm, set, tokensudo
         webhook add, rm
         """;

@@ -76,6 +76,7 @@ internal static class GrowthTable
             Page(Flat, Ann, "shares"),
             Page(Linear, Root, "shares/all"),
             Page(Flat, Root, "shares/all", "limit=50"),
+            Page(Flat, Ann, "shares/news"),
             Page(Flat, Ann, "shares/who", $"path={SharedFile}"),
             Page(Linear, Root, "teams"),
             Page(Flat, Root, "teams", "limit=10"),

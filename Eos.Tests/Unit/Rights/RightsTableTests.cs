@@ -41,6 +41,7 @@ public sealed class RightsTableTests
         ["quota left"] = "for directories that the user can enter, outside others' homes",
         ["quota ls"] = "same as `quota`; administrators see all quotas",
         ["recycle"] = "shows the usage of the recycle bin",
+        ["recycle keep"] = "a step of the console's Replace; requires the right to replace the file",
         ["recycle ls"] = "subject to the rules of the [recycle bin](quota-bin-versions.md)",
         ["recycle purge"] = "subject to the rules of the [recycle bin](quota-bin-versions.md)",
         ["recycle restore"] = "subject to the rules of the [recycle bin](quota-bin-versions.md)",

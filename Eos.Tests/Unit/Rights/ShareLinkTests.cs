@@ -155,6 +155,20 @@ public sealed class ShareLinkTests
     }
 
     [Fact]
+    public void A_sent_folder_goes_below_the_directory_of_its_link_and_its_token_creates_only_that_way()
+    {
+        _lab.Mkdir(Ann, $"{Top}/photos");
+        var code = Add($"{Top} --upload=1M");
+        var folder = $"{Top}/folders-{ShareLink.IdOf(code)}/photos/day";
+
+        var plan = Resolve($"{code} --name=f --folder=photos/day");
+
+        Assert.Equal($"{folder}/f", plan["path"]);
+        Assert.IsType<Done>(Eos.Do(new MakeDirectory(Bearing(plan["token"]!), folder, true, null)));
+        Assert.IsType<Refused>(Eos.Do(new MakeDirectory(Bearing(plan["token"]!), $"{Top}/photos/day", true, null)));
+    }
+
+    [Fact]
     public void A_backup_on_the_data_disks_has_no_link_with_a_password()
     {
         Add($"{Top} --password={Hash}");

@@ -12,7 +12,7 @@ const LEVELS = { active: "ok", invited: "busy", disabled: "off" };
 export function accounts(user) {
     if (!hasAccount()) return [];
     const userName = { name: { title: "User name", description: "Small letters, digits, dots and dashes." } };
-    const teamName = { name: { title: "Team name", description: "" }, quota: { description: "Default: 100G." } };
+    const teamName = { name: { title: "Team name", description: "" } };
     const users = pagedPanel({
         title: "Users",
         route: "users",
@@ -42,6 +42,7 @@ function userTable(users) {
         return [
             invite && h("a.choice", { href: hashOf("people", { user: user.name }) }, "Credentials"),
             invite,
+            action("Full name", "users/set", { ...options, fields: { fullname: { value: user["full-name"] } } }),
             user.state === "disabled"
                 ? action("Enable", "users/enable", options)
                 : action("Disable", "users/disable", options),
@@ -52,6 +53,7 @@ function userTable(users) {
     return table(
         [
             ["Name", (user) => [name(user.name), user.role === "admin" && [" ", badge("busy", "administrator")]]],
+            ["Full name", (user) => name(user["full-name"] ?? ""), "text.minor"],
             ["State", (user) => badge(LEVELS[user.state], user.state)],
             ["Teams", (user) => name(user.teams), "text"],
             ["Home", (user) => link(name(user.home), "files", { path: user.home }), "text.minor"],

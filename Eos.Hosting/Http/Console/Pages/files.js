@@ -2,21 +2,19 @@ import { hasAccount, isAdministrator, isRoot, session, urlOf } from "./api.js";
 import { action, ask } from "./actions.js";
 import { badge, button, bytes, go, h, hashOf, link, name, number, properties, table, time, update } from "./dom.js";
 import { menuButton } from "./menu.js";
+import { fileLink, openFile } from "./open.js";
 import { remove, renameForm, transfer } from "./organize.js";
 import { panel, watch } from "./panels.js";
 import { baseName, join, parentOf } from "./paths.js";
 import { places, startPath, trail, withSidebar } from "./places.js";
-import { preview } from "./preview.js";
 import { searchForm } from "./search.js";
 import { selection } from "./selection.js";
 import { directLinkButton, makePrivateButton, mayShare, shareDialog, shareMarks, sharesCovering } from "./shares.js";
 import { replaceButton, takeDrops, uploadButtons, uploadList } from "./uploads.js";
+import { versionsPanel } from "./versions.js";
 
 /** The node asks about each entry to find the marks, so they are polled less often than the listing. */
 const MARKS_PAUSE_MS = 30_000;
-
-/** The node looks at every snapshot to find an entry's states. */
-const HISTORY_PAUSE_MS = 60_000;
 
 const octal = (mode) => (mode & 0o7777).toString(8).padStart(3, "0");
 const letters = (mode) => [..."rwxrwxrwx"].map((letter, bit) => (mode & (0o400 >> bit) ? letter : "-")).join("");
@@ -131,6 +129,9 @@ const marksOf = (shares, access) =>
 
 function listing(entries, view, none) {
     const { selected } = view;
+    const isReadable = (item) => isRoot() || view.access.get(item.name)?.readable !== false;
+    const items = selected.sorted(entries).map(view.itemOf);
+    const openable = items.filter((item) => item.type === "file" && isReadable(item));
 
     function rename(item) {
         view.renamed = item;
@@ -146,22 +147,25 @@ function listing(entries, view, none) {
         if (view.renamed?.path === item.path) return renameForm(view.renamed, view.redraw, () => rename(null));
         const text = [name(item.name), item.isDirectory && "/"];
         const isClosed = item.isDirectory && !isReadable(item);
+        const page = link(text, item.isDirectory ? "files" : "entry", { path: item.path });
         return [
-            isClosed ? h("span.quiet", text) : link(text, item.isDirectory ? "files" : "entry", { path: item.path }),
+            isClosed ? h("span.quiet", text) : openable.includes(item) ? fileLink(item, openable) : page,
             marksOf(sharesCovering(item.path, false), view.access.get(item.name)),
             item.target && h("small.quiet", "→ ", name(item.target)),
         ];
     }
 
-    const isReadable = (item) => isRoot() || view.access.get(item.name)?.readable !== false;
-
     function rowActions(item) {
         const offered = () =>
-            actionsOf(item, { readable: isReadable(item), movable: view.rights.writable, rename: () => rename(item) });
-        const { look, share } = offered();
+            actionsOf(item, {
+                readable: isReadable(item),
+                movable: view.rights.writable,
+                rename: () => rename(item),
+                listed: openable.includes(item) ? openable : undefined,
+            });
         const details = () => h("a.choice", { href: hashOf("entry", { path: item.path }) }, "Details");
         return [
-            h("span.minor", look, share),
+            h("span.minor", offered().share),
             menuButton(`Actions for ${item.name}`, () => [Object.values(offered()), details()]),
         ];
     }
@@ -179,17 +183,17 @@ function listing(entries, view, none) {
             ...(isAdministrator() ? permissions : [["Owner", (item) => name(item.user), "minor"]]),
             ["", rowActions, "actions"],
         ],
-        selected.sorted(entries).map(view.itemOf),
+        items,
         none,
     );
 }
 
 /** Returns the buttons that the user may use on an entry. `done` is called once the entry has left its path. */
-function actionsOf(item, { readable, movable, rename, done }) {
+function actionsOf(item, { readable, movable, rename, done, listed }) {
     const { path, isDirectory } = item;
     const download = urlOf(isDirectory ? "files/archive" : "files/contents", { path });
     return {
-        look: readable && !isDirectory && button("Preview", () => preview(path, item.size)),
+        look: readable && !isDirectory && button("Preview", () => openFile(item, listed)),
         download: readable && h("a.choice", { href: download, download: true }, "Download"),
         share: readable && mayShare(item) && button("Share", () => shareDialog(item)),
         close: readable && mayShare(item) && item.closable !== false && makePrivateButton(path),
@@ -203,15 +207,8 @@ function actionsOf(item, { readable, movable, rename, done }) {
 /** Shows an entry's details: permissions, attributes, versions, snapshots and, for administrators, replicas. */
 export function entry(query) {
     const path = query.get("path") || "/eos";
-    const filePanels = h("div.contents");
-    const history = panel({
-        title: "Snapshots",
-        route: "files/history",
-        values: { path },
-        draw: (all) => earlierStates(path, all, own.writable),
-        pause: HISTORY_PAUSE_MS,
-    });
-    const redraw = () => [section, history, ...filePanels.children].forEach((one) => one.redraw());
+    const history = h("div.contents");
+    const redraw = () => [section, ...history.children].forEach((one) => one.redraw());
     const own = watchRights(path, redraw);
     const parent = watchRights(join(parentOf(path), ""), redraw);
     const done = () => go("files", { path: parentOf(path) });
@@ -227,17 +224,7 @@ export function entry(query) {
     const draw = ([info]) => {
         const isFile = "locations" in info;
         const item = { path, isDirectory: !isFile, size: info.size, user: info.user, type: info.target && "link" };
-        if (isFile && !filePanels.firstChild)
-            filePanels.append(
-                panel({
-                    title: "Versions",
-                    route: "files/versions",
-                    values: { path },
-                    draw: (all) => versions(path, all, own.writable),
-                    denied: "You have no access to the previous versions of this file.",
-                    pause: 10_000,
-                }),
-            );
+        if (!history.firstChild) history.append(versionsPanel(path, isFile, own));
         const attributes = Object.entries(info.xattr ?? {}).filter(
             ([key]) => isAdministrator() || key.startsWith("user."),
         );
@@ -265,7 +252,7 @@ export function entry(query) {
         ];
     };
     const section = panel({ title: trail(path, false), route: "files/info", values: { path }, draw, pause: 5000 });
-    return withSidebar({ path, onShares: redraw }, uploadList, section, filePanels, history);
+    return withSidebar({ path, onShares: redraw }, uploadList, section, history);
 }
 
 const isOwner = (info) => isAdministrator() || Number(info.uid) === Number(session.caller.uid);
@@ -314,43 +301,3 @@ const replicas = (locations) =>
         locations,
         "This file has no replicas.",
     );
-
-const versions = (path, all, mayRestore) =>
-    table(
-        [
-            ["Modified", (version) => time(version.mtime)],
-            ["Size", (version) => bytes(version.size), "number"],
-            ["Name", (version) => version.name],
-            [
-                "",
-                (version) =>
-                    mayRestore &&
-                    action("Restore", "files/restore", { about: path, given: { path, version: version.name } }),
-                "actions",
-            ],
-        ],
-        all.toReversed(),
-        "This file has no previous versions.",
-    );
-
-function earlierStates(path, all, mayRestore) {
-    const seconds = (text) => Date.parse(text) / 1000;
-    const isDirectory = (state) => state.type === "directory";
-    const pageOf = (state) => (isDirectory(state) ? "files" : "entry");
-    const download = (state) => urlOf(isDirectory(state) ? "files/archive" : "files/contents", { path: state.path });
-    const actions = (state) => [
-        h("a.choice", { href: download(state), download: true }, "Download"),
-        mayRestore && action("Restore", "files/revert", { about: path, given: { path, snapshot: state.snapshot } }),
-    ];
-    return table(
-        [
-            ["Snapshot", (state) => link(name(state.snapshot), pageOf(state), { path: state.path })],
-            ["Taken", (state) => time(seconds(state.created))],
-            ["Modified", (state) => time(seconds(state.modified)), "minor"],
-            ["Size", (state) => bytes(state.size), "number"],
-            ["", actions, "actions"],
-        ],
-        all,
-        "No snapshot that you can read has this entry.",
-    );
-}

@@ -29,7 +29,7 @@ function singleSignOn(query = {}) {
 }
 
 /** Shows the login page with the previous error, if any, and calls `enter` after a successful login. */
-export function login(previousError, enter) {
+export function login(previousError, mayBrowse, enter) {
     const [problem, submit] = submitting(previousError, enter);
     const user = field("user", "text", "username");
     const password = field("password", "password", "current-password");
@@ -57,7 +57,7 @@ export function login(previousError, enter) {
                 h("button", "Log in with token"),
             ),
         ),
-        quiet("Without logging in, you can browse the ", link("files", "files"), " that are public."),
+        mayBrowse && quiet("Without logging in, you can browse the ", link("files", "files"), " that are public."),
     );
 }
 

@@ -7,11 +7,12 @@ import { bin } from "./bin.js";
 import { buckets } from "./buckets.js";
 import { disks } from "./disks.js";
 import { entry, files } from "./files.js";
+import { moveBetweenRows, skipToList } from "./keyboard.js";
 import { invited, login } from "./login.js";
 import { metadata } from "./metadata.js";
 import { overview } from "./overview.js";
 import { people } from "./people.js";
-import { readPlaces } from "./places.js";
+import { news, readPlaces } from "./places.js";
 import { profile } from "./profile.js";
 import { search } from "./search.js";
 import { services } from "./services.js";
@@ -35,12 +36,13 @@ const PAGES = {
     search: { title: "Search", draw: search, below: "files" },
     shared: { title: "Shared with me", draw: sharedWithMe, below: "files", needs: hasAccount },
     sharing: { title: "Shared by me", draw: sharedByMe, below: "files", needs: hasAccount },
+    news: { title: "What is new", draw: news, below: "files", needs: hasAccount },
     shares: { title: "All shares", draw: allShares, below: "files", needs: isRoot },
     bin: { title: "Recycle bin", draw: bin, below: "files" },
     buckets: { title: "Buckets", draw: buckets, needs: hasAccount },
     people: { title: "People", draw: people, needs: isAdministrator },
     account: { title: "Account", draw: profile, needs: hasAccount },
-    login: { title: "Log in", draw: () => login(loginProblem, enter), below: "login" },
+    login: { title: "Log in", draw: () => login(loginProblem, isServed(), enter), below: "login" },
     invitation: { title: "Invitation", draw: invitationPage, below: "login" },
 };
 
@@ -50,6 +52,9 @@ let loginProblem = "";
 let spare = { code: "", createdAt: 0 };
 
 const isLoggedIn = () => session.caller.uid !== NOBODY.uid || session.caller.proof === "token";
+
+/** The node describes an anonymous caller only if it serves one. */
+const isServed = () => session.caller !== NOBODY;
 
 function invitationPage() {
     const code = new URLSearchParams(location.hash.slice(1)).get("invitation") ?? "";
@@ -85,6 +90,7 @@ function callerLine() {
 async function logOut() {
     try {
         await act("session/logout");
+        session.caller = NOBODY;
         spare = { code: "", createdAt: 0 };
         await enter("#login");
     } catch (error) {
@@ -110,7 +116,7 @@ async function readSession() {
             offerOtherNodes(await explain(error));
             return false;
         }
-        if (session.caller !== NOBODY) loginProblem ||= error.message;
+        if (isLoggedIn()) loginProblem ||= error.message;
         session.caller = NOBODY;
         spare = { code: "", createdAt: 0 };
     }
@@ -191,6 +197,9 @@ async function heartbeat() {
     renewSpareLink();
     setTimeout(heartbeat, HEARTBEAT_MS);
 }
+
+document.querySelector("#skip").onclick = skipToList;
+main.addEventListener("keydown", moveBetweenRows);
 
 try {
     await loadRoutes();

@@ -112,7 +112,9 @@ function quota(all) {
 
 function ownerOf(row) {
     if ("uid" in row) return `user ${row.uid}`;
-    return row.gid === "project" ? "everybody" : `group ${row.gid}`;
+    if (row.gid !== "project") return `group ${row.gid}`;
+    const [, kind, owner] = row.space.match(/^\/eos\/[^/]+\/(home|teams)\/([^/]+)\/?$/) ?? [];
+    return { home: `home of ${owner}`, teams: `team ${owner}` }[kind] ?? "whole directory";
 }
 
 const mappings = (rules) =>

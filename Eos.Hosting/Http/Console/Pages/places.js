@@ -1,7 +1,8 @@
 // The places of the current user: the home, the teams and the shares. The sidebar and the path trail show them.
 import { hasAccount, isRoot, read, session } from "./api.js";
-import { bar, bytes, h, hashOf, link, name, number, update } from "./dom.js";
-import { watch } from "./panels.js";
+import { badge, bar, bytes, h, hashOf, link, name, number, update } from "./dom.js";
+import { newsSection, unseen } from "./news.js";
+import { refreshPanels, watch } from "./panels.js";
 import { baseName, isWithin, join, namesOf } from "./paths.js";
 
 /** @typedef {{ title: string, path: string }} Place */
@@ -27,13 +28,17 @@ const PAUSE_MS = 10_000;
 /** The node looks up the entry of each share, so shares are polled less often. */
 const SHARES_PAUSE_MS = 30_000;
 
-/** @type {{ spaces: Space[], shares: Share[] }} */
-export const places = { spaces: [], shares: [] };
+/** The node lists the directory of each upload link that has changed. */
+const NEWS_PAUSE_MS = 60_000;
+
+/** @type {{ spaces: Space[], shares: Share[], news: number }} */
+export const places = { spaces: [], shares: [], news: 0 };
 
 /** Loads the places of a user who has just logged in, so that the first page is drawn with them. */
 export async function readPlaces() {
     /** @param {string} route */
     const recordsOf = async (route) => (hasAccount() && (await read(route).catch(() => null))?.records) || [];
+    places.news = 0;
     [places.spaces, places.shares] = await Promise.all([recordsOf("quota/left"), recordsOf("shares")]);
 }
 
@@ -99,8 +104,14 @@ export function withSidebar(current, ...sections) {
         places.shares = outcome.records ?? places.shares;
         current.onShares?.();
     });
+    watch({ route: "shares/news", values: unseen, pause: NEWS_PAUSE_MS }, (outcome) => {
+        places.news = outcome.records?.length ?? places.news;
+        update(aside, sidebar(current));
+    });
     return h("div.workspace", aside, h("div.stack", sections));
 }
+
+export const news = () => withSidebar({ page: "news" }, newsSection(refreshPanels));
 
 /** @param {{ page?: string, path?: string }} current */
 function sidebar({ page, path }) {
@@ -117,6 +128,7 @@ function sidebar({ page, path }) {
             own.map((place) => item(name(place.title), hashOf("files", { path: place.path }), place === here)),
             item("Shared with me", hashOf("shared"), page === "shared" || isShared),
             item("Shared by me", hashOf("sharing"), page === "sharing"),
+            item(["What is new", places.news > 0 && badge("busy", places.news)], hashOf("news"), page === "news"),
             isRoot() && item("All shares", hashOf("shares"), page === "shares"),
             item("Recycle bin", hashOf("bin"), page === "bin"),
             item("All files", hashOf("files", { path: top }), path !== undefined && !here && !isShared),

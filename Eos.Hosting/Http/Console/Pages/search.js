@@ -1,6 +1,7 @@
 // Searches a directory and everything below it by name.
 import { read } from "./api.js";
 import { go, h, link, name, quiet, table, update } from "./dom.js";
+import { fileLink } from "./open.js";
 import { baseName, parentOf } from "./paths.js";
 import { startPath, trail, withSidebar } from "./places.js";
 
@@ -12,7 +13,7 @@ import { startPath, trail, withSidebar } from "./places.js";
  * @param {string} [value]
  */
 export function searchForm(path, value = "") {
-    const label = "Search by name";
+    const label = "Search by name, or *.pdf";
     const input = h("input", { type: "search", name: "search", value, placeholder: label, "aria-label": label });
     /** @param {SubmitEvent} event */
     function onsubmit(event) {
@@ -48,11 +49,13 @@ export function search(query) {
 
 /** @param {Result[]} found */
 function results(found) {
+    const files = found.filter(({ type }) => type === "file");
     /** @param {Result} result */
-    const title = ({ path, type }) =>
-        type === "directory"
-            ? link([name(baseName(path)), "/"], "files", { path })
-            : link(name(baseName(path)), "entry", { path });
+    function title({ path, type }) {
+        if (type === "file") return fileLink({ path }, files);
+        const isDirectory = type === "directory";
+        return link([name(baseName(path)), isDirectory && "/"], isDirectory ? "files" : "entry", { path });
+    }
     /** @param {Result} result */
     const location = ({ path }) => trail(parentOf(path));
     return table(
@@ -61,6 +64,6 @@ function results(found) {
             ["In", location, "text"],
         ],
         found,
-        "No name contains this text.",
+        "No name matches.",
     );
 }

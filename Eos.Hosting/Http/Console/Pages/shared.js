@@ -2,6 +2,7 @@
 import { action, copyButton, notify } from "./actions.js";
 import { act, urlOf } from "./api.js";
 import { button, h, link, name, searchField, table } from "./dom.js";
+import { fileLink } from "./open.js";
 import { pagedPanel, panel, refreshPanels } from "./panels.js";
 import { baseName, parentOf } from "./paths.js";
 import { trail, withSidebar } from "./places.js";
@@ -15,8 +16,7 @@ const PAUSE_MS = 10_000;
 /** @param {Share} share */
 function titleOf({ path, type, state }) {
     if (state !== "active") return h("span.quiet", name(baseName(path)), ` (${state})`);
-    const isDirectory = type === "directory";
-    return link([name(baseName(path)), isDirectory && "/"], isDirectory ? "files" : "entry", { path });
+    return type === "directory" ? link([name(baseName(path)), "/"], "files", { path }) : fileLink({ path });
 }
 
 /** @param {Share} share */

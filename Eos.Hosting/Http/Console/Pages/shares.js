@@ -166,9 +166,10 @@ function suggestions() {
         ["users", "user"],
     ])
         read(route).then(
-            (/** @type {{ records: { name: string, state?: string }[] }} */ { records }) => {
+            (/** @type {{ records: Record<string, string>[] }} */ { records }) => {
                 const others = records.filter((one) => one.name !== session.caller.user && one.state !== "disabled");
-                list.append(...others.map((one) => h("option", { value: one.name }, `${one.name} (${label})`)));
+                for (const one of others)
+                    list.append(h("option", { value: one.name }, `${one["full-name"] || one.name} (${label})`));
             },
             () => {},
         );
@@ -203,6 +204,7 @@ export function shareDialog({ path, isDirectory }) {
         update(problem);
         update(notes);
         update(command, commandOf(route, values), values.password && " --password");
+        setBusy(true);
         try {
             const { message } = await act(route, values);
             update(
@@ -215,13 +217,21 @@ export function shareDialog({ path, isDirectory }) {
         } catch (error) {
             update(problem, /** @type {Error} */ (error).message);
             return false;
+        } finally {
+            setBusy(false);
         }
+    }
+
+    /** @param {boolean} isBusy The fields stay usable, but no second change can be sent. */
+    function setBusy(isBusy) {
+        dialog.ariaBusy = `${isBusy}`;
+        for (const form of forms) form.querySelector("button").disabled = isBusy;
     }
 
     const forms = [recipientForm(path, change), linkForm(path, isDirectory, change)];
     const head = h("div.head.holders", h("h3", "Who has access"), makePrivateButton(path, refresh));
     const unlisted = h("small.quiet", "Administrators can read everything. Tokens cannot be listed here.");
-    show(`Share ${baseName(path)}`, forms, problem, notes, head, list, unlisted, command);
+    const dialog = show(`Share ${baseName(path)}`, forms, problem, notes, head, list, unlisted, command);
     refresh();
 }
 
@@ -243,7 +253,9 @@ function recipientForm(path, change) {
     async function onsubmit(event) {
         event.preventDefault();
         const route = access.value === "write" ? "shares/add-writable" : "shares/add";
-        if (await change(route, { path, recipient: recipient.value.trim(), until: until.value })) recipient.value = "";
+        const typed = recipient.value;
+        recipient.value = "";
+        if (!(await change(route, { path, recipient: typed.trim(), until: until.value }))) recipient.value ||= typed;
     }
 
     return h(

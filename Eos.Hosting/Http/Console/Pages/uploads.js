@@ -122,6 +122,7 @@ class Batch {
         this.stop = new AbortController();
         this.directories = new Map();
         this.failed = [];
+        this.lossAnswer = null;
         this.lastingError = null;
         this.progress = { done: 0, max: sum(items, weightOf) };
         this.draw();
@@ -190,9 +191,9 @@ class Batch {
     async upload(item) {
         const { wasSent } = item;
         const answer = await this.answer;
-        if (this.files > 1 && item.file.size <= SMALL_BYTES && !wasSent && answer !== "Skip all") {
+        if (this.files > 1 && item.file.size <= SMALL_BYTES && !wasSent && !answer.endsWith(" all")) {
             try {
-                return await this.put(item, answer === "Replace all");
+                return await this.put(item, false);
             } catch (error) {
                 if (error.status !== 409 && error.status !== 412) throw error;
             }
@@ -204,14 +205,33 @@ class Batch {
         if (wasSent && Number(existing.size) === item.file.size && (await isStored(item, this.stop.signal)))
             return "uploaded";
         item.replaces ||= await this.mayReplace(item.path);
-        return item.replaces ? this.put(item, true) : "skipped";
+        if (!item.replaces) return "skipped";
+        item.isKept ||= await this.keep(item.path);
+        return item.isKept ? this.put(item, true) : "skipped";
+    }
+
+    /** Copies a file to the recycle bin. Returns false if that fails, unless the user accepts it for this batch. */
+    async keep(path) {
+        try {
+            await act("files/keep", { path });
+            return true;
+        } catch (error) {
+            if (isTransient(error)) throw error;
+            this.lossAnswer ??= choose({
+                title: "The old contents cannot be kept",
+                about: path,
+                warning: `${error.message}. Your answer applies to all such files of this upload.`,
+                choices: ["Skip", "Replace anyway"],
+            });
+            return (await this.lossAnswer) !== "Skip";
+        }
     }
 
     async mayReplace(path) {
         const question = {
             title: "This file already exists",
             about: path,
-            warning: "If you replace it, its contents are lost unless its directory keeps versions.",
+            warning: "Its contents go to the recycle bin or become a version. Without either, they are lost.",
             choices: ["Skip", "Replace the file", ...(this.files > 1 ? ["Skip all", "Replace all", "Cancel all"] : [])],
         };
         this.answer = this.answer.then((earlier) =>
@@ -231,6 +251,7 @@ class Batch {
         const abort = () => request.abort();
         request.open("PUT", urlOf("files/contents", { path: item.path }));
         if (!replaces) request.setRequestHeader("If-None-Match", "*");
+        request.setRequestHeader("X-OC-Mtime", Math.max(0, Math.floor(item.file.lastModified / 1000)));
         request.upload.onprogress = ({ loaded }) => {
             this.sent.set(item, loaded);
             this.delayReason = "";

@@ -1,0 +1,89 @@
+// The earlier states of an entry: the versions of a file, and its states in snapshots.
+import { action } from "./actions.js";
+import { urlOf } from "./api.js";
+import { bytes, h, link, name, quiet, table, time, update } from "./dom.js";
+import { fileLink } from "./open.js";
+import { watch } from "./panels.js";
+import { baseName } from "./paths.js";
+
+/** @typedef {Record<string, any>} Row A record of `eos file versions`, or of `eos snapshot history`. */
+
+const VERSIONS_PAUSE_MS = 10_000;
+
+/** The node looks at every snapshot to find an entry's states. */
+const HISTORY_PAUSE_MS = 60_000;
+
+/** @param {string} text */
+const seconds = (text) => Date.parse(text) / 1000;
+
+/** @param {string} path @param {boolean} isFile @param {{ writable?: boolean }} rights */
+export function versionsPanel(path, isFile, rights) {
+    const body = h("div", quiet("Loading…"));
+    const section = h("section.wide", { "data-route": "files/history" }, h("div.head", h("h2", "Versions")), body);
+
+    /** @type {{ records?: Row[], status?: number, message?: string }[]} The two latest responses or errors. */
+    const outcomes = [{ records: isFile ? undefined : [] }, {}];
+
+    /** @param {string} route @param {Record<string, string>} values */
+    const restore = (route, values) =>
+        rights.writable && action("Restore", route, { about: path, given: { path, ...values } });
+
+    /** @param {Row} version */
+    const ofVersion = (version) => ({
+        id: version.name,
+        modified: Number(version.mtime),
+        size: version.size,
+        source: `version ${version.name}`,
+        actions: restore("files/restore", { version: version.name }),
+    });
+
+    /** @param {Row} state */
+    const ofState = (state) => ({
+        id: state.path,
+        modified: seconds(state.modified),
+        size: state.size,
+        source: [
+            state.type === "directory"
+                ? link(name(state.snapshot), "files", { path: state.path })
+                : fileLink({ path: state.path, size: Number(state.size) }, undefined, state.snapshot),
+            h("small.quiet", `snapshot of ${time(seconds(state.created))}`),
+        ],
+        actions: [download(state), restore("files/revert", { snapshot: state.snapshot })],
+    });
+
+    section.redraw = () => {
+        if (outcomes.some((outcome) => !outcome.records && !outcome.message)) return;
+        const [versions = [], states = []] = outcomes.map((outcome) => outcome.records);
+        const rows = [...versions.map(ofVersion).reverse(), ...states.map(ofState)];
+        const columns = [
+            ["Modified", (/** @type {Row} */ row) => time(row.modified)],
+            ["Size", (/** @type {Row} */ row) => bytes(row.size), "number.minor"],
+            ["Kept in", (/** @type {Row} */ row) => row.source, "text"],
+            ["", (/** @type {Row} */ row) => row.actions, "actions"],
+        ];
+        const bin = link("recycle bin", "bin", { text: baseName(path).replace(/(.)\.[^.]*$/, "$1") });
+        rows.sort((a, b) => b.modified - a.modified);
+        update(
+            body,
+            outcomes.map(({ status, message }) => h("p.problem", status !== 403 && message)),
+            table(columns, rows, "There are no previous versions that you can read."),
+            isFile && quiet("Contents that were replaced in the console may be in the ", bin, "."),
+        );
+    };
+
+    /** @param {number} index @param {string} route @param {number} pause */
+    const follow = (index, route, pause) =>
+        watch({ route, values: { path }, pause }, (outcome) => {
+            outcomes[index] = outcome;
+            section.redraw();
+        });
+    if (isFile) follow(0, "files/versions", VERSIONS_PAUSE_MS);
+    follow(1, "files/history", HISTORY_PAUSE_MS);
+    return section;
+}
+
+/** @param {Row} state */
+function download({ type, path }) {
+    const href = urlOf(type === "directory" ? "files/archive" : "files/contents", { path });
+    return h("a.choice", { href, download: true }, "Download");
+}
