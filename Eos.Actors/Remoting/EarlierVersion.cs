@@ -3,6 +3,7 @@ using System.ComponentModel;
 using System.Net.Sockets;
 using System.Text;
 using Akka.Configuration;
+using Eos.Kernel;
 
 namespace Eos.Remoting;
 
@@ -68,17 +69,17 @@ public static class EarlierVersion
     private static async Task<bool> ProbeAsync(string place, Credentials? credentials)
     {
         var colon = place.LastIndexOf(':');
-        using var client = new TcpClient();
         using var limit = new CancellationTokenSource(ConnectTimeout);
-        await client
+        using var socket = await HostSockets
             .ConnectAsync(place[..colon], int.Parse(place.AsSpan(colon + 1)), limit.Token)
             .ConfigureAwait(false);
+        using var stream = new NetworkStream(socket);
         limit.CancelAfter(ResponseTimeout);
         if (credentials is null)
-            return await RejectsPlaintextProbeAsync(client.GetStream(), limit.Token).ConfigureAwait(false);
+            return await RejectsPlaintextProbeAsync(stream, limit.Token).ConfigureAwait(false);
 
         await using var secure = await credentials
-            .ConnectAsync(client.GetStream(), "", isNode: true, limit.Token)
+            .ConnectAsync(stream, "", isNode: true, limit.Token)
             .ConfigureAwait(false);
         return await RejectsProbeAsync(secure, limit.Token).ConfigureAwait(false) || !MessageLevels.AreAgreed(secure);
     }

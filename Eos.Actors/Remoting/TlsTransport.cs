@@ -97,12 +97,14 @@ public sealed class TlsTransport : Transport
             _lanes.To(place)?.Break();
             throw new InvalidAssociationException($"{place} can't be reached: it is a client that has disconnected");
         }
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        Socket? socket = null;
         try
         {
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
             limit.CancelAfter(_settings.ConnectTimeout);
-            await socket.ConnectAsync(remoteAddress.Host, remoteAddress.Port.Value, limit.Token).ConfigureAwait(false);
+            socket = await HostSockets
+                .ConnectAsync(remoteAddress.Host, remoteAddress.Port.Value, limit.Token)
+                .ConfigureAwait(false);
             limit.CancelAfter(_settings.ConnectTimeout);
             var stream = await _credentials
                 .ConnectAsync(
@@ -136,7 +138,7 @@ public sealed class TlsTransport : Transport
         }
         catch (Exception e) when (e is SocketException or OperationCanceledException or IOException)
         {
-            socket.Dispose();
+            socket?.Dispose();
             throw new InvalidAssociationException($"{place} can't be reached: {ErrorText.Of(e)}", e);
         }
     }

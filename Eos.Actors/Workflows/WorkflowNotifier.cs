@@ -132,10 +132,11 @@ internal static class WorkflowNotifier
         CancellationToken cancel
     )
     {
-        using var connection = new TcpClient();
-        await connection.ConnectAsync(notice.Address, notice.Port > 0 ? notice.Port : defaultPort, cancel);
-        await connection.GetStream().WriteAsync(Encoding.UTF8.GetBytes(text), cancel);
-        using var lines = new StreamReader(connection.GetStream());
+        var port = notice.Port > 0 ? notice.Port : defaultPort;
+        using var socket = await HostSockets.ConnectAsync(notice.Address, port, cancel);
+        await using var stream = new NetworkStream(socket);
+        await stream.WriteAsync(Encoding.UTF8.GetBytes(text), cancel);
+        using var lines = new StreamReader(stream);
         while ((await lines.ReadLineAsync(cancel))?.TrimStart('\0') is { } line)
         {
             if (line == NoSubscribers)

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using Eos.Kernel;
 
 namespace Eos.Client;
 
@@ -67,11 +68,13 @@ internal static class ProtocolProbe
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         timeout.CancelAfter(Timeout);
-        using var client = new TcpClient();
         try
         {
-            await client.ConnectAsync(endpoint.IdnHost, endpoint.Port, timeout.Token).ConfigureAwait(false);
-            return await handshake(client.GetStream(), timeout.Token).ConfigureAwait(false);
+            using var socket = await HostSockets
+                .ConnectAsync(endpoint.IdnHost, endpoint.Port, timeout.Token)
+                .ConfigureAwait(false);
+            using var stream = new NetworkStream(socket);
+            return await handshake(stream, timeout.Token).ConfigureAwait(false);
         }
         catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
         {

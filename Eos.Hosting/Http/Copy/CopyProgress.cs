@@ -12,6 +12,7 @@ internal sealed class CopyProgress(CopySettings settings, Instant start) : IProg
     private (Instant At, long Bytes) _lastRateCheck = (start, 0);
     private long _bytes;
     private volatile bool _isCommitting;
+    private volatile bool _awaitsChecksum;
 
     /// <summary>A task that completes when both sides have accepted the copy.</summary>
     public Task Begun => _begun.Task;
@@ -27,12 +28,24 @@ internal sealed class CopyProgress(CopySettings settings, Instant start) : IProg
     /// <summary>Stops the stall checks once all bytes have arrived. The commit has its own timeout.</summary>
     public void BeginCommit() => _isCommitting = true;
 
+    /// <summary>Suspends the stall checks while the remote server computes a checksum.</summary>
+    /// <returns>How long to wait for the checksum.</returns>
+    public TimeSpan BeginChecksum(bool isRequired)
+    {
+        _awaitsChecksum = true;
+        return isRequired ? settings.ChecksumTimeout : settings.Timeout;
+    }
+
+    public void EndChecksum() => _awaitsChecksum = false;
+
     /// <summary>Returns the reason to abort the copy, or null. The rate is measured over twice the timeout.</summary>
     public string? CheckForStall(Instant now)
     {
         var bytes = Bytes;
         if (_isCommitting)
             return null;
+        if (_awaitsChecksum)
+            _lastChange = _lastRateCheck = (now, bytes);
         if (bytes != _lastChange.Bytes)
             _lastChange = (now, bytes);
         if (now - _lastChange.At >= settings.Timeout)

@@ -7,7 +7,14 @@ namespace Eos.Host.Http;
 /// <param name="MarkerInterval">How often the client is sent a progress marker.</param>
 /// <param name="Timeout">How long a copy may stall or stay below <paramref name="MinRate"/>.</param>
 /// <param name="MinRate">In bytes per second.</param>
-internal sealed record CopySettings(int MaxRunning, TimeSpan MarkerInterval, TimeSpan Timeout, long MinRate)
+/// <param name="ChecksumTimeout">How long the remote server may take for a checksum that the copy requires.</param>
+internal sealed record CopySettings(
+    int MaxRunning,
+    TimeSpan MarkerInterval,
+    TimeSpan Timeout,
+    long MinRate,
+    TimeSpan ChecksumTimeout
+)
 {
     public static CopySettings From(Settings s)
     {
@@ -16,7 +23,8 @@ internal sealed record CopySettings(int MaxRunning, TimeSpan MarkerInterval, Tim
             s.Int("max-running", 0),
             s.Duration("marker-interval", TimeSpan.FromMilliseconds(10), timeout, "at most timeout"),
             timeout,
-            s.Bytes("min-rate")
+            s.Bytes("min-rate"),
+            s.Duration("checksum-timeout", TimeSpan.FromSeconds(1), TimeSpan.FromDays(1))
         );
     }
 }

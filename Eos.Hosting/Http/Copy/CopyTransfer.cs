@@ -26,7 +26,8 @@ internal sealed class CopyTransfer(
     {
         await RequireWritableAsync(cancel);
         var wanted = copyRequest.Checksums.Select(sum => sum.Type).DefaultIfEmpty(ChecksumType.Adler32).First();
-        using var source = await remote.SendAsync(HttpMethod.Get, request => AddWantDigest(request, wanted), cancel);
+        using var source = await TrySendForChecksumAsync(HttpMethod.Get, wanted, cancel)
+            ?? await remote.SendAsync(HttpMethod.Get, _ => { }, cancel);
         if (source.StatusCode != HttpStatusCode.OK)
             throw remote.ErrorFromResponse(source);
         var told = ChecksumsOf(source);
@@ -151,12 +152,44 @@ internal sealed class CopyTransfer(
     /// <summary>Gets the remote checksums, or none if HEAD is rejected, as with a presigned URL.</summary>
     private async Task<IReadOnlyList<Checksum>> GetRemoteChecksumsAsync(ChecksumType wanted, CancellationToken cancel)
     {
-        using var answer = await remote.SendAsync(HttpMethod.Head, request => AddWantDigest(request, wanted), cancel);
-        return answer.IsSuccessStatusCode ? ChecksumsOf(answer) : [];
+        using var answer = await TrySendForChecksumAsync(HttpMethod.Head, wanted, cancel);
+        return answer is null ? [] : ChecksumsOf(answer);
     }
 
-    private static void AddWantDigest(HttpRequestMessage request, ChecksumType type) =>
-        request.Headers.TryAddWithoutValidation("Want-Digest", DigestHeader.Name(type));
+    /// <summary>
+    /// Sends a request with <c>Want-Digest</c>, and returns null if it fails or takes too long. With that header,
+    /// XRootD fails if it has no checksums, and does not return 404 for a missing file.
+    /// </summary>
+    private async Task<HttpResponseMessage?> TrySendForChecksumAsync(
+        HttpMethod method,
+        ChecksumType type,
+        CancellationToken cancel
+    )
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        limit.CancelAfter(progress.BeginChecksum(copyRequest.RequiresChecksum));
+        try
+        {
+            var answer = await remote.SendAsync(
+                method,
+                request => request.Headers.TryAddWithoutValidation("Want-Digest", DigestHeader.Name(type)),
+                limit.Token
+            );
+            if (answer.IsSuccessStatusCode)
+                return answer;
+            answer.Dispose();
+            return null;
+        }
+        catch (Exception e) when (e is HttpStatusException or OperationCanceledException)
+        {
+            cancel.ThrowIfCancellationRequested();
+            return null;
+        }
+        finally
+        {
+            progress.EndChecksum();
+        }
+    }
 
     private IReadOnlyList<Checksum> ChecksumsOf(HttpResponseMessage answer) =>
         [

@@ -154,31 +154,12 @@ internal sealed class RemoteServer : IDisposable
         }
     }
 
-    /// <summary>Connects to the very address that was checked, so a later DNS change can't bypass the check.</summary>
     private async ValueTask<Stream> ConnectAsync(DnsEndPoint to, CancellationToken cancel)
     {
-        var addresses = IPAddress.TryParse(to.Host, out var literal)
-            ? [literal]
-            : await Dns.GetHostAddressesAsync(to.Host, cancel);
-        Exception failure = new EosException(
-            Errno.AccessDenied,
-            $"copies from or to {to.Host}:{to.Port} are not allowed"
-        );
-        foreach (var place in addresses.Select(one => _addresses.Admit(new(one, to.Port))).OfType<IPEndPoint>())
-        {
-            var socket = new Socket(place.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-            try
-            {
-                await socket.ConnectAsync(place, cancel);
-                Connected = (IPEndPoint)socket.RemoteEndPoint!; // Throws if the server has already reset it.
-                return new NetworkStream(socket, ownsSocket: true);
-            }
-            catch (Exception e) when (e is SocketException or OperationCanceledException)
-            {
-                socket.Dispose();
-                failure = e;
-            }
-        }
-        throw failure;
+        var socket = await _addresses.ConnectAsync(to.Host, to.Port, cancel)
+            ?? throw new EosException(Errno.AccessDenied, $"copies from or to {to.Host}:{to.Port} are not allowed");
+        var remote = (IPEndPoint)socket.RemoteEndPoint!;
+        Connected = new(CopySourcePolicy.Normalize(remote.Address), remote.Port);
+        return new NetworkStream(socket, ownsSocket: true);
     }
 }

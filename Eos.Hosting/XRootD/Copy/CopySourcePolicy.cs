@@ -1,5 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
+using System.Net.Sockets;
+using Eos.Kernel;
 
 namespace Eos.Host.XRootD;
 
@@ -34,6 +36,19 @@ internal sealed class CopySourcePolicy(IPAddress client, IPEndPoint dataPort, IR
             NamespacePort = namePort,
         };
 
+    /// <summary>
+    /// Connects to an allowed address of a host, or returns null if it has none. It uses the very addresses that it has
+    /// checked, because the name could resolve differently later.
+    /// </summary>
+    public async Task<Socket?> ConnectAsync(string host, int port, CancellationToken cancel)
+    {
+        var addresses = IPAddress.TryParse(host, out var literal)
+            ? [literal]
+            : await Dns.GetHostAddressesAsync(host, cancel);
+        var allowed = addresses.Select(address => Admit(new(address, port))).OfType<IPEndPoint>().ToList();
+        return allowed.Count == 0 ? null : await HostSockets.RaceAsync(allowed, cancel);
+    }
+
     /// <summary>Returns the endpoint to connect to for a source, or null if the source is not allowed.</summary>
     public IPEndPoint? Admit(IPEndPoint source)
     {
@@ -55,6 +70,6 @@ internal sealed class CopySourcePolicy(IPAddress client, IPEndPoint dataPort, IR
     private bool IsOwn(IPAddress address) => IPAddress.IsLoopback(address) || own.Select(Normalize).Contains(address);
 
     /// <summary>Normalizes an address by removing any IPv4-to-IPv6 mapping and zone id.</summary>
-    private static IPAddress Normalize(IPAddress address) =>
+    public static IPAddress Normalize(IPAddress address) =>
         address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : new IPAddress(address.GetAddressBytes());
 }

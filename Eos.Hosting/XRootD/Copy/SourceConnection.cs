@@ -38,7 +38,9 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
     /// <exception cref="InvalidDataException">The address is not allowed, or does not speak XRootD.</exception>
     public async Task OpenAsync(SourceUrl url, CopySourcePolicy sources, SourceAuthorities authorities)
     {
-        _stream = await ConnectAsync(url, sources);
+        var socket = await sources.ConnectAsync(url.Host, url.Port, RestartTimeout())
+            ?? throw new InvalidDataException("copying from this address is not allowed");
+        _stream = new NetworkStream(socket, ownsSocket: true);
         await _stream.WriteAsync(RootConnection.Handshake.ToArray(), RestartTimeout());
         if (await ReadReplyAsync() is not { Status: ResponseStatus.Ok, Body.Length: 8 })
             throw new InvalidDataException("the peer is not an XRootD server");
@@ -128,34 +130,6 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
                 BinaryPrimitives.ReadInt32BigEndian(reply.Body.Span),
                 Encoding.UTF8.GetString(reply.Body.Span[4..]).TrimEnd('\0')
             );
-
-    /// <summary>Connects to a checked address rather than to the name, which could resolve differently later.</summary>
-    private async Task<Stream> ConnectAsync(SourceUrl url, CopySourcePolicy sources)
-    {
-        Exception failure = new InvalidDataException("copying from this address is not allowed");
-        var addresses = IPAddress.TryParse(url.Host, out var literal)
-            ? [literal]
-            : await Dns.GetHostAddressesAsync(url.Host, RestartTimeout());
-        foreach (
-            var place in addresses
-                .Select(address => sources.Admit(new IPEndPoint(address, url.Port)))
-                .OfType<IPEndPoint>()
-        )
-        {
-            var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-            try
-            {
-                await socket.ConnectAsync(place, RestartTimeout());
-                return new NetworkStream(socket, ownsSocket: true);
-            }
-            catch (Exception e) when (e is SocketException or OperationCanceledException)
-            {
-                socket.Dispose();
-                failure = e;
-            }
-        }
-        throw failure;
-    }
 
     /// <summary>Negotiates whether and when TLS starts, as required by the URL or the server.</summary>
     private async Task<TlsStart> NegotiateTlsAsync(SourceUrl url)

@@ -30,13 +30,14 @@ public sealed class NodeWithCertificate : IAsyncLifetime
         await File.WriteAllBytesAsync(Node.Scratch("server.p12"), whole.Export(X509ContentType.Pkcs12, "word"));
         string[] settings =
         [
-            "enable-ssl=on",
-            "ssl.port=0",
-            $"ssl.certificate.path={Node.Scratch("server.p12")}",
-            "ssl.certificate.password=word",
-            $"ssl.authorities={Authorities}",
+            "dav.ssl-port=0",
+            "http.enable-ssl=on",
+            "http.ssl.port=0",
+            $"http.ssl.certificate.path={Node.Scratch("server.p12")}",
+            "http.ssl.certificate.password=word",
+            $"http.ssl.authorities={Authorities}",
         ];
-        await Node.StartAsync([.. settings.SelectMany(setting => new[] { "--set", $"eos.http.{setting}" })]);
+        await Node.StartAsync([.. settings.SelectMany(setting => new[] { "--set", $"eos.{setting}" })]);
     }
 
     public async Task DisposeAsync() => await Node.DisposeAsync();
@@ -89,6 +90,44 @@ public sealed class XRootDPeerTests(NodeWithCertificate one) : IClassFixture<Nod
         {
             server.Kill(entireProcessTree: true);
             await server.WaitForExitAsync();
+        }
+    }
+
+    [XRootDPeerFact]
+    public async Task HTTP_copies_work_with_an_XRootD_server_with_and_without_checksums()
+    {
+        using var http = OwnHttp.Client($"http://{one.Node.Status.Http}");
+        foreach (var hasChecksums in new[] { false, true })
+        {
+            var port = FreePort.Take(1)[0];
+            using var server = await StartServerAsync(port, $"xrd.protocol XrdHttp:{port} libXrdHttp.so", hasChecksums);
+            try
+            {
+                var theirs = new XRootDTools($"localhost:{port}", ("XRD_CONNECTIONWINDOW", "1"));
+                await Eventually.Is(() => theirs.AskAsync("stat", "/f"), said => said.Contains("IsDir"), "it serves");
+                await File.WriteAllBytesAsync(_folder.Of("f/source"), _bytes);
+                var far = $"http://127.0.0.1:{port}/f";
+
+                Assert.Equal((202, "success: Created"), await CopyAsync("Source", $"{far}/source"));
+                Assert.Equal((202, "success: Created"), await CopyAsync("Destination", $"{far}/{hasChecksums}"));
+                Assert.Equal(_bytes, await File.ReadAllBytesAsync(_folder.Of($"f/{hasChecksums}")));
+                Assert.Equal(404, (await CopyAsync("Source", $"{far}/missing")).Status);
+                Assert.Equal(hasChecksums ? 202 : 412, (await CopyAsync("Source", $"{far}/source", true)).Status);
+            }
+            finally
+            {
+                server.Kill(entireProcessTree: true);
+                await server.WaitForExitAsync();
+            }
+        }
+
+        async Task<(int Status, string Result)> CopyAsync(string header, string url, bool needsChecksum = false)
+        {
+            using var request = new HttpRequestMessage(new("COPY"), "/eos/dev/by-http");
+            request.Headers.Add(header, url);
+            request.Headers.Add("RequireChecksumVerification", needsChecksum ? "true" : "false");
+            using var answer = await http.SendAsync(request);
+            return ((int)answer.StatusCode, (await answer.Content.ReadAsStringAsync()).Trim().Split('\n')[^1]);
         }
     }
 
@@ -160,7 +199,11 @@ public sealed class XRootDPeerTests(NodeWithCertificate one) : IClassFixture<Nod
     }
 
     /// <summary>Starts an XRootD server, which cannot run as root.</summary>
-    private async Task<System.Diagnostics.Process> StartServerAsync(int port, string more = "")
+    private async Task<System.Diagnostics.Process> StartServerAsync(
+        int port,
+        string more = "",
+        bool hasChecksums = true
+    )
     {
         Directory.CreateDirectory(_folder.Of("f"));
         await File.WriteAllTextAsync(
@@ -171,7 +214,7 @@ public sealed class XRootDPeerTests(NodeWithCertificate one) : IClassFixture<Nod
             oss.localroot {_folder.Path}
             all.adminpath {_folder.Of("admin")}
             all.pidpath {_folder.Of("admin")}
-            xrootd.chksum max 2 adler32
+            {(hasChecksums ? "xrootd.chksum max 2 adler32" : "")}
             ofs.tpc pgm /usr/bin/xrdcp --server
             {more}
 

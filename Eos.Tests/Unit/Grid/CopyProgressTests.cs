@@ -30,6 +30,18 @@ public sealed class CopyProgressTests
         Assert.Null(EndOf(_ => 0));
     }
 
+    [Fact]
+    public void The_time_that_a_checksum_takes_does_not_count_as_a_stall()
+    {
+        Assert.Equal(TimeSpan.FromMinutes(30), _progress.BeginChecksum(isRequired: true));
+        Assert.Null(EndOf(_ => 0));
+
+        _progress.EndChecksum();
+
+        Assert.Null(_progress.CheckForStall(Instant.Epoch + TimeSpan.FromSeconds(600)));
+        Assert.NotNull(_progress.CheckForStall(Instant.Epoch + TimeSpan.FromSeconds(660)));
+    }
+
     private int? EndOf(Func<int, long> bytesAt)
     {
         for (var second = 5; second < 600; second += 5)
