@@ -35,6 +35,10 @@ internal sealed partial record Endorsement([Field(1)] string Groups)
     [Field(4)]
     public string Scope { get; init; } = "";
 
+    /// <summary>Whether a <c>storage.*</c> scope lacks its path, for which WLCG's profile rejects the token.</summary>
+    public bool HasScopeWithoutPath =>
+        StorageScopes.Any(text => text is [_] or [_, ""] && text[0].StartsWith("storage.", StringComparison.Ordinal));
+
     private IEnumerable<string> GroupNames => Groups.Split('\n', StringSplitOptions.RemoveEmptyEntries);
 
     private IEnumerable<string[]> StorageScopes =>

@@ -2,6 +2,8 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Configuration;
 using Eos.Kernel;
+using Org.BouncyCastle.Asn1.X509;
+using Org.BouncyCastle.Math;
 using Org.BouncyCastle.Security;
 using Org.BouncyCastle.X509;
 
@@ -61,12 +63,12 @@ internal sealed class ClientAuthorities
             && !chain.ChainElements.Any(element => IsRevoked(element.Certificate, content.RevocationLists));
     }
 
-    private static bool IsRevoked(X509Certificate2 certificate, IReadOnlyList<X509Crl> lists)
+    private static bool IsRevoked(X509Certificate2 certificate, IReadOnlyList<RevocationList> lists)
     {
         if (lists.Count == 0)
             return false;
         var parsed = new X509CertificateParser().ReadCertificate(certificate.RawData);
-        return lists.Any(list => list.IssuerDN.Equivalent(parsed.IssuerDN) && list.IsRevoked(parsed));
+        return lists.Any(list => list.Serials.Contains(parsed.SerialNumber) && list.Issuer.Equivalent(parsed.IssuerDN));
     }
 
     private Content GetCurrent()
@@ -123,7 +125,7 @@ internal sealed class ClientAuthorities
             for (var rest = text.AsSpan(); PemEncoding.TryFind(rest, out var pem); rest = rest[pem.Location.End..])
                 if (rest[pem.Label] is CrlLabel)
                     content.RevocationLists.Add(
-                        new X509CrlParser().ReadCrl(Convert.FromBase64String(new(rest[pem.Base64Data])))
+                        ParseRevocationList(Convert.FromBase64String(new(rest[pem.Base64Data])))
                     );
         }
         return content.Certificates.Count > 0
@@ -131,6 +133,19 @@ internal sealed class ClientAuthorities
             : throw new ConfigurationException($"{_path} contains no certificate");
     }
 
+    /// <summary>Indexes the serial numbers, because <see cref="X509Crl"/> decodes every entry for each check.</summary>
+    private static RevocationList ParseRevocationList(byte[] encoded)
+    {
+        var list = new X509CrlParser().ReadCrl(encoded);
+        return new(list.IssuerDN, [.. list.GetRevokedCertificates()?.Select(entry => entry.SerialNumber) ?? []]);
+    }
+
     /// <param name="Stamp">The names, sizes and modification times of the files, to detect changes.</param>
-    private sealed record Content(string Stamp, X509Certificate2Collection Certificates, List<X509Crl> RevocationLists);
+    private sealed record Content(
+        string Stamp,
+        X509Certificate2Collection Certificates,
+        List<RevocationList> RevocationLists
+    );
+
+    private sealed record RevocationList(X509Name Issuer, HashSet<BigInteger> Serials);
 }

@@ -52,7 +52,7 @@ internal sealed class IssuerTokens : IDisposable
     /// <exception cref="EosException">EINVAL, EACCES, EKEYEXPIRED; EAGAIN if keys are unavailable.</exception>
     public async Task<ClientIdentity> VerifyAsync(string text, CancellationToken cancel)
     {
-        var token = Parse(text) ?? throw new EosException(Errno.Invalid, "the token can't be decoded");
+        var token = Parse(text) ?? throw Rejected(Errno.Invalid, "the token can't be decoded");
         if (!_issuers.TryGetValue(token.Issuer, out var issuer))
             throw Denied("its issuer is not in eos.grid.issuers");
         var signed = new TokenValidationParameters
@@ -71,15 +71,15 @@ internal sealed class IssuerTokens : IDisposable
 
         var groups = token.Claims.Where(claim => claim.Type == "wlcg.groups").Select(claim => claim.Value);
         var scopes = token.Claims.Where(claim => claim.Type == "scope").Select(claim => claim.Value);
-        return new ClientIdentity(Proof.Issuer, token.Subject)
+        var endorsement = new Endorsement(string.Join('\n', groups.Where(group => !group.Contains('\n'))))
         {
-            Endorsement = new Endorsement(string.Join('\n', groups.Where(group => !group.Contains('\n'))))
-            {
-                Issuer = token.Issuer,
-                Directory = issuer.Directory,
-                Scope = string.Join(' ', scopes),
-            },
+            Issuer = token.Issuer,
+            Directory = issuer.Directory,
+            Scope = string.Join(' ', scopes),
         };
+        return endorsement.HasScopeWithoutPath
+            ? throw Denied("one of its storage scopes has no path")
+            : new ClientIdentity(Proof.Issuer, token.Subject) { Endorsement = endorsement };
     }
 
     private bool IsValidNow(DateTime? start, DateTime? end)
@@ -110,7 +110,7 @@ internal sealed class IssuerTokens : IDisposable
     private static EosException ToEosException(Exception failure) =>
         failure switch
         {
-            SecurityTokenInvalidLifetimeException => new(
+            SecurityTokenInvalidLifetimeException => Rejected(
                 Errno.KeyExpired,
                 "the token has expired, or is not valid yet"
             ),
@@ -118,5 +118,7 @@ internal sealed class IssuerTokens : IDisposable
             _ => Denied("it is not signed by a key of its issuer"),
         };
 
-    private static EosException Denied(string why) => new(Errno.AccessDenied, $"the token was rejected: {why}");
+    private static EosException Denied(string why) => Rejected(Errno.AccessDenied, $"the token was rejected: {why}");
+
+    private static EosException Rejected(Errno why, string text) => new(why, text) { Reason = ErrorReason.Credentials };
 }

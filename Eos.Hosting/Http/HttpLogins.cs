@@ -74,6 +74,8 @@ internal sealed class HttpLogins(Authentications? logins, OwnerNames names, ILog
     /// </summary>
     public string[] ChallengesFor(HttpContext http, EosException refusal, bool isDav)
     {
+        if (BearerChallengeFor(http, refusal) is { } bearer)
+            return [bearer];
         var isDenied = refusal.Why is Errno.AccessDenied or Errno.NotPermitted;
         if (!isDenied || !(refusal.Message == ClaimRules.WrongPassword || (isDav && IsAnonymous(http))))
             return [];
@@ -81,6 +83,13 @@ internal sealed class HttpLogins(Authentications? logins, OwnerNames names, ILog
             ? [.. KerberosChallenge, $"{Basic} realm=\"EOS\", charset=\"UTF-8\""]
             : KerberosChallenge;
     }
+
+    /// <summary>Returns the challenge of RFC 6750 for an invalid issuer token, or null for other errors.</summary>
+    public static string? BearerChallengeFor(HttpContext http, EosException error) =>
+        error.Reason == ErrorReason.Credentials
+        && IssuerTokens.LooksLikeJwt(ClaimRules.UnwrapToken(HttpCaller.Read(http).Token))
+            ? "Bearer error=\"invalid_token\""
+            : null;
 
     /// <summary>Returns the text of an error, with a hint if the request's password was ignored.</summary>
     public static string Explain(HttpRequest request, EosException error) =>

@@ -35,7 +35,9 @@ internal sealed class TapeEndpoint(Func<EosClient> client, CallerResolver caller
         }
         catch (EosException refusal)
         {
-            var status = HttpFailure.StatusOf(refusal.Why);
+            var challenge = HttpLogins.BearerChallengeFor(http, refusal);
+            var status = challenge is null ? HttpFailure.StatusOf(refusal.Why) : StatusCodes.Status401Unauthorized;
+            http.Response.Headers.WWWAuthenticate = challenge;
             http.Response.Headers[Fst.FstProtocol.ErrnoHeader] = $"{(int)refusal.Why}";
             await AnswerAsync(
                 http,

@@ -86,6 +86,9 @@ public sealed class GridLoginTests(GridSites grid)
             status 200 -H "Authorization: Bearer $MEMBER" $HERE/t/f
             status 403 -H "Authorization: Bearer $MEMBER" -T f $HERE/t/g
             status 403 -H "Authorization: Bearer $STRANGER" $HERE/t/f
+            for invalid in $EXPIRED $FOREIGN $PATHLESS; do
+              status 401 -H "Authorization: Bearer $invalid" $HERE/t/f; has 'Bearer error="invalid_token"'
+            done
             export XrdSecPROTOCOL=ztn,host
             BEARER_TOKEN=$CREATE xrdcp f $ROOTS/t/by-ztn
             fails env BEARER_TOKEN=$CREATE xrdcp -f f $ROOTS/t/by-ztn
@@ -94,6 +97,9 @@ public sealed class GridLoginTests(GridSites grid)
             """,
             ("CREATE", grid.Issuer.Sign("storage.create:/t")),
             ("MEMBER", grid.Issuer.Sign("openid", ("wlcg.groups", new List<string> { "/other", "/atlas" }))),
+            ("EXPIRED", grid.Issuer.Sign("storage.read:/", ("exp", 1))),
+            ("FOREIGN", grid.Issuer.Sign("storage.read:/", ("aud", "another site"))),
+            ("PATHLESS", grid.Issuer.Sign("storage.read storage.read:/")),
             ("STRANGER", grid.Issuer.Sign("openid")),
             ("SCITOKEN", grid.Issuer.Sign("read:/t", ("wlcg.ver", null), ("ver", "scitoken:2.0"), ("aud", "ANY")))
         );

@@ -55,6 +55,8 @@ public sealed class IssuerTokensTests : IAsyncLifetime, IClock
         await RefusedAsync(Errno.AccessDenied, _issuer.Sign("", ("aud", null)));
         await RefusedAsync(Errno.AccessDenied, _issuer.Sign("", ("wlcg.ver", "2.0")));
         await RefusedAsync(Errno.AccessDenied, new MockIssuer(_server, "/other").Sign(""));
+        await RefusedAsync(Errno.AccessDenied, _issuer.Sign("storage.read storage.modify:/"));
+        await RefusedAsync(Errno.AccessDenied, _issuer.Sign("storage.read:"));
         await RefusedAsync(Errno.KeyExpired, _issuer.Sign("", ("exp", Now.Seconds)));
         await RefusedAsync(Errno.KeyExpired, _issuer.Sign("", ("exp", null)));
         await RefusedAsync(Errno.KeyExpired, _issuer.Sign("", ("nbf", Now.Seconds + 600)));
