@@ -27,6 +27,14 @@ internal static class AttributeKeys
     /// <summary>The prefix of a Base64-encoded binary attribute value, as in EOS.</summary>
     public const string BinaryPrefix = "base64:";
 
+    /// <summary>Names a command whose output replaces a file's contents. Only the resource report is served.</summary>
+    public const string Command = "sys.proc";
+
+    /// <summary>Checks whether a value of <see cref="Command"/> names the storage resource report.</summary>
+    public static bool NamesReport(string command) =>
+        command.Split('&').Where(pair => !pair.StartsWith("mgm.format=", StringComparison.Ordinal)).ToArray()
+            is ["mgm.cmd=accounting", "mgm.subcmd=report"];
+
     public static bool Allows(char letter) =>
         !(char.IsWhiteSpace(letter) || char.IsControl(letter) || letter is '=' or '"');
 

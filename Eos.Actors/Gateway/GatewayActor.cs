@@ -310,7 +310,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         {
             AccessVerdict.Stall stall => new Stalled(op, stall.Pause, stall.Text) { Why = stall.Why },
             AccessVerdict.No no => new Refused(op, no.Why.Why, no.Why.Text),
-            AccessVerdict.Away away => new Elsewhere(op, "", away.To.Host, away.To.Port, 0),
+            AccessVerdict.Away away => new Elsewhere(op, "", away.To.Host, away.To.Port, away.To.HttpPort),
             _ => null,
         };
     }

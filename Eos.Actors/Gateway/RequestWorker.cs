@@ -143,7 +143,7 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
         Answer(
             request,
             answer is Refused refused && request.Facts.Elsewhere(refused.Why) is { } to
-                ? new Elsewhere(refused.Op, refused.Text, to.Host, to.Port, 0)
+                ? new Elsewhere(refused.Op, refused.Text, to.Host, to.Port, to.HttpPort) { Why = refused.Why }
                 : answer
         );
     }

@@ -78,6 +78,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format in which a save through a temporary folder passes a file's shares on.</summary>
     public const int FolderSavesFormat = 8;
 
+    /// <summary>The first format in which a redirect rule names an HTTP port.</summary>
+    public const int HttpRedirectsFormat = 8;
+
     /// <summary>
     /// Each range runs from the highest level of the previous release to this build's own. An instance with an older
     /// format is converted to the lowest one before it serves.

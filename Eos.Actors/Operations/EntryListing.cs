@@ -37,6 +37,7 @@ internal static class EntryListing
         {
             Target = file.Link,
             IsOnTape = file.IsOnTape(),
+            IsReport = file.IsReport(),
             Origin = file.Origin,
             OtherLinks = (ulong)Math.Max(0, (file.InSnapshot?.Links ?? SharedNames.CountIn(file)) - 1),
             IsSpread = SharedNames.HasRemoteLinks(file),

@@ -16,7 +16,6 @@ internal static class IneffectiveSettings
         "sys.clone*",
         "sys.cta.*",
         "sys.http.index",
-        "sys.proc",
         "sys.recycle.keep*",
         "sys.redirect.*",
         "sys.s3.bucket.*",
@@ -144,6 +143,7 @@ internal static class IneffectiveSettings
                 MatchesAny(SupportedForcedKeys, name) || MatchesAny(SupportedSysForcedKeys, name)
             ) || IsIneffectiveValue(name, value),
             ["user", "forced", var name] => !MatchesAny(SupportedForcedKeys, name) || IsIneffectiveValue(name, value),
+            ["sys", "proc"] => !AttributeKeys.NamesReport(value),
             ["sys", "lru", var name] => !MatchesAny(SupportedLruKeys, name),
             _ => MatchesAny(IneffectiveAttributes, key),
         };

@@ -161,9 +161,10 @@ public sealed class HttpDoors : IAsyncDisposable
         var server = _servers.Build(ports.All);
         var tape = new TapeEndpoint(client, callers, forHttp, _meter);
         _relay = new ContentsRelay(settings.PeerTimeout + settings.CommitTimeout, () => _data.Local);
-        var contents = new ContentsRequests(_relay, settings.EncryptsContents, settings.ClientTimeout);
+        var report = new ResourceReport(client, commands, SystemClock.Instance);
+        var contents = new ContentsRequests(_relay, report, settings.EncryptsContents, settings.ClientTimeout);
         var copies = new ThirdPartyCopies(settings, () => FstPort, SystemClock.Instance);
-        var files = new NamespaceEndpoint(client, callers, forHttp, contents, copies, _meter, server.Logger);
+        var files = new NamespaceEndpoint(client, callers, forHttp, contents, copies, report, _meter, server.Logger);
         var users = new ClientEndpoint(
             () => Clients,
             forHttp,
@@ -186,7 +187,6 @@ public sealed class HttpDoors : IAsyncDisposable
         var console = commands is null
             ? null
             : new ConsoleEndpoint(new(settings, ports, client, callers, forHttp, contents, commands, accounts), _meter);
-        var report = commands is null ? null : new ResourceReportEndpoint(client, commands, SystemClock.Instance);
         server.UseWebSockets();
         server.Run(http =>
             RequestPath.Read(http) switch
@@ -206,13 +206,13 @@ public sealed class HttpDoors : IAsyncDisposable
                 LoginEndpoint.Path => login.RunAsync(http),
                 LoginEndpoint.AuthorityPath => login.SendAuthorityAsync(http),
                 SocketFrames.HttpPath => users.RunAsync(http),
-                ResourceReportEndpoint.Path when report is not null => report.RunAsync(http),
+                ResourceReportEndpoint.Path => new ResourceReportEndpoint(report).RunAsync(http),
                 var path when TapeEndpoint.Serves(path) => tape.RunAsync(http, path),
-                var path when NamespaceEndpoint.Serves(path) => ServeAsync(http, path),
                 "/" when console is not null && StartPage.IsOpenedByBrowser(http.Request) =>
                     StartPage.RedirectToConsoleAsync(http),
                 "/" when ports.IsDav(http) || http.Request.Method is "OPTIONS" or "PROPFIND" => ServeAsync(http, "/"),
-                _ => StartPage.WriteNotFoundAsync(http),
+                "/" or "/metrics" or "/join" or "/favicon.ico" => StartPage.WriteNotFoundAsync(http),
+                var path => ServeAsync(http, path),
             }
         );
         if (ports.All.Count > 0) // Without any port, Kestrel would open its default port.
@@ -230,7 +230,8 @@ public sealed class HttpDoors : IAsyncDisposable
                     logins.ForXRootD!,
                     client,
                     callers,
-                    commands
+                    commands,
+                    report
                 )
             );
         return ports.Plain?.Number ?? 0;
@@ -245,7 +246,8 @@ public sealed class HttpDoors : IAsyncDisposable
         Authentications logins,
         Func<EosClient> client,
         CallerResolver callers,
-        CommandRunner? commands
+        CommandRunner? commands,
+        ResourceReport report
     )
     {
         var left = new DisconnectedLocalFiles();
@@ -262,6 +264,7 @@ public sealed class HttpDoors : IAsyncDisposable
                 settings.Names,
                 pins,
                 commands,
+                report,
                 new(session, left, () => _data.RootFiles)
             ),
             log

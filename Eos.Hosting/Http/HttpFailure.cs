@@ -26,6 +26,7 @@ internal static class HttpFailure
             Errno.NotADirectory or Errno.IsADirectory or Errno.CrossDevice => StatusCodes.Status409Conflict,
             Errno.NoSpace or Errno.QuotaExceeded => StatusCodes.Status507InsufficientStorage,
             Errno.Invalid or Errno.BadMessage or Errno.TooBig => StatusCodes.Status400BadRequest,
+            Errno.Remote => StatusCodes.Status421MisdirectedRequest,
             Errno.NoMedium => StatusCodes.Status424FailedDependency,
             Errno.NameTooLong => StatusCodes.Status414UriTooLong,
             Errno.FileTooLarge => StatusCodes.Status413PayloadTooLarge,

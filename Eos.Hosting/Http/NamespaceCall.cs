@@ -29,7 +29,15 @@ internal sealed record NamespaceCall(HttpContext Http, EosClient Client, string 
     public string? Home { get; init; }
 
     /// <summary>Whether this port relays file contents because the client cannot be redirected.</summary>
-    public bool IsRelayed => IsDav || IsBrowsing || HttpCaller.IsRelayed(Http);
+    public bool IsRelayed => IsDav || IsBrowsing || HttpCaller.IsRelayed(Http) || MayBeRucioUpload;
+
+    /// <summary>
+    /// Whether this may be an upload by Rucio's WebDAV driver, which cannot send its body again after a redirect. The
+    /// driver names only its HTTP library.
+    /// </summary>
+    public bool MayBeRucioUpload =>
+        Request is { Method: "PUT", IsHttps: true }
+        && Request.Headers.UserAgent.ToString().StartsWith("python-requests/", StringComparison.Ordinal);
 
     public HttpRequest Request => Http.Request;
 

@@ -1,6 +1,7 @@
 using Eos.Client;
 using Eos.Gateway;
 using Eos.Host.Callers;
+using Eos.Host.XRootD.Commands;
 using Eos.Kernel;
 using Eos.Scheduling;
 using Microsoft.AspNetCore.Http;
@@ -10,22 +11,23 @@ using Microsoft.Extensions.Logging;
 
 namespace Eos.Host.Http;
 
-/// <summary>Serves <c>/eos/…</c> over HTTP and WebDAV: authenticates the caller and dispatches by method.</summary>
+/// <summary>
+/// Serves the namespace over HTTP and WebDAV: authenticates the caller and dispatches by method. It takes any path,
+/// since only the gateway applies mappings, routes and redirect rules.
+/// </summary>
 internal sealed class NamespaceEndpoint(
     Func<EosClient> client,
     CallerResolver callers,
     HttpLogins logins,
     ContentsRequests contents,
     ThirdPartyCopies copies,
+    ResourceReport report,
     HttpMeter meter,
     ILogger log
 )
 {
     /// <summary>The EOS query parameter that overrides the path of the URL.</summary>
     private const string LogicalName = "eos.lfn";
-
-    public static bool Serves(string path) =>
-        NamespaceCall.IsWithin(path, "/eos") || IsBrowsing(path) || DavTopFolder.Serves(path);
 
     /// <param name="path">The path as decoded by <see cref="RequestPath"/>.</param>
     /// <param name="isDav">Whether the port transfers file contents itself instead of redirecting.</param>
@@ -36,9 +38,9 @@ internal sealed class NamespaceEndpoint(
         {
             await DispatchAsync(await ReadCallAsync(http, path, isDav));
         }
-        catch (RoutedException routed) when (routed.To.HttpPort > 0)
+        catch (RoutedException routed) when (Redirects.FindUrl(http, routed.To) is { } url)
         {
-            Redirects.Answer(http, UrlOf(routed.To, http.Request.QueryString).AbsoluteUri);
+            Redirects.Answer(http, url.AbsoluteUri);
         }
         catch (EosException refusal)
         {
@@ -59,7 +61,8 @@ internal sealed class NamespaceEndpoint(
         }
     }
 
-    private static bool IsBrowsing(string path) => NamespaceCall.IsWithin(path, $"{NamespaceCall.BrowsePrefix}/eos");
+    private static bool IsBrowsing(string path) =>
+        path.StartsWith($"{NamespaceCall.BrowsePrefix}/", StringComparison.Ordinal);
 
     private static void RequireReading(HttpContext http)
     {
@@ -112,7 +115,7 @@ internal sealed class NamespaceEndpoint(
             "DELETE" => DeleteAsync(call),
             "MKCOL" => MakeDirectoryAsync(call),
             "OPTIONS" => OptionsAsync(call.Response),
-            "PROPFIND" => PropertyReport.FindAsync(call),
+            "PROPFIND" => FindPropertiesAsync(call),
             "PROPPATCH" => DeadProperties.PatchAsync(call),
             "LOCK" => DavLocks.LockAsync(call),
             "UNLOCK" => DavLocks.UnlockAsync(call),
@@ -171,9 +174,15 @@ internal sealed class NamespaceEndpoint(
         await DirectoryPages.ListAsync(call);
     }
 
-    private static async Task HeadAsync(NamespaceCall call)
+    private async Task<GatewayProtocol.Entry> StatAsync(NamespaceCall call, string path) =>
+        await report.DescribeAsync(await call.Client.StatStoredAsync(path, call.Cancel), call.Cancel);
+
+    private async Task FindPropertiesAsync(NamespaceCall call) =>
+        await PropertyReport.FindAsync(call, await StatAsync(call, call.Name));
+
+    private async Task HeadAsync(NamespaceCall call)
     {
-        var entry = await call.Client.StatStoredAsync(call.Path, call.Cancel);
+        var entry = await StatAsync(call, call.Path);
         var response = call.Response;
         var modified = entry.Attributes.Times.Modified;
         if (entry.Kind == GatewayProtocol.EntryKind.Directory)
@@ -255,9 +264,6 @@ internal sealed class NamespaceEndpoint(
         response.Headers["MS-Author-Via"] = "DAV";
         return Task.CompletedTask;
     }
-
-    private static Uri UrlOf(GatewayProtocol.Elsewhere to, QueryString query) =>
-        HttpUrl.Build(to.Host, to.HttpPort, to.Path, query.HasValue ? query.Value[1..] : "");
 
     /// <summary>
     /// Rejects option values that are not UTF-8 (EINVAL), since they would be read as the literal text of their

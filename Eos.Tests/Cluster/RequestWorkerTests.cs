@@ -68,8 +68,8 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
             worker.Tell(new DirectoryProtocol.Refused(asked.Directory, asked.Op, Errno.NoEntry, "not here"));
             if (isSent)
                 Assert.Equal(
-                    ("far", 1094),
-                    FishForMessage<Elsewhere>(_ => true) is var found ? (found.Host, found.Port) : default
+                    ("far", 1094, Errno.NoEntry),
+                    FishForMessage<Elsewhere>(_ => true) is var found ? (found.Host, found.Port, found.Why) : default
                 );
             else
                 Assert.Equal(Errno.NoEntry, FishForMessage<Refused>(_ => true).Why);

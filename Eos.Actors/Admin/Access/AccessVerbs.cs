@@ -56,11 +56,12 @@ internal static class AccessVerbs
         var type = f.Word(2);
         switch (what)
         {
-            case "redirect" when AccessBook.ParseRedirect(value) is not null && TypeKey(type) is { } key:
-                return Change(
+            case "redirect" when AccessBook.ParseRedirect(value) is { } to && TypeKey(type) is { } key:
+                var change = Change(
                     _ => Revision.Set(Section, $"redirect:{key}", value),
                     $"success: setting redirection for {key} to '{value}'"
                 );
+                return to.HttpPort == 0 ? change : WithHttpPort(f, change);
             case "stall" when Digits.TryParse(value, out int seconds) && seconds > 0 && TypeKey(type) is { } key:
                 return Change(
                     _ => Revision.Set(Section, $"stall:{key}", value),
@@ -73,10 +74,18 @@ internal static class AccessVerbs
                 );
             default:
                 return InvalidArgument(
-                    "usage: access set redirect <host[:port[:ms]]> [r|w|ENOENT|ENONET|ENETUNREACH] | stall <seconds> [type] | limit <n> rate:{user,group}:<name>:<counter>|threads:<name>"
+                    "usage: access set redirect <host[:port[:ms[:http-port]]]> [r|w|ENOENT|ENONET|ENETUNREACH] | "
+                        + "stall <seconds> [type] | limit <n> rate:{user,group}:<name>:<counter>|threads:<name>"
                 );
         }
     }
+
+    private static AdminVerdict WithHttpPort(AdminFacts f, AdminVerdict change) =>
+        Run(facts =>
+        {
+            var early = Levels.Require(Levels.HttpRedirectsFormat, facts.Format, "a redirect with an HTTP port");
+            return new AdminOperation(f.Request, early is null ? change : Refuse(early.Why, early.Text), f.Who, facts);
+        });
 
     private static AdminVerdict Remove(AdminFacts f)
     {

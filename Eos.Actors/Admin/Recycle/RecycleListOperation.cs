@@ -12,10 +12,12 @@ namespace Eos.Admin;
 /// Implements <c>recycle ls</c>. The console's pages start with the latest day, and their option <c>text</c> searches
 /// in the path and in the name of the user who removed the entry.
 /// </summary>
+/// <param name="limit">The max number of entries, or 0 for no limit.</param>
 internal sealed class RecycleListOperation(
     AdminFacts admin,
     RecycleSelection selection,
     ImmutableArray<string> date,
+    ulong limit,
     OperationFacts facts
 ) : RecycleBinsOperation(admin, selection, facts)
 {
@@ -61,7 +63,7 @@ internal sealed class RecycleListOperation(
         }
 
         Page.Add(position, isSelected ? Record(item) : null, isSelected ? Line(item) : null);
-        return !Page.IsFull;
+        return !Page.IsFull && (limit == 0 || Page.Count < limit);
     }
 
     /// <summary>Returns the bins that can hold what the caller has deleted in received shares.</summary>

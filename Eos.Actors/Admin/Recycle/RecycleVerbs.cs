@@ -32,9 +32,7 @@ internal static class RecycleVerbs
         new("recycle", "", AdminRight.Everybody, f =>
             Run(facts => new RecycleStatusOperation(f.Request, f.Who, facts))
         ),
-        new("recycle", "ls", AdminRight.Everybody, f =>
-            WithSelection(f, (bins, date) => Run(facts => new RecycleListOperation(f, bins, date, facts)))
-        ),
+        new("recycle", "ls", AdminRight.Everybody, List),
         new("recycle", "purge", AdminRight.Everybody, Purge),
         new("recycle", "restore", AdminRight.Everybody, Restore),
         new("recycle", "keep", AdminRight.Everybody, f =>
@@ -44,6 +42,11 @@ internal static class RecycleVerbs
         new("recycle", "config", AdminRight.Root, Configure),
         new("recycle", "clean", AdminRight.Root, f => Run(facts => new RecycleCleanOperation(f, facts))),
     ];
+
+    private static AdminVerdict List(AdminFacts f) =>
+        (f.Word(1).Length == 0 ? 0 : Digits.Parse<ulong>(f.Word(1))) is { } limit
+            ? WithSelection(f, (bins, date) => Run(facts => new RecycleListOperation(f, bins, date, limit, facts)))
+            : Refuse(Errno.Invalid, $"'{f.Word(1)}' is not a valid limit; give the number of entries to list");
 
     /// <summary>Parses which bins and which dates a command selects.</summary>
     private static AdminVerdict WithSelection(

@@ -83,7 +83,7 @@ public static partial class GatewayProtocol
 
     /// <summary>Redirects the client to another instance (<c>route link</c>). Nothing was changed.</summary>
     /// <param name="Port">The client port of the other instance.</param>
-    /// <param name="HttpPort">The HTTP port of the other instance.</param>
+    /// <param name="HttpPort">The HTTP port of the other instance, or 0 if the rule names none.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     [Message("gw.r.elsewhere")]
     public sealed partial record Elsewhere(
@@ -92,7 +92,12 @@ public static partial class GatewayProtocol
         [Field(3)] string Host,
         [Field(4)] int Port,
         [Field(5)] int HttpPort
-    ) : IFinal;
+    ) : IFinal
+    {
+        /// <summary>The error of the read that an access rule redirects, or <c>None</c> for other redirects.</summary>
+        [Field(6)]
+        internal Errno Why { get; init; }
+    }
 
     /// <summary>Indicates that a stall rule applies. Retry with the same operation id after the pause.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]

@@ -148,6 +148,10 @@ public static partial class GatewayProtocol
         [Field(46)]
         internal bool IsOfTeam { get; init; }
 
+        /// <summary>Whether endpoints serve the storage resource report instead of this file.</summary>
+        [Field(70)]
+        internal bool IsReport { get; init; }
+
         /// <inheritdoc cref="Api.Holes"/>
         [Field(42)]
         internal string Holes { get; init; } = "";

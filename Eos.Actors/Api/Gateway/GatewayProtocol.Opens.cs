@@ -292,6 +292,10 @@ public static partial class GatewayProtocol
         [Field(61)]
         internal string ContentEncoding { get; init; } = "";
 
+        /// <summary>Whether endpoints serve the storage resource report instead of the file to read.</summary>
+        [Field(70)]
+        internal bool IsReport { get; init; }
+
         /// <summary>The URL to PUT to or GET from.</summary>
         public Uri Url
         {

@@ -4,9 +4,13 @@ using Eos.Kernel;
 
 namespace Eos.Client;
 
-/// <summary>The EREMOTE error: a path route or an access rule redirects the caller to another instance.</summary>
+/// <summary>
+/// A path route or an access rule redirects the caller to another instance. The errno is EREMOTE. If the rule applies
+/// only after a failure, it is that failure's errno, so that code which probes for a missing file works as without it.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RoutedException(GatewayProtocol.Elsewhere to) : EosException(Errno.Remote, TextOf(to))
+public sealed class RoutedException(GatewayProtocol.Elsewhere to)
+    : EosException(to.Why == Errno.None ? Errno.Remote : to.Why, TextOf(to))
 {
     public GatewayProtocol.Elsewhere To { get; } = to;
 

@@ -9,7 +9,11 @@ namespace Eos.Operations;
 
 /// <summary>The target of a redirect. Callers wait for <paramref name="Delay"/> before they follow it.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AccessRedirect(string Host, int Port, TimeSpan Delay);
+public sealed record AccessRedirect(string Host, int Port, TimeSpan Delay)
+{
+    /// <summary>The port for HTTP clients, or 0 if they are not redirected.</summary>
+    internal int HttpPort { get; init; }
+}
 
 /// <summary>
 /// The access rules and rate limits in the configuration's <c>access</c> section. Example keys: <c>ban:user:7</c>,
@@ -95,26 +99,23 @@ public sealed record AccessBook
         return book;
     }
 
-    /// <summary>Parses <c>host[:port[:ms]]</c>. Returns null if the text is invalid.</summary>
+    /// <summary>Parses <c>host[:port[:ms[:http-port]]]</c>. Returns null if the text is invalid.</summary>
     public static AccessRedirect? ParseRedirect(string text)
     {
         const int defaultPort = 1094;
         var parts = text.Split(':');
-        if (parts.Length is 0 or > 3 || parts[0].Length == 0 || parts[0].Any(char.IsWhiteSpace))
+        if (parts.Length is 0 or > 4 || parts[0].Length == 0 || parts[0].Any(char.IsWhiteSpace))
             return null;
-        var port =
-            parts.Length > 1
-                ? Digits.TryParse(parts[1], out ushort number) && number > 0
-                    ? number
-                    : -1
-                : defaultPort;
-        var delay =
-            parts.Length > 2
-                ? Digits.TryParse(parts[2], out int ms)
-                    ? ms
-                    : -1
-                : 0;
-        return port < 0 || delay < 0 ? null : new AccessRedirect(parts[0], port, TimeSpan.FromMilliseconds(delay));
+        var (port, httpPort) = (PortAt(1, defaultPort), PortAt(3, 0));
+        var delay = parts.Length > 2 ? Digits.Parse<int>(parts[2]) : 0;
+        return port is null || httpPort is null || delay is null
+            ? null
+            : new(parts[0], port.Value, TimeSpan.FromMilliseconds(delay.Value)) { HttpPort = httpPort.Value };
+
+        int? PortAt(int index, int absent) =>
+            parts.Length <= index ? absent
+            : Digits.TryParse(parts[index], out ushort number) && number > 0 ? number
+            : null;
     }
 
     private AccessBook With(string key, string value)

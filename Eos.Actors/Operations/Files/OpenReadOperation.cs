@@ -113,6 +113,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         {
             ContentType = file.File.Attributes.GetValueOrDefault(ObjectAttributes.ContentType, ""),
             ContentEncoding = file.File.Attributes.GetValueOrDefault(ObjectAttributes.ContentEncoding, ""),
+            IsReport = file.File.IsReport(),
         };
         return !request.TakesBytes
             ? redirect

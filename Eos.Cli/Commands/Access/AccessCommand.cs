@@ -32,8 +32,8 @@ internal static class AccessCommand
                 session,
                 "set",
                 "Redirect, stall (delay) or rate-limit client requests.",
-                "redirect HOST[:PORT[:MS]] [r|w|ENOENT|ENONET|ENETUNREACH] | stall SECONDS [type] | limit N "
-                    + "rate:user|group:NAME:COUNTER | limit N threads:NAME"
+                "redirect HOST[:PORT[:MS[:HTTP-PORT]]] [r|w|ENOENT|ENONET|ENETUNREACH] | stall SECONDS [type] | "
+                    + "limit N rate:user|group:NAME:COUNTER | limit N threads:NAME"
             ),
             VerbWithArguments(
                 session,

@@ -20,7 +20,7 @@ internal static class RecycleCommand
                 "recycle",
                 "ls",
                 "List deleted entries in the recycle bin (by default, yours and those of your teams).",
-                [Date()],
+                [Date(), Limit()],
                 SelectionOptions()
             ),
             Reports.Verb(
@@ -44,6 +44,9 @@ internal static class RecycleCommand
 
     private static Argument<string?> Date() =>
         new("date") { Arity = ArgumentArity.ZeroOrOne, Description = "year[/month[/day[/index]]]" };
+
+    private static Argument<string?> Limit() =>
+        new("limit") { Arity = ArgumentArity.ZeroOrOne, Description = "The maximum number of entries to list." };
 
     private static Option[] SelectionOptions() =>
         [

@@ -11,8 +11,6 @@ namespace Eos.Cli.Commands;
 /// <summary>The <c>accounting</c> command, which reports the quota nodes as WLCG storage shares.</summary>
 internal static class AccountingCommand
 {
-    private const string Prefix = "sys.accounting.";
-
     public static Command Build(Session session)
     {
         var report = new Command("report", "Print the capacity and usage of each quota node as JSON.")
@@ -53,19 +51,24 @@ internal static class AccountingCommand
                 ["numberoffiles"] = sums.Select(row => NumberOf(row, "usedfiles")).DefaultIfEmpty().Max(),
                 ["timestamp"] = now,
             };
-            shares.Add(await WithAttributesAsync(session, share, node.Key, cancel));
+            await AddAttributesAsync(session, share, node.Key, cancel);
+            share["vos"] ??= new JsonArray();
+            shares.Add(share);
         }
 
         var online = new JsonObject { ["totalsize"] = SumOf("totalsize"), ["usedsize"] = SumOf("usedsize") };
         var service = new JsonObject
         {
-            ["name"] = version.Instance,
             ["implementation"] = "EOS",
             ["latestupdate"] = now,
             ["storagecapacity"] = new JsonObject { ["online"] = online },
             ["storageshares"] = new JsonArray([.. shares]),
         };
-        return await WithAttributesAsync(session, service, $"/eos/{version.Instance["eos".Length..]}/proc", cancel);
+        await AddAttributesAsync(session, service, $"/eos/{version.Instance["eos".Length..]}/proc", cancel);
+        service["name"] ??= version.Instance;
+        service["implementationversion"] ??= version.ServerVersion;
+        service["storageendpoints"] ??= new JsonArray();
+        return service;
 
         ulong SumOf(string key) => shares.Aggregate(0ul, (sum, share) => sum + share[key]!.GetValue<ulong>());
     }
@@ -73,29 +76,14 @@ internal static class AccountingCommand
     private static ulong NumberOf(AdminRecord row, string key) =>
         ulong.Parse(row.ValueOf(key), CultureInfo.InvariantCulture);
 
-    /// <summary>
-    /// Adds a directory's <c>sys.accounting.KEY</c> attributes as fields. A value with commas is a list.
-    /// </summary>
-    private static async Task<JsonObject> WithAttributesAsync(
+    private static async Task AddAttributesAsync(
         Session session,
-        JsonObject described,
+        JsonObject target,
         string path,
         CancellationToken cancel
     )
     {
         var directory = (DirectoryInformation)await session.Client.InfoAsync(path, cancel);
-        foreach (
-            var (key, value) in directory.Directory.Attributes.Where(attribute =>
-                attribute.Key.StartsWith(Prefix, StringComparison.Ordinal)
-            )
-        )
-        {
-            if (described[key[Prefix.Length..]] is null || key == Prefix + "name")
-                described[key[Prefix.Length..]] = value.Contains(',', StringComparison.Ordinal)
-                    ? new JsonArray([.. value.Split(',').Select(part => (JsonNode)part)])
-                    : value;
-        }
-
-        return described;
+        AccountingFields.AddTo(target, directory.Directory.Attributes);
     }
 }

@@ -27,13 +27,14 @@ internal sealed class ConsoleEndpoint(ConsoleDependencies dependencies, HttpMete
     {
         try
         {
+            var scheme = http.Request.IsHttps ? "https:" : "http"; // A redirect never lowers TLS.
             var status = await node().AdministerAsync("console", "status", [], cancel: http.RequestAborted);
             var url = status
                 .Records.Skip(1)
                 .Select(ConsoleCall.JsonOf)
                 .Where(info => (string?)info["state"] == "up")
                 .Select(info => (string?)info["console"])
-                .FirstOrDefault(url => url?.Length > 0);
+                .FirstOrDefault(url => url?.StartsWith(scheme, StringComparison.Ordinal) == true);
             http.Response.Redirect(url ?? throw new EosException(Errno.TryAgain, "no node serves the console now"));
         }
         catch (EosException refusal)

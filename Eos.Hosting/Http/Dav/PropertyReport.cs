@@ -35,9 +35,6 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? r
             name == LockDiscovery || name.Namespace != Dav || name.LocalName is "displayname" or "getcontenttype"
         );
 
-    public static async Task FindAsync(NamespaceCall call) =>
-        await FindAsync(call, await call.Client.StatStoredAsync(call.Name, call.Cancel));
-
     public static async Task FindAsync(NamespaceCall call, Entry entry)
     {
         var question = await ReadAsync(call, "propfind");

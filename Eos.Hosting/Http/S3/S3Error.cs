@@ -58,6 +58,7 @@ internal sealed class S3Error(int status, string code, string text) : Exception(
             _ => HttpFailure.StatusOf(refusal.Why) switch
             {
                 409 or 412 => (409, "OperationAborted"),
+                421 => (421, "MisdirectedRequest"),
                 501 => (501, "NotImplemented"),
                 408 or 503 => (503, "ServiceUnavailable"),
                 _ => (500, "InternalError"),

@@ -9,7 +9,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
-/// <summary>Relays a read or an update to a data port, for clients that cannot be redirected.</summary>
+/// <summary>Relays a read, an update or an opened upload to a data port, instead of a redirect.</summary>
 /// <param name="local">Returns this node's data server, or null if it has none.</param>
 internal sealed class ContentsRelay(TimeSpan timeout, Func<LocalContents?> local) : IDisposable
 {

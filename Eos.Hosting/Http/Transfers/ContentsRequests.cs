@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Net;
 using Eos.Client;
 using Eos.Gateway;
+using Eos.Host.XRootD.Commands;
 using Eos.Kernel;
 using Eos.Scheduling;
 using Eos.Transfers;
@@ -12,11 +13,16 @@ namespace Eos.Host.Http;
 
 /// <summary>
 /// Handles GET, PUT and PATCH of a file. The gateway chooses a data port; the client is redirected there or, at a
-/// WebDAV port, its request is relayed.
+/// WebDAV port, its request is relayed. So is an HTTPS request for a data port without TLS.
 /// </summary>
 /// <param name="needsTls">Whether this node transfers file contents only over TLS.</param>
 /// <param name="clientTimeout">How long a client may pause while it sends a body.</param>
-internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls, TimeSpan clientTimeout)
+internal sealed class ContentsRequests(
+    ContentsRelay relay,
+    ResourceReport report,
+    bool needsTls,
+    TimeSpan clientTimeout
+)
 {
     /// <param name="sendsType">Whether to send the file's content type and encoding.</param>
     public Task GetAsync(NamespaceCall call, bool sendsType = true)
@@ -77,7 +83,9 @@ internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls, TimeS
         };
         if (!call.IsRelayed)
         {
-            await TransferAsync(call, _ => call.Client.OpenWriteAsync(call.Path, options, cancel: call.Cancel));
+            await TransferAsync(call, excluded =>
+                call.Client.OpenWriteAsync(call.Path, options, excluded, call.Cancel)
+            );
             return;
         }
 
@@ -119,15 +127,26 @@ internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls, TimeS
             select $"&{key}={Uri.EscapeDataString(value)}"
         );
         if (call.IsRelayed)
-        {
             RequireTls(call.Request);
-            await relay.RunAsync(call.Http, open, QueryFor);
+        var redirect = await open([]);
+        if (redirect.IsReport)
+        {
+            await report.SendAsync(call.Http);
+            return;
+        }
+
+        if (call.IsRelayed || (call.Request.IsHttps && redirect.ServerKeys.IsEmpty))
+        {
+            await relay.RunAsync(
+                call.Http,
+                excluded => excluded.IsEmpty ? Task.FromResult(redirect) : open(excluded),
+                QueryFor
+            );
             return;
         }
 
         if (Traces.AreCollected && Activity.Current is { } span)
             query += $"&{Traces.ParentKey}={span.Id}";
-        var redirect = await open([]);
         Redirects.Answer(call.Http, UrlFor(call.Request, redirect).AbsoluteUri + QueryFor(redirect));
         if (redirect.Warning.Length > 0)
             call.Response.Headers["X-Eos-Warning"] = redirect.Warning;

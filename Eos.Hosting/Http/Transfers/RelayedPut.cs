@@ -28,10 +28,8 @@ internal static class RelayedPut
         };
         try
         {
-            UploadEndpoint.Answer(
-                call.Response,
-                await call.Client.PutAsync(call.Path, body, options, null, call.Cancel)
-            );
+            var upload = new Upload(new Target(call));
+            UploadEndpoint.Answer(call.Response, await upload.RunAsync(body, options, null, call.Cancel));
             FileHeaders.WriteOwnCloudSum(call.Response);
         }
         catch (Exception failure)
@@ -39,6 +37,30 @@ internal static class RelayedPut
         {
             var isOfServer = error.Why is Errno.TimedOut or Errno.Communication && !body.HasFailed;
             await HttpFailure.WriteRawErrorAsync(call.Http, isOfServer ? Errno.TryAgain : error.Why, error.Text);
+        }
+    }
+
+    /// <summary>Creates missing parents for Rucio, which takes 409 for an existing file.</summary>
+    private sealed class Target(NamespaceCall call) : UploadTarget(call.Client, call.Path)
+    {
+        private bool _needsParents;
+
+        public override async ValueTask<(string Path, PutOptions Options)> ResolveAsync(
+            PutOptions options,
+            CancellationToken cancel
+        )
+        {
+            if (_needsParents)
+                await Client.MakeDirectoryAsync(NamespaceCall.ParentOf(call.Path), parents: true, cancel: cancel);
+            return (call.Path, options);
+        }
+
+        public override bool TryRecover(EosException error)
+        {
+            if (_needsParents || error.Why != Errno.NoEntry || !call.MayBeRucioUpload)
+                return false;
+            _needsParents = true;
+            return true;
         }
     }
 

@@ -26,13 +26,16 @@ internal sealed class CommandFiles(CommandRunner run)
 
     /// <inheritdoc cref="RunAsync(EosClient, string, string, CancellationToken)"/>
     /// <exception cref="RootException">The client has too many commands open.</exception>
-    public async Task<Reply> OpenAsync(
+    public Task<Reply> OpenAsync(
         EosClient caller,
         string query,
         string endpoint,
         bool withStat,
         CancellationToken cancel
-    )
+    ) => OpenAsync(() => RunAsync(caller, query, endpoint, cancel), withStat);
+
+    /// <summary>Opens a file with the output that <paramref name="read"/> returns.</summary>
+    public async Task<Reply> OpenAsync(Func<Task<byte[]>> read, bool withStat)
     {
         if (Interlocked.Increment(ref _count) > MaxOpenCommands)
         {
@@ -44,7 +47,7 @@ internal sealed class CommandFiles(CommandRunner run)
         }
         try
         {
-            var answer = await RunAsync(caller, query, endpoint, cancel);
+            var answer = await read();
             if (!_budget.TryTake(answer.Length))
                 throw ConsoleOutputWriter.TooLong();
             var handle = (uint)Interlocked.Increment(ref _lastHandle);

@@ -16,6 +16,7 @@ internal static class RecycleMessages
                 .Flag("-m", list.Flag(3))
                 .Flag("--all", list.Flag(4))
                 .OptionalText(list.Text(5))
+                .OptionalText(list.Text(5).Length > 0 ? list.Number(6) : "")
             : new CommandArguments("recycle").Flag("-m", list.Flag(3));
 
     private static CommandArguments Purge(ProtobufFields purge) =>

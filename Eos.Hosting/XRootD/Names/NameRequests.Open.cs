@@ -62,6 +62,8 @@ internal sealed partial class NameRequests
         var found = pinned ?? await PinnedReads.OpenAtGatewayAsync(caller, path, refused, cancel);
         var needsPin = PinnedReads.NeedsPin(session, path);
         var options = (OpenOptions)request.UInt16(6);
+        if (found.IsReport && _commands is not null)
+            return await _commands.OpenAsync(() => report.ReadAsync(cancel), options.HasFlag(OpenOptions.ReturnStat));
         if (
             (!needsPin || local.IsCopy(path))
             && await local.TryOpenAsync(request, path, options, found, (Keys, Again), cancel) is { } here

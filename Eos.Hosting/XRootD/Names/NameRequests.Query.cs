@@ -16,9 +16,7 @@ internal sealed partial class NameRequests
                 RootPath.Parse($"{request.Text}?{session.Opened.FindKeys(request) ?? session.ChecksumKeys}"),
                 cancel
             ),
-            QueryType.Space => Reply.Text(
-                SpaceText.FormatSpaceQuery(await GetSpaceAsync(RootPath.Parse(request.Text), cancel))
-            ),
+            QueryType.Space => await SpaceTextAsync(RootPath.Parse(request.Text), cancel),
             QueryType.Attributes => await AttributeTextAsync(RootPath.Parse(request.Text), cancel),
             QueryType.Prepare => await new PrepareRequests(ClientFor).QueryAsync(request.Text, cancel),
             QueryType.OpaqueFile => await HandleEosQueryAsync(RootPath.Parse(request.Text), cancel),
@@ -46,6 +44,9 @@ internal sealed partial class NameRequests
             hasStored && type == stored.Type ? stored : await caller.ComputeChecksumAsync(path.Path, type, cancel);
         return Reply.Text($"{asked} {sum.Hex}");
     }
+
+    private async Task<Reply> SpaceTextAsync(RootPath path, CancellationToken cancel) =>
+        Reply.Text((await SpaceUsage.ReadAsync(ClientFor(path), path, cancel)).FormatSpaceQuery());
 
     private async Task<Reply> AttributeTextAsync(RootPath path, CancellationToken cancel)
     {

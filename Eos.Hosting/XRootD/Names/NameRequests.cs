@@ -18,6 +18,7 @@ internal sealed partial class NameRequests(
     OwnerNames names,
     PinnedReads pins,
     CommandRunner? commands,
+    ResourceReport report,
     LocalFiles local
 ) : IRootRequests
 {
@@ -106,8 +107,8 @@ internal sealed partial class NameRequests(
         const int ofSpace = 1;
         var path = RootPath.Parse(request.Text);
         if ((request.Byte(4) & ofSpace) != 0)
-            return Reply.Text(SpaceText.FormatStatVfs(await GetSpaceAsync(path, cancel)));
-        var entry = await ClientFor(path).StatAsync(path.Path, cancel);
+            return Reply.Text((await SpaceUsage.ReadAsync(ClientFor(path), path, cancel)).FormatStatVfs());
+        var entry = await report.DescribeAsync(await ClientFor(path).StatAsync(path.Path, cancel), cancel);
         return Reply.Text(StatText.Of(entry, await names.ReadAsync()));
     }
 
@@ -264,14 +265,5 @@ internal sealed partial class NameRequests(
         var path = RootPath.Parse(request.Text);
         await ClientFor(path).ChangeModeAsync(path.Path, request.UInt16(18), cancel);
         return Reply.Done;
-    }
-
-    /// <summary>Returns the space that the query specifies, or the default space.</summary>
-    private async Task<SpaceView> GetSpaceAsync(RootPath path, CancellationToken cancel)
-    {
-        var name = path.Value("eos.space") is { Length: > 0 } named ? named : "default";
-        var spaces = await ClientFor(path).SpacesAsync(cancel);
-        return spaces.Rows.FirstOrDefault(space => space.Name == name)
-            ?? throw new EosException(Errno.NoEntry, $"space {name} does not exist");
     }
 }

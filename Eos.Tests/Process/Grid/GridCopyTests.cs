@@ -56,14 +56,14 @@ public sealed class GridCopyTests(GridSites grid)
         );
 
     [GridFact]
-    public Task The_WebDAV_TLS_port_and_an_HTTPS_port_configured_for_WebDAV_do_not_redirect() =>
+    public Task No_TLS_port_redirects_to_a_data_port_without_TLS() =>
         RunAsync(
             """
-            for place in $DAVS $FAR; do
+            for place in $DAVS $FAR $HERE; do
               own 201 -T f $place/direct; fails has '^Location'
               own 200 $place/direct; fails has '^Location'; cmp f body
             done
-            own 200 $HERE/direct; has '^Location'
+            own 200 $PLAIN/direct; has '^Location'
             """
         );
 

@@ -291,6 +291,7 @@ public sealed class AccessTests
             {
                 "ban nobody x",
                 "set redirect far:x",
+                "set redirect far:1094:0:0",
                 "set stall 0",
                 "set limit 5 nonsense",
                 "set stall 5 ENOWHERE",

@@ -11,6 +11,21 @@ namespace Eos.Tests.Unit;
 /// <summary>Tests project recycle bins and the recycle bin cleaner.</summary>
 public partial class RecycleOperationTests
 {
+    [Theory]
+    [InlineData("2", 2)]
+    [InlineData("0", 3)]
+    public void A_limit_after_the_date_shortens_the_list(string limit, int count)
+    {
+        foreach (var name in new[] { "a", "b", "c" })
+        {
+            _eos.Put($"/eos/dev/d/{name}", 3);
+            _eos.Must(h => new RemoveFile(h, $"/eos/dev/d/{name}"), 3);
+        }
+
+        Assert.Equal(count, Run(3, "ls", "2023", limit).Records.Length);
+        Assert.Equal(Errno.Invalid, _eos.Refusal(h => Verb(h, "ls", "2023", "some"), 3));
+    }
+
     [Fact]
     public void The_cleaner_removes_entries_older_than_the_lifetime()
     {

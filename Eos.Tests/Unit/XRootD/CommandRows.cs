@@ -235,6 +235,7 @@ internal static class CommandRows
         (Query((9, Write((3, Write((1, "/eos/far/")))))), "route unlink -- /eos/far/"),
         (Query((10, Write((1, Write((3, true)))))), "recycle -m"),
         (Query((10, Write((1, Write((1, true), (4, true), (5, "2026/12")))))), "recycle ls --all -- 2026/12"),
+        (Query((10, Write((1, Write((1, true), (5, "2026"), (6, 3)))))), "recycle ls -- 2026 3"),
         (Query((10, Write((2, Write((3, "00ff")))))), "recycle purge --key=00ff"),
         (
             Query((10, Write((3, Write((1, true), (3, "00ff"), (4, true)))))),

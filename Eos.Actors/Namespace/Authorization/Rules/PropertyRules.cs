@@ -61,6 +61,8 @@ internal static class PropertyRules
     {
         if (PosixAcl.IsKey(key))
             return CheckPosixAcl(caller, directory, file, key);
+        if (key == AttributeKeys.Command)
+            return Require(caller.IsRoot, AccessRule.Root, $"only root can change '{key}'");
         if (caller.IsRoot || caller.IsSudoer)
             return ByRole(caller);
         var needed = key switch
