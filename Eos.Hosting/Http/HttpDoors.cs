@@ -178,6 +178,7 @@ public sealed class HttpDoors : IAsyncDisposable
             {
                 Local = () => _data.Local,
                 Names = settings.Names,
+                Stopping = server.Lifetime.ApplicationStopping,
             };
             server.MapWhen(ports.IsS3, branch => branch.Run(new S3Endpoint(parts, _meter, server.Logger).RunAsync));
         }

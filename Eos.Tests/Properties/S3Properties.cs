@@ -216,6 +216,36 @@ public sealed class S3Properties
         Assert.Equal((bucket, key), (request.Bucket, request.Key));
     }
 
+    [Theory]
+    [InlineData("events=a&events=b")]
+    [InlineData("events=b&events=a")]
+    public async Task A_list_may_be_signed_sorted_or_in_the_order_sent(string signedQuery)
+    {
+        var time = DateTimeOffset.UtcNow;
+        var date = time.UtcDateTime.ToString(SignatureV4.DateForm, System.Globalization.CultureInfo.InvariantCulture);
+        var scope = $"{date[..8]}/us-east-1/s3/aws4_request";
+        var canonical =
+            $"GET\n/b\n{signedQuery}\nhost:h:1\nx-amz-date:{date}\n\nhost;x-amz-date\n{SignatureV4.Unsigned}";
+        var hash = Convert.ToHexStringLower(
+            System.Security.Cryptography.SHA256.HashData(Encoding.UTF8.GetBytes(canonical))
+        );
+        var key = SignatureV4.Create($"id/{scope}", time, "").KeyOf(Secret);
+        var signature = SignatureV4.Sign(key, $"{SignatureV4.Algorithm}\n{date}\n{scope}\n{hash}");
+
+        var request = await CheckedAsync(
+            "GET",
+            "/b?events=b&events=a",
+            ("x-amz-date", date),
+            ("x-amz-content-sha256", SignatureV4.Unsigned),
+            (
+                "authorization",
+                $"{SignatureV4.Algorithm} Credential=id/{scope},SignedHeaders=host;x-amz-date,Signature={signature}"
+            )
+        );
+
+        Assert.Equal("b,a", request!.Query("events"));
+    }
+
     private static string Base64(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
 
     /// <summary>Verifies a request's signature and returns the request, or null if it is not signed.</summary>

@@ -7,20 +7,22 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>
-/// Implements <c>tree add|ls|rm</c>, <c>webhook add|ls|rm</c>, and <c>tree notify</c>, which S3 uses to turn
-/// notifications on or off.
+/// Implements <c>tree add|ls|rm</c>, <c>webhook add|ls|rm</c>, and <c>tree notify|watch</c>, with which S3 gets
+/// the feed of a bucket for its notifications and listeners.
 /// </summary>
 internal static class TreeVerbs
 {
     private const int MaxWebhookName = 64,
         MaxUrl = 2000,
-        MaxToken = 4000;
+        MaxToken = 4000,
+        WatchSeconds = 3600;
 
     public static readonly AdminVerb[] All =
     [
         TreeOperation.Verb("tree", "add", operation => operation.ChangeAsync(Add)),
         TreeOperation.Verb("tree", "rm", operation => operation.ChangeAsync(Remove)),
         TreeOperation.Verb("tree", "notify", NotifyAsync),
+        TreeOperation.Verb("tree", "watch", WatchAsync),
         TreeOperation.Verb("tree", "ls", ListAsync, AdminRight.Administrator),
         new("webhook", "add", AdminRight.Root, f => ValidateToken(f) ?? AddWebhook(f)),
         new("webhook", "rm", AdminRight.Root, f =>
@@ -55,7 +57,7 @@ internal static class TreeVerbs
                 Errno.TryAgain,
                 $"{top.Path}: its earlier tree is still being removed"
             ),
-            { IsOpen: true } open => top.Set(open with { IsOpen = false, IsReady = false }),
+            { IsOpen: true } open => top.Set(open with { IsOpen = false, IsReady = false, WatchedUntil = 0 }),
             { } => Revision.None,
             _ when now[TreeSettings.Section, TreeSettings.KeyOf(top.EnclosingTree)] is not null => Revision.Refuse(
                 Errno.Invalid,
@@ -71,6 +73,40 @@ internal static class TreeVerbs
             ),
             _ => top.Set(new(TreeState.Writable) { Number = now.Changes + 1 }),
         };
+
+    /// <summary>Creates an open tree for a bucket's listeners, or extends the lease of the one that it is in.</summary>
+    /// <remarks>Any user can listen, so half of the trees are left for other purposes.</remarks>
+    public static Revision Watch(TreeTop top, InstanceState now, Instant time)
+    {
+        var until = time.Seconds + WatchSeconds;
+        var holder = top.SettingsIn(now) is null ? top with { Id = top.EnclosingTree } : top;
+        return holder.SettingsIn(now) switch
+        {
+            { IsOpen: true, IsEnding: false } open when open.WatchedUntil < until - (WatchSeconds / 2) => holder.Set(
+                open with
+                {
+                    WatchedUntil = until,
+                }
+            ),
+            { } => Revision.None,
+            _ when now.Section(TreeSettings.Section).Count >= TreeSettings.MaxTrees / 2 => Revision.Refuse(
+                Errno.TryAgain,
+                "too many buckets have listeners or notifications"
+            ),
+            _ when Add(top, now) is { Refusal: not null } refused => refused,
+            _ => top.Set(
+                new(TreeState.Writable)
+                {
+                    Number = now.Changes + 1,
+                    IsOpen = true,
+                    WatchedUntil = until,
+                }
+            ),
+        };
+    }
+
+    private static Task<IFinal> WatchAsync(TreeOperation operation) =>
+        operation.ChangeAsync((top, now) => Watch(top, now, operation.AdminContext.Now));
 
     private static Revision Remove(TreeTop top, InstanceState now) =>
         top.SettingsIn(now) switch
@@ -93,6 +129,7 @@ internal static class TreeVerbs
         {
             State = TreeState.Writable,
             IsOpen = true,
+            WatchedUntil = 0,
             IsEnding = now[NotificationSettings.BucketSection, top.Key] is null,
         };
 
@@ -109,7 +146,7 @@ internal static class TreeVerbs
                 var tree = top.SettingsIn(now);
                 var revision =
                     name.Length == 0
-                        ? tree is { IsOpen: true }
+                        ? tree is { IsOpen: true, WatchedUntil: 0 }
                             ? top.Set(tree with { IsEnding = true })
                             : Revision.None
                         : (

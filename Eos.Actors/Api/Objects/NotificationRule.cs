@@ -18,6 +18,9 @@ internal sealed record NotificationRule(
     public const string Root = "NotificationConfiguration";
 
     public const string Put = "ObjectCreated:Put",
+        Post = "ObjectCreated:Post",
+        Copy = "ObjectCreated:Copy",
+        AllCreated = "ObjectCreated:*",
         Completed = "ObjectCreated:CompleteMultipartUpload",
         Deleted = "ObjectRemoved:Delete",
         Marked = "ObjectRemoved:DeleteMarkerCreated";
@@ -25,13 +28,15 @@ internal sealed record NotificationRule(
     private const int MaxRules = 100,
         MaxNodes = 10_000;
 
-    private static readonly string[] SupportedEvents =
+    public static readonly ImmutableArray<string> SupportedEvents =
     [
         Put,
+        Post,
+        Copy,
         Completed,
         Deleted,
         Marked,
-        "ObjectCreated:*",
+        AllCreated,
         "ObjectRemoved:*",
     ];
 

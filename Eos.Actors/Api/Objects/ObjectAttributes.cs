@@ -17,7 +17,8 @@ internal static class ObjectAttributes
         Checksum = System + "checksum",
         Parts = System + "parts",
         PartChecksums = System + "part-checksums",
-        Upload = System + "upload";
+        Upload = System + "upload",
+        Origin = System + "origin";
 
     /// <summary>
     /// Marks a file that was stored while versioning was enabled. The value is the version id or <see cref="OwnId"/>.
@@ -56,7 +57,7 @@ internal static class ObjectAttributes
     /// <summary>The id of the single version of a key that was stored while versioning was not enabled.</summary>
     public const string NullVersion = "null";
 
-    internal static readonly string[] ContentKeys = [ETag, Checksum, Parts, PartChecksums, Upload];
+    internal static readonly string[] ContentKeys = [ETag, Checksum, Parts, PartChecksums, Upload, Origin];
 
     /// <summary>
     /// Returns the ETag of a file that another protocol has written. It has no MD5 unless its layout uses one, and gets
@@ -132,7 +133,7 @@ internal static class ObjectAttributes
 
     /// <summary>Returns the attributes that describe the data and are therefore valid for a copy too.</summary>
     public static IEnumerable<KeyValuePair<string, string>> OfContents(FileRecord file) =>
-        file.Attributes.Where(one => one.Key != Upload && ContentKeys.Contains(one.Key));
+        file.Attributes.Where(one => one.Key is not (Upload or Origin) && ContentKeys.Contains(one.Key));
 
     public static ImmutableSortedDictionary<string, string> AfterUpdate(
         ImmutableSortedDictionary<string, string> attributes
@@ -158,6 +159,24 @@ internal static class ObjectAttributes
     /// <summary>Checks whether the text is a valid header value, short enough for a capability or URL.</summary>
     public static bool IsHeaderValue(string text) =>
         text.Length is > 0 and <= 200 && !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
+
+    /// <summary>Returns the stored headers as MinIO names them in listings and events.</summary>
+    public static Dictionary<string, string> UserMetadataOf(FileRecord file)
+    {
+        var all = new Dictionary<string, string>();
+        foreach (var (key, value) in file.Attributes.Where(one => one.Key.StartsWith(Header, StringComparison.Ordinal)))
+        {
+            var name = key[Header.Length..];
+            if (name.StartsWith("x-amz-meta-", StringComparison.Ordinal))
+                name = string.Concat(
+                    name.Select((c, i) => i == 0 || name[i - 1] == '-' ? char.ToUpperInvariant(c) : c)
+                );
+            if (name.Length > 0)
+                all[name] = value;
+        }
+
+        return all;
+    }
 
     /// <summary>Parses object tags, which are stored as a URL query string.</summary>
     public static IEnumerable<(string Key, string Value)> ParseTags(string text) =>

@@ -50,6 +50,10 @@ internal sealed partial record FeedRow(
     [Field(20)]
     public string DerivedETag { get; init; } = "";
 
+    /// <summary>The text of the file's <see cref="ObjectOrigin"/>, or empty if it has none.</summary>
+    [Field(21)]
+    public string Origin { get; init; } = "";
+
     [Field(12)]
     public KeyEffect Effect { get; init; }
 

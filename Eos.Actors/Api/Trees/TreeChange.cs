@@ -57,6 +57,10 @@ public sealed partial record TreeChange(
     [Field(20)]
     internal string DerivedETag { get; init; } = "";
 
+    /// <inheritdoc cref="FeedRow.Origin"/>
+    [Field(21)]
+    internal string Origin { get; init; } = "";
+
     [Field(11)]
     internal KeyEffect Effect { get; init; }
 

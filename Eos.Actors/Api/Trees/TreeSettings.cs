@@ -26,7 +26,7 @@ internal sealed record TreeSettings(TreeState State)
     /// <summary>Whether all directories of the tree have been marked as members.</summary>
     public bool IsReady { get; init; }
 
-    /// <summary>Whether the tree exists only for bucket notifications, so renames may cross its boundary.</summary>
+    /// <summary>Whether the tree exists only for a bucket's events, so renames may cross its boundary.</summary>
     public bool IsOpen { get; init; }
 
     /// <summary>Whether the tree's directory marks and feed rows are being removed.</summary>
@@ -37,6 +37,9 @@ internal sealed record TreeSettings(TreeState State)
 
     /// <summary>An id that distinguishes the tree's cursors from those of an earlier tree at the same root.</summary>
     public ulong Number { get; init; }
+
+    /// <summary>The Unix time until which listeners keep an open tree, or 0 if there are none.</summary>
+    public long WatchedUntil { get; init; }
 
     /// <summary>Whether renames and hard links across the tree's boundary are rejected.</summary>
     public bool IsClosed => IsReady && !IsOpen && !IsEnding;
@@ -55,9 +58,11 @@ internal sealed record TreeSettings(TreeState State)
             IsReady = fields.Contains("ready"),
             IsOpen = fields.Contains("open"),
             IsEnding = fields.Contains("ending"),
+            WatchedUntil = fields is [.., "watched", var end] ? long.Parse(end, CultureInfo.InvariantCulture) : 0,
         };
     }
 
     public override string ToString() =>
-        $"{State} {Term} {Number}{(IsReady ? " ready" : "")}{(IsOpen ? " open" : "")}{(IsEnding ? " ending" : "")}";
+        $"{State} {Term} {Number}{(IsReady ? " ready" : "")}{(IsOpen ? " open" : "")}{(IsEnding ? " ending" : "")}"
+        + (WatchedUntil > 0 ? $" watched {WatchedUntil}" : "");
 }

@@ -234,6 +234,7 @@ internal static class FeedRules
                 DerivedETag = file.Attributes.ContainsKey(ObjectAttributes.ETag)
                     ? ""
                     : ObjectAttributes.DeriveETag(file),
+                Origin = file.Attributes.GetValueOrDefault(ObjectAttributes.Origin, ""),
                 Effect = StoredKey.IsObject(entry) && file.Special == default ? default : KeyEffect.NoObject,
                 Version = VersionOf(file),
             }

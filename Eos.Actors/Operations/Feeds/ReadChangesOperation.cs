@@ -135,6 +135,7 @@ internal sealed class ReadChangesOperation(ReadChanges request, VirtualIdentity 
             Generation = row.Generation,
             ETag = row.ETag,
             DerivedETag = row.DerivedETag,
+            Origin = row.From is null ? row.Origin : "",
             Effect = row.Effect,
             Version = row.Version,
         };

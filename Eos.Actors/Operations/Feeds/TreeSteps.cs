@@ -78,15 +78,19 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
         return (await AskAsync(Lookup(directory, "")) as DirectoryProtocol.Found)?.Self;
     }
 
-    /// <summary>Checks whether a mount may have a file open.</summary>
-    public async Task<bool> IsOpenAsync(FileId file)
+    /// <summary>Returns the file's record, or null if it no longer exists.</summary>
+    public async Task<FileRecord?> FindFileAsync(FileId file)
     {
         if (await ReadSpotAsync(NamespaceIndex.Files, NamespaceIndex.Key(file)) is not { } spot)
-            return false;
+            return null;
         var reply = await AskAsync(new LookupFiles(spot.Directory, Facts.NewOp(), [file]));
-        return reply is FilesFound { Files: [{ File.Opened: { } state }] }
-            && (state.OpenUntil > Facts.Now || state.Delegation?.Until > Facts.Now);
+        return reply is FilesFound { Files: [var found] } ? found.File : null;
     }
+
+    /// <summary>Checks whether a mount may have a file open.</summary>
+    public async Task<bool> IsOpenAsync(FileId file) =>
+        await FindFileAsync(file) is { Opened: { } state }
+        && (state.OpenUntil > Facts.Now || state.Delegation?.Until > Facts.Now);
 
     public async Task<string> PathOfAsync(TreeName name) =>
         $"{await AscendAsync(name.Directory, []) ?? EosPath.Root}/{name.Name}".TrimEnd('/');

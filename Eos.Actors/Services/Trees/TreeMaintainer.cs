@@ -1,4 +1,5 @@
 using Eos.Api;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Kv;
 using Eos.Namespace;
@@ -47,11 +48,23 @@ internal sealed class TreeMaintainer(TreeDependencies dependencies, DirectoryId 
         {
             await TrimAsync();
             await EndIfTopIsRemovedAsync(cancel);
+            if (settings.WatchedUntil > 0 && settings.WatchedUntil < dependencies.Now.Seconds)
+                await dependencies.ChangeInstanceAsync(now => EndWatch(top, settings, now), cancel);
         }
         return _mirror is null ? Interval : await _mirror.RunRoundAsync(cancel);
     }
 
     public ValueTask DisposeAsync() => _mirror?.DisposeAsync() ?? default;
+
+    /// <summary>Ends an expired lease of listeners, and with it the tree unless notifications need it.</summary>
+    public static Revision EndWatch(DirectoryId top, TreeSettings expired, InstanceState now)
+    {
+        var key = TreeSettings.KeyOf(top);
+        var next = expired with { WatchedUntil = 0, IsEnding = now[NotificationSettings.BucketSection, key] is null };
+        return now[TreeSettings.Section, key] == $"{expired}"
+            ? Revision.Set(TreeSettings.Section, key, $"{next}")
+            : Revision.None;
+    }
 
     /// <summary>Resumes from the stored status, unless an earlier tree at this directory left it.</summary>
     private async Task LoadStatusAsync()
@@ -94,7 +107,7 @@ internal sealed class TreeMaintainer(TreeDependencies dependencies, DirectoryId 
         if (settings.IsOpen)
             return null;
         if (marker.OtherTree != default)
-            return new(marker.OtherTree, "is already a tree or a bucket with notifications");
+            return new(marker.OtherTree, "is already a tree or a bucket with notifications or listeners");
         if (await marker.FindCrossingLinkAsync(cancel) is { } directory)
             return new(directory, "has a hard link to a file outside the tree");
         return null;

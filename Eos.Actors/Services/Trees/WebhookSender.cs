@@ -142,7 +142,7 @@ internal sealed class WebhookSender(
 
         if (next is not { IsFileWrite: true, Change.Size: 0 } || _held.Count >= MaxHeld)
             await SendAsync(next, cancel);
-        else if (_rules.Exists(rule => rule.Matches(next.Name, next.Key)))
+        else if (_rules.Exists(rule => next.NameFor(rule) is not null))
             _held.Add(new(next, _cursor, dependencies.Now));
     }
 
@@ -164,11 +164,16 @@ internal sealed class WebhookSender(
             Timeout = Timeout,
             Token = instance[NotificationSettings.TokenSection, webhook],
         };
-        foreach (var rule in _rules.Where(rule => rule.Matches(one.Name, one.Key)))
+        var rules = _rules.FindAll(rule => one.NameFor(rule) is not null);
+        var file =
+            rules.Count > 0 && one.IsCreation
+                ? await dependencies.RunAsync(steps => steps.FindFileAsync(new(one.Change.Id)), cancel)
+                : null;
+        foreach (var rule in rules)
         {
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
             limit.CancelAfter(Timeout);
-            var json = one.ToJson(dependencies.InstanceName, bucketName, _owner, rule.Id);
+            var json = (one with { File = file }).ToJson(new(dependencies.InstanceName, bucketName, _owner), rule);
             await WorkflowNotifier.SendAsync(target, json, limit.Token);
         }
     }

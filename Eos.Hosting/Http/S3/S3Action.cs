@@ -95,7 +95,7 @@ internal sealed record S3Action(string Name, string? Key)
     private static string OfBucket(string verb, string part) =>
         (verb, part) switch
         {
-            ("Get", "") => "ListBucket",
+            ("Get", "" or "events") => "ListBucket",
             ("Put", "") => "CreateBucket",
             (_, "delete") => "DeleteObjects",
             (_, "versions") => "ListBucketVersions",

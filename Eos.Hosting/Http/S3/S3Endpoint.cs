@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text.Json;
 using System.Xml.Linq;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
@@ -64,6 +65,12 @@ internal sealed class S3Endpoint(S3Dependencies dependencies, HttpMeter meter, I
         if (IsForOtherService(request))
         {
             await RejectOtherServiceAsync(http);
+            return;
+        }
+
+        if (UnsupportedRequests.IsForMinioAdmin(request))
+        {
+            await RejectMinioAdminAsync(http);
             return;
         }
 
@@ -137,6 +144,18 @@ internal sealed class S3Endpoint(S3Dependencies dependencies, HttpMeter meter, I
         );
     }
 
+    /// <summary>Responds in JSON, the error format of MinIO's admin API.</summary>
+    private static Task RejectMinioAdminAsync(HttpContext http)
+    {
+        var error = new S3Error(501, "NotImplemented", "Eos does not support MinIO's admin API; use the 'eos' command");
+        SetErrorHeaders(http, error);
+        http.Response.ContentType = "application/json";
+        return http.Response.WriteAsync(
+            JsonSerializer.Serialize(new { error.Code, error.Message }),
+            http.RequestAborted
+        );
+    }
+
     private static bool HasSignedUrl(S3Request request) => request.Has("X-Amz-Signature") || request.Has("Signature");
 
     private async Task ServeAsync(HttpContext http, S3Request request, Bucket? bucket)
@@ -152,7 +171,7 @@ internal sealed class S3Endpoint(S3Dependencies dependencies, HttpMeter meter, I
         }
 
         Cors.AddHeaders(call);
-        if (request is { Method: "POST", Key: "", Bucket.Length: > 0 } && !request.Has("delete"))
+        if (request is { Method: "POST", Key: "", Bucket.Length: > 0 } && S3Routes.SubresourceOf(request) == "")
         {
             await FormUpload.RunAsync(call, _keys);
             return;

@@ -5,6 +5,9 @@ namespace Eos.Host.Http;
 /// <summary>The parsed method, target and headers of an S3 request. Performs no I/O.</summary>
 internal sealed class S3Request
 {
+    /// <summary>The query parameters that may repeat. Their values are joined by commas.</summary>
+    private static readonly string[] Lists = ["events", "x-amz-object-attributes", "x-amz-optional-object-attributes"];
+
     private readonly Dictionary<string, string> _query = [];
 
     /// <param name="target">The raw request target.</param>
@@ -27,11 +30,18 @@ internal sealed class S3Request
             : [];
         foreach (var (name, value) in QueryParameters)
         {
-            if (!_query.TryAdd(name, value ?? ""))
+            if (_query.TryAdd(name, value ?? ""))
+                continue;
+            if (!Lists.Contains(name, StringComparer.OrdinalIgnoreCase))
                 throw S3Error.Argument($"the query parameter '{name}' occurs twice");
+            _query[name] += $",{value}";
+        }
+
+        foreach (var (name, value) in _query)
+        {
             if (
                 name.StartsWith("x-amz-", StringComparison.OrdinalIgnoreCase)
-                && Headers.TryAdd(name.ToLowerInvariant(), value ?? "")
+                && Headers.TryAdd(name.ToLowerInvariant(), value)
             )
                 HeadersOfQuery.Add(name.ToLowerInvariant());
         }

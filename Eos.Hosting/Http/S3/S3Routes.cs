@@ -5,8 +5,6 @@ namespace Eos.Host.Http;
 /// <summary>Maps the method and subresource of a bucket or object request to its handler.</summary>
 internal static class S3Routes
 {
-    private const string SessionToken = "x-amz-security-token";
-
     /// <summary>The query parameters that select a subresource. Version 2 signatures cover them.</summary>
     public static readonly FrozenSet<string> Subresources = (
         "abac accelerate acl analytics annotation attributes cors delete encryption intelligent-tiering inventory "
@@ -17,23 +15,26 @@ internal static class S3Routes
         .Split(' ')
         .ToFrozenSet();
 
-    /// <summary>The prefixes of headers that request unsupported features.</summary>
-    private static readonly string[] UnsupportedHeaderPrefixes =
-    [
-        "x-amz-server-side-encryption",
-        "x-amz-copy-source-server-side-encryption",
-        "x-amz-write-offset-bytes",
-        "x-amz-website-redirect-location",
-        "x-amz-object-ownership",
-        SessionToken,
-        "x-amz-mfa",
-    ];
+    /// <summary>The subresources of other servers that may have a value. Version 2 signatures omit them.</summary>
+    private static readonly FrozenSet<string> Extensions =
+        "allow-unordered events lambdaArn replication-metrics replication-reset replication-reset-status"
+            .Split(' ')
+            .ToFrozenSet();
+
+    /// <summary>The query parameters that modify a request, and that clients may send empty.</summary>
+    private static readonly FrozenSet<string> Options = (
+        "AWSAccessKeyId Expires Signature bucket-region continuation-token delimiter encoding-type fetch-owner "
+        + "key-marker list-type marker max-buckets max-keys max-parts max-uploads metadata part-number-marker "
+        + "partNumber ping prefix start-after suffix upload-id-marker version-id-marker versionId"
+    )
+        .Split(' ')
+        .ToFrozenSet();
 
     /// <exception cref="S3Error">The request is not supported.</exception>
     public static Func<S3Call, Task> Find(S3Request request)
     {
-        CheckHeaders(request.Headers);
         var part = SubresourceOf(request);
+        UnsupportedRequests.Check(request, part);
         var route = request switch
         {
             { Bucket: "", Method: "GET" } when part.Length == 0 => Buckets.ListAsync,
@@ -52,24 +53,22 @@ internal static class S3Routes
 
     /// <summary>Returns the subresource that a request selects, or an empty string.</summary>
     public static string SubresourceOf(S3Request request) =>
-        string.Join('&', request.QueryParameters.Select(pair => pair.Name).Where(Subresources.Contains));
+        string.Join('&', request.QueryParameters.Where(IsSubresource).Select(pair => pair.Name).Distinct());
 
-    public static void CheckHeaders(IReadOnlyDictionary<string, string> headers)
-    {
-        foreach (var (name, value) in headers)
-        {
-            if (name == SessionToken && value.Length == 0)
-                continue; // Clients send this when AWS_SESSION_TOKEN is set but empty.
-            if (Array.Exists(UnsupportedHeaderPrefixes, start => name.StartsWith(start, StringComparison.Ordinal)))
-                throw S3Error.NotImplemented($"the header {name}");
-        }
-
-        if (
-            headers.GetValueOrDefault("x-amz-storage-class") is { Length: > 0 } wanted
-            && !StorageClasses.IsKnown(wanted)
-        )
-            throw new S3Error(400, "InvalidStorageClass", $"there is no storage class {wanted}");
-    }
+    /// <summary>
+    /// Counts an unknown name without a value as a subresource, so that it is not served as another request. Other
+    /// unknown parameters are ignored, because applications add them to URLs for caches and logs.
+    /// </summary>
+    private static bool IsSubresource((string Name, string? Value) pair) =>
+        Subresources.Contains(pair.Name)
+        || Extensions.Contains(pair.Name)
+        || (
+            pair is { Name.Length: > 0, Value: null or "" }
+            && pair.Name.All(c => char.IsAsciiLetter(c) || c == '-')
+            && !Options.Contains(pair.Name)
+            && !pair.Name.StartsWith("x-", StringComparison.OrdinalIgnoreCase)
+            && !pair.Name.StartsWith("response-", StringComparison.Ordinal)
+        );
 
     private static Func<S3Call, Task>? OfBucket(string method, string part) =>
         (method, part) switch
@@ -80,6 +79,7 @@ internal static class S3Routes
             ("DELETE", "") => Buckets.DeleteAsync,
             ("POST", "delete") => ObjectRemovals.RemoveManyAsync,
             ("GET", "versions") => KeyListings.ListVersionsAsync,
+            ("GET", "events") => BucketListener.RunAsync,
             ("GET", "uploads") => UploadListings.ListUploadsAsync,
             ("GET", "acl") => BucketSettings.GetGrantsAsync,
             ("PUT", "acl") => BucketSettings.PutGrantsAsync,

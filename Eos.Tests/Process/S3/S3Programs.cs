@@ -76,6 +76,7 @@ public class S3Programs : IAsyncLifetime
             "rclone",
             "boto3-python",
             "aws-node",
+            "mc",
             "curl"
         );
 

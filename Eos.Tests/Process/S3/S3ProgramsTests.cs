@@ -12,6 +12,27 @@ public sealed class S3ProgramsTests(S3Programs programs) : IClassFixture<S3Progr
 {
     [S3Fact]
     public Task Every_client_works_over_HTTPS() => programs.RunClientsAsync(useHttps: true);
+
+    [S3Fact]
+    public Task The_client_of_MinIO_finds_metadata_follows_a_bucket_and_gets_clear_errors() =>
+        programs.RunAsync(
+            """
+            export MC_CONFIG_DIR=$PWD/mc MC_HOST_e=http://$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY@$1
+            soon() { until "$@"; do sleep 0.2; done; }
+            fails() { if "${@:2}" > said 2>&1; then false; else grep -q "$1" said; fi; }
+            echo text > f; mkdir copy; mc mb e/runs; mc cp f e/runs/plain
+            mc cp --attr project=alpha --tags kind=raw f e/runs/data
+            test "$(mc find e/runs --tags kind=raw)" = e/runs/data
+            test "$(mc find e/runs --metadata X-Amz-Meta-Project=alpha)" = e/runs/data
+            fails 'batch upload' mc cp --attr Snowball-Auto-Extract=true f e/runs/batch.tar
+            fails 'admin API' mc admin user list e
+
+            mc mirror -q --watch --remove e/runs copy > /dev/null 2>&1 & trap "kill $!" EXIT
+            soon test -e copy/data; sleep 1; mc cp f 'e/runs/d/a b+c'; soon test -e 'copy/d/a b+c'
+            mc rm e/runs/data; soon test ! -e copy/data
+            """,
+            programs.Nodes[0].Status.S3
+        );
 }
 
 /// <summary>Tests real S3 clients with default settings over HTTP while one of three nodes is down.</summary>

@@ -114,6 +114,20 @@ public sealed class S3PublicAccessTests(OneNode one) : S3Test(one)
         Assert.Equal("text", await nobody.ReadAsync(B, "d/k"));
     }
 
+    [Fact]
+    public async Task An_ACL_omits_the_public_grants_while_they_are_ignored()
+    {
+        await Ann.PutAsync(B, "k", "text", put => put.CannedACL = S3CannedACL.PublicRead);
+        await Ann.PutBucketAclAsync(new() { BucketName = B, ACL = S3CannedACL.AuthenticatedRead });
+
+        await Ann.BlockAsync(B, new() { IgnorePublicAcls = true });
+        Assert.Single((await Ann.GetBucketAclAsync(new() { BucketName = B })).Grants);
+        Assert.Single((await Ann.GetObjectAclAsync(new() { BucketName = B, Key = "k" })).Grants);
+
+        await UnblockAsync();
+        Assert.Equal(2, (await Ann.GetBucketAclAsync(new() { BucketName = B })).Grants.Count);
+    }
+
     private async Task UnblockAsync() => await Ann.DeletePublicAccessBlockAsync(new() { BucketName = B });
 
     private async Task AllowReadingAsync(string principal) =>

@@ -171,6 +171,31 @@ public sealed class FeedTests(MountedInstance eos)
             """
         );
 
+    [FuseFact("curl")]
+    public Task A_listener_gets_events_with_the_metadata_that_it_may_read_until_its_access_ends() =>
+        eos.RunAsync(
+            $$"""
+            {{S3Functions}}
+            new_key() { eos s3 key add --user $1 --group $1 | grep -oP 'KEY(_ID)?=\K\S+' | paste -sd:; }
+            s3 live -X PUT; eos chown 4002:4002 /eos/dev/s3/live; key=$(new_key 4002); other=$(new_key 4001)
+            guest() { key=$other s3 "$@"; }; listen='live?events=s3%3AObjectCreated%3A%2A&ping=1&suffix=.txt'
+            echo text > f; guest "$listen" | grep AccessDenied
+            s3 'live?acl=' -X PUT -H x-amz-grant-read:id=4001
+            (guest "$listen" -N > stream || touch ended) & soon test -s stream
+
+            s3 live/closed.txt -T f -H x-amz-meta-note:secret; s3 live/other.png -T f
+            s3 live/open.txt -X PUT -H x-amz-copy-source:live/closed.txt -H x-amz-grant-read:id=4001 \
+                -H x-amz-metadata-directive:REPLACE -H x-amz-meta-note:shown
+            soon grep -q 's3:ObjectCreated:Copy.*open.txt.*shown' stream; grep 's3:ObjectCreated:Put.*closed.txt' stream
+            lacks secret cat stream; lacks other.png cat stream
+            guest 'live?list-type=2&metadata=true' > listed; grep closed.txt listed; grep shown listed
+            lacks secret cat listed
+
+            s3 'live?acl=' -X PUT -H x-amz-acl:private; soon test -e ended
+            eos tree rm /eos/dev/s3/live; gone() { lacks s3/live eos tree ls; }; soon gone
+            """
+        );
+
     [FuseFact("curl", "python3")]
     public Task A_healthy_webhook_gets_each_write_of_a_mount_once_while_another_webhook_fails() =>
         eos.RunAsync(

@@ -44,7 +44,7 @@ internal static class GrowthExemptions
         space config, define, node-set, quota, reset, rm, set
         team add, join, leave, rm
         token
-        tree add, notify, rm
+        tree add, notify, rm, watch
         upgrade finish
         user add, disable, enable, invite, logout, revoke, rm, set
         vid add, anonymous, disable, enable, publicaccesslevel, remove, rm, set, tokensudo

@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using System.Xml.Linq;
 using Eos.Api;
 using Eos.Kernel;
-using Eos.Services;
 using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Http;
@@ -15,6 +14,8 @@ public sealed class NotificationRuleTests
         <Event>s3:ObjectCreated:*</Event><Filter><S3Key><FilterRule><Name>prefix</Name><Value>in/</Value></FilterRule>
         </S3Key></Filter></QueueConfiguration></NotificationConfiguration>
         """;
+
+    private static readonly EventBucket Pics = new("dev", "pics", 70_000);
 
     [Theory]
     [InlineData(NotificationRule.Completed, "in/a", true)]
@@ -46,7 +47,7 @@ public sealed class NotificationRuleTests
         {
             DerivedETag = "ab-1",
         };
-        var json = Assert.Single(S3Event.Of(change, "cid:9")).ToJson("dev", "pics", 70_000, "rule");
+        var json = Assert.Single(S3Event.Of(change, "cid:9")).ToJson(Pics, RuleFor(NotificationRule.Put));
         var record = JsonNode.Parse(json)!["Records"]![0]!;
 
         Assert.Equal("ObjectCreated:Put", Field("eventName"));
@@ -61,6 +62,46 @@ public sealed class NotificationRuleTests
         string Field(string path) => path.Split('.').Aggregate(record, (node, name) => node[name]!).ToString();
     }
 
+    [Theory]
+    [InlineData(NotificationRule.Copy, NotificationRule.Copy, NotificationRule.Copy)]
+    [InlineData(NotificationRule.Post, NotificationRule.Post, NotificationRule.Post)]
+    [InlineData(NotificationRule.Copy, NotificationRule.Put, NotificationRule.Put)]
+    [InlineData(NotificationRule.Copy, NotificationRule.AllCreated, NotificationRule.Put)]
+    [InlineData(NotificationRule.Copy, NotificationRule.Post, null)]
+    [InlineData(NotificationRule.Put, NotificationRule.Copy, null)]
+    public void A_copy_or_form_upload_has_its_own_name_if_the_rule_lists_it(
+        string request,
+        string wanted,
+        string? name
+    ) => Assert.Equal(name, EventOf(request).NameFor(RuleFor(wanted)));
+
+    [Fact]
+    public void An_event_has_the_metadata_the_uploader_and_the_fields_of_MinIO()
+    {
+        var attributes = Eos
+            .Gateway.GatewayProtocol.NoOptions.Add(ObjectAttributes.ContentType, "image/png")
+            .Add(ObjectAttributes.Header + "x-amz-meta-run-id", "7");
+        var file = new FileRecord(
+            new(1),
+            default,
+            default,
+            0,
+            Times.At(default),
+            new Content(5, ChecksumStream.Compute(ChecksumType.Md5, []), default, []),
+            attributes
+        );
+        var one = EventOf(NotificationRule.Copy) with { File = file };
+
+        var posted = JsonNode.Parse(one.ToJson(Pics, RuleFor(NotificationRule.Copy)))!;
+        var streamed = JsonNode.Parse(one.ToStreamJson(Pics, RuleFor(NotificationRule.Copy)))!["Records"]![0]!;
+
+        Assert.Equal("s3:ObjectCreated:Copy pics/a b", $"{posted["EventName"]} {posted["Key"]}");
+        Assert.Equal("2002", $"{posted["Records"]![0]!["userIdentity"]!["principalId"]}");
+        var described = streamed["s3"]!["object"]!;
+        Assert.Equal("s3:ObjectCreated:Copy a b", $"{streamed["eventName"]} {described["key"]}");
+        Assert.Equal("image/png 7", $"{described["contentType"]} {described["userMetadata"]!["X-Amz-Meta-Run-Id"]}");
+    }
+
     [Fact]
     public void A_damaged_configuration_either_parses_or_throws_an_EosException() => Seeds.ForAll(300, random =>
         {
@@ -68,4 +109,16 @@ public sealed class NotificationRuleTests
             if (Record.Exception(() => NotificationRule.Parse(text)) is { } error)
                 Assert.IsType<EosException>(error);
         });
+
+    private static NotificationRule RuleFor(string name) => new("rule", "hook", [name], "", "");
+
+    private static S3Event EventOf(string request)
+    {
+        var change = new TreeChange("feed-17", ChangeKind.Created, "cid:9/a b", false, 1, 5, default)
+        {
+            ETag = "ab",
+            Origin = new ObjectOrigin(request, 2002).Text,
+        };
+        return Assert.Single(S3Event.Of(change, "cid:9"));
+    }
 }

@@ -18,8 +18,8 @@ public sealed class S3HeaderTests
     [Fact]
     public void An_empty_session_token_is_ignored()
     {
-        S3Routes.CheckHeaders(Token(""));
-        Assert.Throws<S3Error>(() => S3Routes.CheckHeaders(Token("token")));
+        UnsupportedRequests.CheckHeaders(Token(""));
+        Assert.Throws<S3Error>(() => UnsupportedRequests.CheckHeaders(Token("token")));
 
         static Dictionary<string, string> Token(string value) => new() { ["x-amz-security-token"] = value };
     }

@@ -89,17 +89,20 @@ internal sealed record GrantList(ImmutableArray<(string Grantee, S3Right Right)>
         return text;
     }
 
+    /// <summary>Responds with the grants that are in effect, which excludes ignored public ones.</summary>
     public Task AnswerAsync(S3Call call, uint owner) =>
         call.AnswerAsync(
             "AccessControlPolicy",
             call.UserXml("Owner", owner),
             new XElement(
                 "AccessControlList",
-                Grants.Select(one => new XElement(
-                    "Grant",
-                    GranteeXml(call, one.Grantee),
-                    new XElement("Permission", one.Right)
-                ))
+                Grants
+                    .Where(one => IsUid(one.Grantee) || !call.Bucket.Record.Has(PublicAccessBlock.IgnorePublicAcls))
+                    .Select(one => new XElement(
+                        "Grant",
+                        GranteeXml(call, one.Grantee),
+                        new XElement("Permission", one.Right)
+                    ))
             )
         );
 

@@ -64,8 +64,6 @@ internal static class KeyListings
     public static async Task ListAsync(S3Call call)
     {
         var request = call.Request;
-        if (request.Has("allow-unordered"))
-            throw S3Error.NotImplemented("allow-unordered");
         var terms = new KeyListingOptions(request, "max-keys");
         var isSecond = request.Query("list-type") == "2";
         var token = request.Query("continuation-token");
@@ -91,6 +89,7 @@ internal static class KeyListings
                 terms.Key("StartAfter", request.Query("start-after")),
             ]
             : [terms.Key("Marker", marker), terms.Key("NextMarker", next?.Key)];
+        var metadata = await ListedMetadata.ReadAsync(call, rows, areVersions: false);
         var hasOwners = !isSecond || request.Query("fetch-owner") == "true";
         await call.AnswerAsync(
             "ListBucketResult",
@@ -99,7 +98,7 @@ internal static class KeyListings
             terms.Xml(next is not null, encodesPrefix: isSecond),
             places,
             rows.Where(row => row.File is not null)
-                .Select(row => new XElement("Contents", Describe(call, terms, row, hasOwners))),
+                .Select(row => new XElement("Contents", Describe(call, terms, row, hasOwners), metadata[row])),
             terms.Prefixes(rows.Where(row => row.File is null).Select(row => row.Key))
         );
     }
@@ -112,6 +111,7 @@ internal static class KeyListings
             throw S3Error.Argument("version-id-marker needs key-marker");
         var range = new KeyRange(version.Length > 0 ? marker : terms.After(marker), version, 0, WithVersions: true);
         var (rows, next, unlisted) = await ReadAsync(call, terms, range);
+        var metadata = await ListedMetadata.ReadAsync(call, rows, areVersions: true);
         await call.AnswerAsync(
             "ListVersionsResult",
             new XElement("Name", call.Bucket.Name),
@@ -132,7 +132,8 @@ internal static class KeyListings
                 row.File!.IsDeleteMarker() ? "DeleteMarker" : "Version",
                 Describe(call, terms, row, hasOwner: true),
                 new XElement("VersionId", row.File!.VersionId()),
-                new XElement("IsLatest", row.IsLatest)
+                new XElement("IsLatest", row.IsLatest),
+                metadata[row]
             ),
             terms.Prefixes(rows.Where(row => row.File is null).Select(row => row.Key))
         );

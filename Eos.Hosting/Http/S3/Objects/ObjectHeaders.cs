@@ -29,10 +29,12 @@ internal static partial class ObjectHeaders
         "expires",
     ];
 
-    /// <summary>Returns the attributes of a new object: metadata, tags, grants and lock settings.</summary>
+    /// <summary>Returns the attributes of a new object: metadata, tags, grants, lock settings and origin.</summary>
+    /// <param name="request">The event name of the request.</param>
     /// <param name="source">For a copy, the file that supplies what the directives do not replace.</param>
-    public static ImmutableSortedDictionary<string, string> Read(
+    public static async ValueTask<ImmutableSortedDictionary<string, string>> ReadAsync(
         S3Call call,
+        string request,
         IReadOnlyDictionary<string, string> headers,
         FileRecord? source = null
     )
@@ -49,7 +51,12 @@ internal static partial class ObjectHeaders
                 : source.Attributes.GetValueOrDefault(ObjectAttributes.Tags, "");
         if (tags.Length > 0)
             all = all.Add(ObjectAttributes.Tags, tags);
-        return GrantsOf(call, headers) is { Length: > 0 } grants ? all.Add(ObjectAttributes.Grants, grants) : all;
+        if (GrantsOf(call, headers) is { Length: > 0 } grants)
+            all = all.Add(ObjectAttributes.Grants, grants);
+        var isPlain = request == NotificationRule.Put && call.Uid == call.Bucket.Owner.Uid;
+        return isPlain || await call.Dependencies.ReadFormatAsync(call.Cancel) < Levels.BucketEventsFormat
+            ? all
+            : all.Add(ObjectAttributes.Origin, new ObjectOrigin(request, call.UidOrNobody).Text);
     }
 
     public static bool Replaces(IReadOnlyDictionary<string, string> headers, string directive) =>

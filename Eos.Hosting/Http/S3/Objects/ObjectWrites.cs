@@ -12,7 +12,7 @@ internal static class ObjectWrites
 {
     public static async Task PutAsync(S3Call call)
     {
-        var (target, attributes) = Describe(call);
+        var (target, attributes) = await DescribeAsync(call);
         await using var body = OpenBody(call, null);
         var upload = target.Upload with { Refresh = RefreshAsync };
         var file = await (target with { Upload = upload }).StoreAsync(body, attributes);
@@ -23,12 +23,15 @@ internal static class ObjectWrites
         async Task<KeyUpload> RefreshAsync(CancellationToken cancel)
         {
             var bucket = await call.Dependencies.Buckets.FindAsync(call.Request.Bucket, cancel);
-            (target, attributes) = Describe((call with { RequestedBucket = bucket }).For(call.Action));
+            (target, attributes) = await DescribeAsync((call with { RequestedBucket = bucket }).For(call.Action));
             return target.KeyFor(body, attributes);
         }
 
-        static (NewObject, ImmutableSortedDictionary<string, string>) Describe(S3Call call) =>
-            (NewObject.Of(call, call.Request.Key), ObjectHeaders.Read(call, call.Request.Headers));
+        static async ValueTask<(NewObject, ImmutableSortedDictionary<string, string>)> DescribeAsync(S3Call call) =>
+            (
+                NewObject.Of(call, call.Request.Key),
+                await ObjectHeaders.ReadAsync(call, NotificationRule.Put, call.Request.Headers)
+            );
     }
 
     public static Task CopyAsync(S3Call call) => ObjectReads.RetryIfReplacedAsync(call, CopyOnceAsync);
@@ -52,7 +55,7 @@ internal static class ObjectWrites
         )
             throw S3Error.Request("copying an object onto itself requires replacing its metadata");
         target = target.WithVersionId($"{Guid.NewGuid()}") with { CopyOf = source.Path };
-        var attributes = ObjectHeaders.Read(call, request.Headers, source.File);
+        var attributes = await ObjectHeaders.ReadAsync(call, NotificationRule.Copy, request.Headers, source.File);
         var known = ObjectHeaders.ChecksumOf(source.File);
         var asked = request.Header("x-amz-checksum-algorithm");
         var sum = (asked ?? known?.Kind) is { } kind ? ObjectChecksum.ForAlgorithm(kind) : null;
@@ -101,6 +104,8 @@ internal static class ObjectWrites
             name == call.Bucket.Name
                 ? call.Bucket
                 : await Bucket.FindAsync(call.Dependencies, name, call.Cancel) ?? throw Bucket.Missing();
+        if (call.Request.Header("x-amz-source-expected-bucket-owner") is { } owner && owner != $"{bucket.Owner.Uid}")
+            throw S3Error.Denied("the source bucket's owner does not match x-amz-source-expected-bucket-owner");
         var reading = (call with { RequestedBucket = bucket }).For(S3Action.OnObject("Get", key, version));
         var source = await FoundObject.FindAsync(reading, bucket, key, version, S3Right.READ);
         ObjectConditions.Of(call.Request, "x-amz-copy-source-").CheckForChange(source.File);

@@ -89,11 +89,17 @@ internal sealed record SignatureV4(string KeyId, string Scope, string Time, stri
         if (added.FirstOrDefault() is { } header)
             throw S3Error.Denied($"the header {header} is not signed");
 
-        var rest = CanonicalRequestAfterPath(request, covered);
-        if (!IsOf(HttpUrl.Escape(request.Path)) && !IsOf(request.RawPath))
+        // AWS sorts the values of a repeated parameter, while MinIO's Go client signs them in the order sent.
+        if (!Matches(sortsValues: true) && !Matches(sortsValues: false))
             throw S3Error.Mismatch();
 
-        bool IsOf(string path) =>
+        bool Matches(bool sortsValues)
+        {
+            var rest = CanonicalRequestAfterPath(request, covered, sortsValues);
+            return IsOf(HttpUrl.Escape(request.Path), rest) || IsOf(request.RawPath, rest);
+        }
+
+        bool IsOf(string path, string rest) =>
             Signer.AreEqual(
                 Value,
                 Sign(key, $"{Algorithm}\n{Time}\n{Scope}\n{Hash($"{request.Method}\n{path}\n{rest}")}")
@@ -106,12 +112,13 @@ internal sealed record SignatureV4(string KeyId, string Scope, string Time, stri
     private static string CollapseWhitespace(string value) =>
         string.Join(' ', value.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries));
 
-    private string CanonicalRequestAfterPath(S3Request request, string[] covered)
+    private string CanonicalRequestAfterPath(S3Request request, string[] covered, bool sortsValues)
     {
         var query = request
             .QueryParameters.Where(pair => pair.Name != "X-Amz-Signature")
             .Select(pair => (Name: Uri.EscapeDataString(pair.Name), Value: Uri.EscapeDataString(pair.Value ?? "")))
             .OrderBy(pair => pair.Name, StringComparer.Ordinal)
+            .ThenBy(pair => sortsValues ? pair.Value : "", StringComparer.Ordinal)
             .Select(pair => $"{pair.Name}={pair.Value}");
         var headers = covered.Select(name => $"{name}:{CollapseWhitespace(request.Header(name) ?? "")}\n");
         var isPayloadSigned = !request.Has("X-Amz-Signature") || covered.Contains(PayloadHeader);

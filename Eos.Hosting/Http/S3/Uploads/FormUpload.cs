@@ -16,6 +16,8 @@ internal static class FormUpload
 
     private const int BufferSize = 16 << 10;
 
+    private static readonly string[] ActiveTypeEndings = ["html", "xml", "xsl", "script", "*", "unknown"];
+
     public static async Task RunAsync(S3Call unsigned, AccessKeys keys)
     {
         unsigned.RequireTls();
@@ -30,7 +32,9 @@ internal static class FormUpload
             ? (0, long.MaxValue)
             : FormPolicy.Check(fields["policy"], fields, call.Now);
 
-        S3Routes.CheckHeaders(fields);
+        UnsupportedRequests.CheckHeaders(fields);
+        if (PassiveTypeOf(file.ContentType) is { } type)
+            fields.TryAdd("content-type", type);
         if (fields.TryGetValue("acl", out var canned))
             fields["x-amz-acl"] = canned;
         if (fields.TryGetValue("tagging", out var tags))
@@ -42,24 +46,38 @@ internal static class FormUpload
         await call.RequireEntryAsync();
         var target = NewObject.Of(call, key);
         await using var body = new Payload(
-            new FormFile(file),
+            new FormFile(file.Body),
             PayloadOptions.Of(fields) with
             {
                 MinBytes = least,
                 MaxBytes = max,
             }
         );
-        var stored = await target.StoreAsync(body, ObjectHeaders.Read(call, fields));
+        var attributes = await ObjectHeaders.ReadAsync(call, NotificationRule.Post, fields);
+        var stored = await target.StoreAsync(body, attributes);
         target.SetResponseHeaders(stored);
         await AnswerAsync(call, fields, stored);
     }
+
+    /// <summary>
+    /// Returns the content type of the form's file, or null if it is invalid or lets a browser run scripts. The policy
+    /// covers only fields, so such a type needs the field <c>Content-Type</c>.
+    /// </summary>
+    public static string? PassiveTypeOf(string? text) =>
+        MediaTypeHeaderValue.TryParse(text, out var type)
+        && ObjectAttributes.IsHeaderValue(text!)
+        && !text!.Contains(',', StringComparison.Ordinal)
+        && !type.Type.Equals("multipart", StringComparison.OrdinalIgnoreCase)
+        && !Array.Exists(ActiveTypeEndings, end => type.MediaType.EndsWith(end, StringComparison.OrdinalIgnoreCase))
+            ? text
+            : null;
 
     private static S3Error FieldsTooLarge() =>
         new(400, "MaxPostPreDataLengthExceeded", $"the fields have more than {MaxFieldBytes} bytes");
 
     private static S3Error Malformed(string why) => new(400, "MalformedPOSTRequest", why);
 
-    private static async Task<(Dictionary<string, string> Fields, Stream File, string Name)> ReadFieldsAsync(
+    private static async Task<(Dictionary<string, string> Fields, MultipartSection File, string Name)> ReadFieldsAsync(
         S3Call call
     )
     {
@@ -83,7 +101,7 @@ internal static class FormUpload
                 if (name == "file")
                     return (
                         fields,
-                        section.Body,
+                        section,
                         HeaderUtilities.RemoveQuotes(head!.FileName).ToString().Split('/', '\\')[^1]
                     );
                 room -= name.Length + 1;

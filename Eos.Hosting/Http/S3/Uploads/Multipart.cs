@@ -22,7 +22,7 @@ internal static class Multipart
     public static async Task BeginAsync(S3Call call)
     {
         var request = call.Request;
-        var attributes = ObjectHeaders.Read(call, request.Headers);
+        var attributes = await ObjectHeaders.ReadAsync(call, NotificationRule.Put, request.Headers);
         var sum = ObjectChecksum.ForParts(
             request.Header("x-amz-checksum-algorithm"),
             request.Header(ObjectChecksum.TypeHeader)
