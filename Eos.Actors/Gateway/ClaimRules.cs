@@ -60,6 +60,15 @@ public static class ClaimRules
         return new Mapped(who with { Lineage = lineage }, Lineage.Validate(lineage, instance));
     }
 
+    /// <summary>Admits an anonymous request that runs as a <see cref="GrantOperation"/>, which then decides.</summary>
+    internal static Mapped AdmitToPublicBuckets(Mapped caller, GatewayProtocol.IRequest request, VidBook book) =>
+        book.AllowsPublicBuckets && caller.Refusal?.Text == NeedsLogin && Routes.UsesGrant(request, caller.Who)
+            ? caller with
+            {
+                Refusal = null,
+            }
+            : caller;
+
     /// <summary>Checks that the credentials that opened a file have not been revoked since.</summary>
     internal static Mapped Revalidate(Mapped holder, InstanceState instance) =>
         holder with

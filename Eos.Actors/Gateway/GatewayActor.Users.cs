@@ -48,7 +48,7 @@ public sealed partial class GatewayActor
     {
         if (request is HandleProtocol.IForHolder again)
             return ClaimRules.Revalidate(HandleHolder.Identify(again, _parts.AllKeys), _operationContext.Instance());
-        var mapped = Identify(request.Head.Claim);
+        var mapped = ClaimRules.AdmitToPublicBuckets(Identify(request.Head.Claim), request, _vid);
         if (
             mapped is { Who.Proof: Proof.Login, Refusal: null }
             && _renewals.RenewIfDue(request.Head.Claim.Token, _instance!, _parts.Clock.Now) is { } renewal

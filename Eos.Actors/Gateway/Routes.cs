@@ -39,13 +39,18 @@ public static class Routes
         if (!Operations.TryGetValue(request.GetType(), out var constructor))
             return null;
 
-        // Only the S3 endpoint issues tickets for access keys, so only it can specify the grant that a request needs.
-        return request.Head.Claim.Grant is { } grant && who.Proof == Proof.AccessKey
-            ? new GrantOperation(request.Head, grant, Create, who, facts)
+        return UsesGrant(request, who)
+            ? new GrantOperation(request.Head, request.Head.Claim.Grant!, Create, who, facts)
             : Create(who);
 
         Operation Create(VirtualIdentity identity) => (Operation)constructor.Invoke(request, identity, facts);
     }
+
+    /// <summary>Only the S3 endpoint issues tickets for access keys, so only it can name a request's grant.</summary>
+    internal static bool UsesGrant(IRequest request, VirtualIdentity who) =>
+        request is { Head.Claim.Grant: not null } and not Administer
+        && who.Proof == Proof.AccessKey
+        && Operations.ContainsKey(request.GetType());
 
     /// <summary>
     /// Returns a request's name in statistics. All unknown admin commands share one name, so that callers cannot flood

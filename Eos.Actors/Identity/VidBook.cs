@@ -44,7 +44,8 @@ public sealed record VidBook
 {
     public const string Section = "vid";
 
-    internal const string AnonymousKey = "anonymous";
+    internal const string AnonymousKey = "anonymous",
+        PublicBucketsKey = "publicbuckets";
 
     /// <summary>The default path depth from which anonymous callers are denied access.</summary>
     public const int UsualPublicAccessLevel = 1024;
@@ -75,6 +76,9 @@ public sealed record VidBook
 
     /// <summary>Whether callers that map to nobody and have no token are rejected.</summary>
     internal bool RefusesAnonymous { get; init; }
+
+    /// <summary>Whether S3 serves public buckets despite <see cref="RefusesAnonymous"/>.</summary>
+    internal bool AllowsPublicBuckets { get; init; }
 
     /// <summary>Parses the section. Skips invalid rows, since values are validated when they are set.</summary>
     public static VidBook Parse(IReadOnlyDictionary<string, string> section)
@@ -116,6 +120,8 @@ public sealed record VidBook
             return Digits.TryParse(value, out int level) ? this with { PublicAccessLevel = level } : this;
         if (key == AnonymousKey)
             return this with { RefusesAnonymous = value == "off" };
+        if (key == PublicBucketsKey)
+            return this with { AllowsPublicBuckets = value == "on" };
         if (key == "tokensudo")
             return Enum.TryParse<TokenSudo>(value, ignoreCase: true, out var sudo)
                 ? this with

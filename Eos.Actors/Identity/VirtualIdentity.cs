@@ -125,7 +125,7 @@ public sealed record VirtualIdentity(Caller Caller, string Name, string Host, Pr
             },
         };
 
-    internal PolicyCaller ToPolicyCaller() => new(Uid == NobodyId ? null : Uid, Name, Caller.Groups);
+    internal PolicyCaller ToPolicyCaller() => new(Uid == NobodyId ? null : Uid, Name, Caller.Groups) { Gids = Gids };
 
     public static VirtualIdentity Nobody(string host, string app) =>
         new(new Caller(NobodyId, NobodyId) { App = app }, "nobody", host, Proof.None);

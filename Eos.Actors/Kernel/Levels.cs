@@ -84,6 +84,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format in which an object records its origin, and a feed can exist for listeners.</summary>
     public const int BucketEventsFormat = 8;
 
+    /// <summary>The first format with buckets of teams, an index of grantees, and the public bucket switch.</summary>
+    public const int BucketAccessFormat = 8;
+
     /// <summary>
     /// Each range runs from the highest level of the previous release to this build's own. An instance with an older
     /// format is converted to the lowest one before it serves.

@@ -31,6 +31,8 @@ public sealed class MakeLinkOperation(MakeLink request, VirtualIdentity who, Ope
                 return refused;
             target = found.ToString();
         }
+        if (await IsUselessAsBucketAsync(parent.Path, target))
+            return Refuse(Errno.NotPermitted, $"{path}: {BucketLinks.Rule}");
         var file = new FileId(await Context.NextNumberAsync(IdProtocol.Counter.File));
         return await ChangeAtAsync(path.Parent, path, directory => new DirectoryProtocol.MakeLink(
             directory,
@@ -43,6 +45,21 @@ public sealed class MakeLinkOperation(MakeLink request, VirtualIdentity who, Ope
         {
             Bucket = BucketRulesOf(parent),
         });
+    }
+
+    /// <summary>Checks for a link among the buckets that S3 would not serve. A missing target may come later.</summary>
+    private async Task<bool> IsUselessAsBucketAsync(EosPath parent, string target)
+    {
+        if ($"{parent}" != ObjectNames.BucketsOf(Facts.Settings.Instance) || TreeRules.IsMirror(Caller))
+            return false;
+        if (parent.Follow(target).Path is not { } path)
+            return false;
+
+        var (found, end) = await StatEntryAsync(path, follow: true);
+        if (end is not null)
+            return end is Refused { Why: Errno.AccessDenied or Errno.NotPermitted };
+        return found is not FoundDirectory directory
+            || !BucketLinks.IsServed(new(Who.Uid, Who.Gid), target, directory.Record.Owner, $"{directory.Path}");
     }
 }
 

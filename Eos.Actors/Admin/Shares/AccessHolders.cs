@@ -104,7 +104,7 @@ internal sealed class AccessHolders(
     /// <summary>Returns the rows, with the public and unknown ones first. Call it only once.</summary>
     public async IAsyncEnumerable<AccessHolder> ListAsync()
     {
-        var isServed = probe.CheckAccount(probe.Anonymous) is null;
+        var isServed = facts.Vid.AllowsPublicBuckets || probe.CheckAccount(probe.Anonymous) is null;
         if (isServed && await TryClassAsync(HolderKind.Anonymous, "", probe.Anonymous) is { } anonymous)
             yield return anonymous;
         if (probe.Statements.Any(statement => statement.Conditions.Any(VariesByRequest)))
@@ -266,7 +266,10 @@ internal sealed class AccessHolders(
     private async Task<Verdict> TryAsync(VirtualIdentity user, ProbedAction probed)
     {
         var action = probed with { Action = probed.Action.WithoutLocks };
-        var verdict = await probe.DecideAsync(user, action);
+        var verdict =
+            user.Link is null && probe.NeedsPublicBucket(user)
+                ? new Verdict(AccessRule.Account, probe.CheckAccount(user)!)
+                : await probe.DecideAsync(user, action);
         if (user.Link is not null || verdict is { IsAllowed: true, Rule: not AccessRule.Share })
             return verdict;
         return await probe.DecideForS3Async(user, action) is { IsAllowed: true } granted ? granted : verdict;

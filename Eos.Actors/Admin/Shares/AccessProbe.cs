@@ -67,9 +67,11 @@ internal sealed class AccessProbe(AdminFacts admin, OperationFacts facts, IOpera
 
     /// <summary>Returns an error if the instance serves no request of a user, or else null.</summary>
     public Refusal? CheckAccount(VirtualIdentity user) =>
-        user.Uid == VirtualIdentity.NobodyId && facts.Vid.RefusesAnonymous
-            ? new(Errno.AccessDenied, "anonymous access is off")
-            : facts.CheckAccount(user);
+        NeedsPublicBucket(user) ? new(Errno.AccessDenied, "anonymous access is off") : facts.CheckAccount(user);
+
+    /// <summary>Checks for an anonymous caller whom the instance serves only by the grants of public buckets.</summary>
+    public bool NeedsPublicBucket(VirtualIdentity user) =>
+        user.Uid == VirtualIdentity.NobodyId && facts.Vid.RefusesAnonymous;
 
     /// <summary>Returns the denial by the user's account or by a directory above the entry, or null.</summary>
     public async Task<Verdict?> FindObstacleAsync(VirtualIdentity user) =>
@@ -112,6 +114,8 @@ internal sealed class AccessProbe(AdminFacts admin, OperationFacts facts, IOpera
     {
         var (action, right) = probed.S3!.Value;
         var bucket = Directories[depth];
+        if (NeedsPublicBucket(user) && !(facts.Vid.AllowsPublicBuckets && PublicBuckets.AdmitsAnonymous(bucket)))
+            return null;
         var key = string.Concat(Real.Names[depth..].Select(name => $"{name}/"));
         key = File is null ? key : key.TrimEnd('/');
         var values = PolicyCondition.ContextOf(user.Host, facts.Now).Add("aws:securetransport", "true");
@@ -130,12 +134,13 @@ internal sealed class AccessProbe(AdminFacts admin, OperationFacts facts, IOpera
             return verdict;
         if (
             grant is null
-            || user.Uid == bucket.Owner.Uid
+            || bucket.IsOwnedBy(user.Uid, user.Gids)
             || GrantOperation.GranteeOf(user, bucket, verdict.Rule, grant, facts) is not { } grantee
         )
             return await DecideWithoutGrantAsync(user, probed);
 
-        var ofGrantee = await FindObstacleAsync(grantee) ?? await DecideAsync(grantee, probed);
+        var obstacle = NeedsPublicBucket(user) ? ViewOf(grantee).FindObstacleAsync(Real) : FindObstacleAsync(grantee);
+        var ofGrantee = await obstacle ?? await DecideAsync(grantee, probed);
         if (ofGrantee.IsAllowed)
             return verdict;
 
@@ -146,6 +151,8 @@ internal sealed class AccessProbe(AdminFacts admin, OperationFacts facts, IOpera
     /// <summary>Returns a verdict if only a Deny that S3 does not check, of another bucket, stops a user.</summary>
     private async Task<Verdict?> DecideWithoutGrantAsync(VirtualIdentity user, ProbedAction probed)
     {
+        if (NeedsPublicBucket(user))
+            return null;
         if (Statements.All(statement => statement.Allows) || await DecideAsync(user, probed) is { IsAllowed: true })
             return null;
         return await DecideAsync(user with { Proof = Proof.AccessKey }, probed) is { IsAllowed: true } own ? own : null;

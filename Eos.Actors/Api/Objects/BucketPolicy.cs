@@ -42,7 +42,11 @@ internal sealed partial record PolicyRequest(
 
 /// <summary>The identity of a caller, for matching the principals of a policy.</summary>
 /// <param name="Uid">The user id, or null for an anonymous caller.</param>
-internal sealed record PolicyCaller(uint? Uid, string Name, ImmutableArray<string> Groups);
+internal sealed record PolicyCaller(uint? Uid, string Name, ImmutableArray<string> Groups)
+{
+    /// <summary>The caller's groups, which decide whether the caller owns a team's bucket.</summary>
+    public ImmutableArray<uint> Gids { get; init; } = [];
+}
 
 internal enum PolicyEffect
 {

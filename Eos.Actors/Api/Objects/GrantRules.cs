@@ -61,6 +61,8 @@ internal static class GrantRules
                     : file.Attributes.GetValueOrDefault(ObjectAttributes.Grants, "")
             )
             .Where(one => IsUid(one.Grantee) || !bucket.Has(PublicAccessBlock.IgnorePublicAcls))
+            // An ACL names the object's writer by default, which must not outlast the writer's place in the team.
+            .Where(one => file is null || !bucket.IsOfTeam() || one.Grantee != $"{file.Owner.Uid}")
             .Any(one =>
                 (one.Right == right || one.Right == S3Right.FULL_CONTROL)
                 && (one.Grantee == Everybody || (uid is not null && (one.Grantee == Users || one.Grantee == $"{uid}")))

@@ -41,7 +41,7 @@ public static class IndexRules
         var touched = e.TouchedIn(before);
         if (!ReferenceEquals(before.Outbox, after.Outbox))
             touched = touched with { Handovers = ChangedHandovers(before, after) };
-        if (before.Outbox.IsEmpty != after.Outbox.IsEmpty || HasLifecycleRow(before) != HasLifecycleRow(after))
+        if (before.Outbox.IsEmpty != after.Outbox.IsEmpty || HasOtherBucketRows(before, after))
             touched = touched with { IsSelf = true };
         if (touched == Touched.Nothing || ChangesNoRows(touched, before, after))
             return touched.Ghosts;
@@ -64,12 +64,26 @@ public static class IndexRules
         return format >= Levels.WorkIndexesFormat
             ? changes
             : changes.RemoveAll(change =>
-                change is { Index: Lifecycle or UploadIndex.Name, Change: IndexChange.Set, Value.IsEmpty: true }
+                change
+                    is {
+                        Index: Lifecycle or UploadIndex.Name or GranteeIndex.Name,
+                        Change: IndexChange.Set,
+                        Value.IsEmpty: true
+                    }
             );
     }
 
+    private static Api.DirectoryRecord? LiveRecordOf(DirectoryState s) => s.Life == Life.Gone ? null : s.Self;
+
     private static bool HasLifecycleRow(DirectoryState s) =>
-        s is { Self: { } self, Life: not Life.Gone } && self.Attributes.ContainsKey(Api.ObjectAttributes.Lifecycle);
+        LiveRecordOf(s)?.Attributes.ContainsKey(Api.ObjectAttributes.Lifecycle) == true;
+
+    private static bool HasOtherBucketRows(DirectoryState before, DirectoryState after) =>
+        !ReferenceEquals(LiveRecordOf(before)?.Attributes, LiveRecordOf(after)?.Attributes)
+        && (
+            HasLifecycleRow(before) != HasLifecycleRow(after)
+            || GranteeIndex.SourcesOf(LiveRecordOf(before)) != GranteeIndex.SourcesOf(LiveRecordOf(after))
+        );
 
     private static ImmutableArray<ulong> ChangedHandovers(DirectoryState before, DirectoryState after) =>
         [
@@ -223,5 +237,7 @@ public static class IndexRules
             yield return new Row(QuotaNodes, Key(node.Id), []);
         if (HasLifecycleRow(s))
             yield return new Row(Lifecycle, Key(s.Self!.Id), []);
+        foreach (var key in LiveRecordOf(s) is { } self ? GranteeIndex.KeysOf(self) : [])
+            yield return new Row(GranteeIndex.Name, key, []);
     }
 }

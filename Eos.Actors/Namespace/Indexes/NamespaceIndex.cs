@@ -24,6 +24,7 @@ namespace Eos.Namespace;
 ///   uploads   bucket, id, folder its description    a multipart upload; see <see cref="UploadIndex"/>
 ///   uploads   0, directory, name nothing            any other entry of an unfinished upload
 ///   lifecycle directory          nothing            a directory with S3 lifecycle rules
+///   grantees  grantee, directory nothing            its policy or S3 ACL names them; see <see cref="GranteeIndex"/>
 ///   due       directory          nothing            the parent may not know its totals, or its outbox is not empty
 ///   quota     directory          nothing            a quota node
 /// </code>

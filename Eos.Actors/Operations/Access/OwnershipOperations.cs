@@ -42,7 +42,7 @@ public sealed class OwnershipOperation(IOwnershipRequest request, VirtualIdentit
         if (Authorize(file is null ? EntryAction.ChangeDirectory : EntryAction.Touch, found.Path) is { } denied)
             return Refuse(denied, path);
         var directory = (found as FoundDirectory)?.Record;
-        if (directory is not null && CheckPublicAccess(directory) is { } blocked)
+        if (directory is not null && (CheckPublicAccess(directory) ?? CheckPublishing(directory)) is { } blocked)
             return Refuse(blocked, path);
         if (request.Recursive)
         {
@@ -85,6 +85,17 @@ public sealed class OwnershipOperation(IOwnershipRequest request, VirtualIdentit
         ((request as ChangeAttributes)?.Set ?? NoOptions)
             .Select(one => Authorization.CheckPublicAccess(bucket, one.Key, one.Value))
             .FirstOrDefault(error => error is not null);
+
+    /// <summary>Rejects a change that would make a bucket public in name only.</summary>
+    private Refusal? CheckPublishing(DirectoryRecord bucket)
+    {
+        if (request is not ChangeAttributes change || !Facts.Vid.RefusesAnonymous || Facts.Vid.AllowsPublicBuckets)
+            return null;
+        var after = bucket with { Attributes = bucket.Attributes.SetItems(change.Set).Remove(change.Removed) };
+        return PublicBuckets.IsPublishing(bucket, after, change.Set.Keys)
+            ? new(Errno.AccessDenied, $"public buckets are off until an administrator runs '{PublicBuckets.Switch}'")
+            : null;
+    }
 
     private string? FindBucketSetting() =>
         request is ChangeAttributes change

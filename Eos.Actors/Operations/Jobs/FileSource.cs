@@ -53,7 +53,7 @@ internal enum WalkTarget
     /// <summary>The directories with LRU or lifecycle rules, each followed by its files.</summary>
     Rules,
 
-    /// <summary>The rows that the indexes of unfinished uploads and lifecycle rules lack.</summary>
+    /// <summary>The rows that the indexes of unfinished uploads, lifecycle rules and grantees lack.</summary>
     MissingRows,
 
     /// <summary>The files and directories of unfinished uploads. Only format 7 needs a walk for them.</summary>

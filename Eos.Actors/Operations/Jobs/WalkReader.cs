@@ -130,6 +130,8 @@ internal sealed class WalkReader(
             _items.Add((WalkTarget.Rules, new(default, walked.Record.Id, null) { Walked = walked }));
         if (record is not null && record.Attributes.ContainsKey(ObjectAttributes.Lifecycle))
             await AddIfMissingAsync(NamespaceIndex.Lifecycle, NamespaceIndex.Key(record.Id), []);
+        foreach (var key in record is null ? [] : GranteeIndex.KeysOf(record))
+            await AddIfMissingAsync(GranteeIndex.Name, key, []);
     }
 
     private async Task AddEntryAsync(DirectoryId directory, DirectoryEntry entry, WalkedDirectory? walked)

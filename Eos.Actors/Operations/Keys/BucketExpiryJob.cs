@@ -37,8 +37,9 @@ internal sealed class BucketExpiryJob(WalkedDirectory bucket, JobStart start)
 
     private static VirtualIdentity OwnerOf(DirectoryRecord directory, OperationFacts facts)
     {
-        var name = facts.Users().User(directory.Owner.Uid);
-        var caller = new Caller(directory.Owner.Uid, directory.Owner.Gid) { Gids = facts.Users().Memberships(name) };
+        var (uid, gid) = TeamBuckets.LenderOf(directory);
+        var name = facts.Users().User(uid);
+        var caller = new Caller(uid, gid) { Gids = facts.Users().Memberships(name) };
         return RecycleBin.Keeper with { Caller = caller, Name = name, Uids = [caller.Uid] };
     }
 

@@ -10,6 +10,9 @@ namespace Eos.Operations;
 internal sealed class BucketFinder(OperationFacts facts, IOperationContext context)
     : DirectoryClient(new Head(facts.NewOp(), 0, Claim.Nobody), RecycleBin.Keeper, facts, context)
 {
+    /// <summary>The path of the directory that contains the buckets.</summary>
+    public EosPath Top => EosPath.ParseUnchecked(ObjectNames.BucketsOf(Facts.Settings.Instance));
+
     /// <summary>Checks whether a directory is in the buckets directory or linked there by its owner or root.</summary>
     public async Task<Result<bool>> IsBucketAsync(EosPath path, DirectoryRecord directory)
     {
@@ -32,8 +35,7 @@ internal sealed class BucketFinder(OperationFacts facts, IOperationContext conte
         return false;
 
         bool IsTrusted(FileRecord link) =>
-            link.IsLink
-            && (link.Owner.Uid == directory.Owner.Uid || (link.Owner.Uid == 0 && link.Link.TrimEnd('/') == $"{path}"));
+            link.IsLink && BucketLinks.IsServed(link.Owner, link.Link, directory.Owner, $"{path}");
     }
 
     /// <summary>Returns the buckets that would become unreachable by name if the given directory moved.</summary>
@@ -60,6 +62,41 @@ internal sealed class BucketFinder(OperationFacts facts, IOperationContext conte
         return found;
     }
 
+    /// <summary>Returns the directories and links that may be buckets.</summary>
+    public async Task<Result<List<DirectoryEntry>>> ReadAllAsync()
+    {
+        var (buckets, end) = await FindBucketsDirectoryAsync();
+        if (buckets is null)
+            return new([], end);
+
+        (var entries, end) = await ReadAsync(buckets.Directory);
+        if (end is not null)
+            return new(end);
+        return entries.FindAll(entry =>
+            ObjectNames.IsPlain(entry.Name) && entry is ChildEntry or FileEntry { File.IsLink: true }
+        );
+    }
+
+    /// <summary>Reads the bucket of such an entry. Returns null without an error if S3 does not serve it.</summary>
+    public async Task<Result<FoundDirectory?>> OpenAsync(DirectoryEntry entry)
+    {
+        Context.NoteProgress();
+        var (found, end) = await StatEntryAsync(Top.Child(entry.Name), follow: true);
+        if (end is not null && !IsBadTarget(end))
+            return new(end);
+
+        var isServed =
+            found is FoundDirectory bucket
+            && (
+                entry is not FileEntry { File: var link }
+                || BucketLinks.IsServed(link.Owner, link.Link, bucket.Record.Owner, $"{bucket.Path}")
+            );
+        return new(isServed ? found as FoundDirectory : null, null);
+    }
+
+    /// <summary>Returns a directory's path, or null if it has none.</summary>
+    public Task<EosPath?> FindPathAsync(DirectoryId directory) => AscendAsync(directory, []);
+
     /// <summary>Returns all entries of a directory, or the error of a page that cannot be read.</summary>
     public async Task<Result<List<DirectoryEntry>>> ReadAsync(DirectoryId directory)
     {
@@ -73,16 +110,20 @@ internal sealed class BucketFinder(OperationFacts facts, IOperationContext conte
         return entries;
     }
 
+    /// <summary>Checks for an error that any user can cause with a link, and that must not fail a listing.</summary>
+    private static bool IsBadTarget(IFinal end) =>
+        end is Refused { Why: var error }
+        && error is Errno.NoEntry or Errno.NotADirectory or Errno.Loop or Errno.Invalid or Errno.NameTooLong;
+
     /// <summary>Returns null without an error if the instance has no buckets directory.</summary>
     private async Task<Result<Place?>> FindBucketsDirectoryAsync()
     {
-        var path = EosPath.ParseUnchecked(ObjectNames.BucketsOf(Facts.Settings.Instance));
-        var (place, end) = await ResolveDirectoryIdAsync(path);
+        var (place, end) = await ResolveDirectoryIdAsync(Top);
         return end switch
         {
             null => new(place, null),
             Refused { Why: Errno.NoEntry or Errno.NotADirectory or Errno.Loop } => new(null, null),
-            _ => new(end as Refused ?? Refuse(Errno.TryAgain, $"{path}: does not respond")),
+            _ => new(end as Refused ?? Refuse(Errno.TryAgain, $"{Top}: does not respond")),
         };
     }
 }

@@ -24,6 +24,11 @@ internal sealed class GrantOperation(
     /// <inheritdoc cref="RemoveKeysOperation.CoversKey"/>
     private Func<string, bool> _coversKey = _ => query.Policy is null;
 
+    private static Kernel.Refusal NotPublic => new(Kernel.Errno.AccessDenied, "this request needs an access key");
+
+    /// <summary>Whether the caller is anonymous and has no permissions except the grants of public buckets.</summary>
+    private bool NeedsPublicBucket => Who.Uid == VirtualIdentity.NobodyId && Facts.Vid.RefusesAnonymous;
+
     /// <summary>The request's own operation, or null if it has not started.</summary>
     public Operation? Inner { get; private set; }
 
@@ -40,7 +45,7 @@ internal sealed class GrantOperation(
         OperationFacts facts
     )
     {
-        var (users, (uid, gid)) = (facts.Users(), bucket.Owner);
+        var (users, (uid, gid)) = (facts.Users(), TeamBuckets.LenderOf(bucket));
         var credentials = new Credentials(Proof.AccessKey, uid, gid, users.User(uid), who.Host, who.App);
         var owner = Mapping.Map(credentials, facts.Vid, users, facts.OpenToken).Who;
         return facts.CheckAccount(owner) is not null
@@ -57,6 +62,8 @@ internal sealed class GrantOperation(
     {
         if (await AskAsync(Lookup(query.At.BucketId, "")) is not DirectoryProtocol.Found { Self: var bucket })
             return await RunAsAsync(Who);
+        if (NeedsPublicBucket && !(Facts.Vid.AllowsPublicBuckets && PublicBuckets.AdmitsAnonymous(bucket)))
+            return Refuse(NotPublic);
         var found = await FindObjectAsync(bucket);
         var caller = Who.ToPolicyCaller();
         var (verdict, grant) = Authorization.FindGrant(caller, query, bucket, found);
@@ -69,7 +76,7 @@ internal sealed class GrantOperation(
         if (
             grant is null
             || Who.IsRoot
-            || Who.Uid == bucket.Owner.Uid
+            || bucket.IsOwnedBy(Who.Uid, Who.Gids)
             || GranteeOf(Who, bucket, verdict.Rule, grant, Facts) is not { } grantee
         )
             return await RunAsAsync(Who);
@@ -89,7 +96,7 @@ internal sealed class GrantOperation(
     /// <summary>Looks up the object whose grants and tags apply. Returns null if none is needed or readable.</summary>
     private async Task<KeyFound?> FindObjectAsync(DirectoryRecord bucket) =>
         query.Version is { } version
-        && (Who.Uid != bucket.Owner.Uid || BucketPolicy.Of(bucket) is { ReadsTags: true })
+        && (!bucket.IsOwnedBy(Who.Uid, Who.Gids) || BucketPolicy.Of(bucket) is { ReadsTags: true })
         && GranteeOf(Who, bucket, AccessRule.ObjectGrant, new(Who.Uid, IsReadOnly: true), Facts) is { } reader
             ? await new FindKeyOperation(new FindKey(_head, query.At, version), reader, Facts)
             {
@@ -99,6 +106,9 @@ internal sealed class GrantOperation(
 
     private Task<IFinal> RunAsAsync(VirtualIdentity identity)
     {
+        if (NeedsPublicBucket && !identity.IsByGrant)
+            return Task.FromResult<IFinal>(Refuse(NotPublic));
+
         Inner = create(identity);
         if (Inner is RemoveKeysOperation removal)
             removal.CoversKey = _coversKey;

@@ -4,7 +4,7 @@ using static Eos.Cli.Commands.Symbols;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>The <c>s3 key</c> commands, which manage the access keys that users sign S3 requests with.</summary>
+/// <summary>The <c>s3</c> commands, which manage access keys, the buckets of teams, and public buckets.</summary>
 internal static class S3Command
 {
     private const string Capitals = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567",
@@ -13,6 +13,13 @@ internal static class S3Command
     public static Command Build(Session session) =>
         new("s3", "Manage S3 access.")
         {
+            new Command("bucket", "Manage S3 buckets.")
+            {
+                AddBucket(session),
+                Verb(session, new Command("ls", "List your and your teams' buckets, and those granted to either."), _ =>
+                    []
+                ),
+            },
             new Command("key", "Manage S3 access keys.")
             {
                 Add(session),
@@ -20,7 +27,29 @@ internal static class S3Command
                 Verb(session, new Command("show", "Print an access key and its secret.") { KeyIdArgument() }, _ => []),
                 Verb(session, new Command("rm", "Delete an access key.") { KeyIdArgument() }, _ => []),
             },
+            new Command("public", "Serve public buckets while other anonymous access is off.")
+            {
+                Verb(session, new Command("ls", "List the buckets that the switch publishes."), _ => []),
+                Verb(session, new Command("off", "Stop serving public buckets."), _ => []),
+                SwitchOn(session),
+                Verb(session, new Command("status", "Print whether public buckets are served."), _ => []),
+            },
         };
+
+    private static Command AddBucket(Session session)
+    {
+        var team = new Option<string>("--team") { Description = "The team that owns the bucket.", Required = true };
+        var name = new Argument<string>("name") { Description = "The bucket name." };
+        var command = new Command("add", "Create a bucket in a team's directory.") { name, team };
+        return Verb(session, command, parsed => [("team", parsed.GetValue(team))]);
+    }
+
+    private static Command SwitchOn(Session session)
+    {
+        var yes = Flag("--yes", "Publish the buckets that are already marked as public.");
+        var command = new Command("on", "Serve public buckets. It first lists those that it would publish.") { yes };
+        return Verb(session, command, parsed => [("yes", parsed.GetValue(yes) ? "" : null)]);
+    }
 
     private static Argument<string> KeyIdArgument() => new("id") { Description = "The access key id." };
 
@@ -75,7 +104,8 @@ internal static class S3Command
                 var given = options(parsed)
                     .Where(one => one.Value is not null)
                     .Select(one => KeyValuePair.Create(one.Key, one.Value!));
-                var report = await session.Client.AdministerAsync("s3", "key", args, given, cancel);
+                var verb = command.Parents.Single().Name;
+                var report = await session.Client.AdministerAsync("s3", verb, args, given, cancel);
                 Reports.Print(session, printing.Form(parsed, session), report);
                 return 0;
             }

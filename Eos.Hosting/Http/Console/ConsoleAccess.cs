@@ -79,24 +79,6 @@ internal static class ConsoleAccess
         (entry.Kind == EntryKind.File && !PrivateEntries.IsPrivate(entry.Attributes.Mode))
         || await MayAsync(client, path, RightsToRead(entry), cancel);
 
-    /// <summary>Checks whether the instance serves clients that have no credentials.</summary>
-    public static async Task<bool> AllowsAnonymousAsync(ConsoleCall call)
-    {
-        var anonymous = call.Dependencies.Callers.ClientFor(
-            call.Dependencies.Node(),
-            new(call.Http.Request.Scheme, call.RequestCredentials.Host, ClientIdentity.Nobody)
-        );
-        try
-        {
-            await anonymous.AdministerAsync("whoami", "", [], cancel: call.Cancel);
-            return true;
-        }
-        catch (EosException denied) when (IsDenial(denied))
-        {
-            return false;
-        }
-    }
-
     private static async Task<bool> MayAsync(EosClient client, string path, Rights needs, CancellationToken cancel)
     {
         try

@@ -13,7 +13,7 @@ internal static class ConsoleBuckets
     {
         var (top, users) = (BucketRootOf(call), await call.Dependencies.Names.ReadAsync());
         var records = new List<object>();
-        var allowsAnonymous = await ConsoleAccess.AllowsAnonymousAsync(call);
+        var allowsAnonymous = await ServesPublicBucketsAsync(call);
         if (await FindAsync(call, top) is not null)
         {
             await foreach (
@@ -29,14 +29,14 @@ internal static class ConsoleBuckets
                     {
                         entry.Name,
                         Path = $"{top}/{entry.Name}",
-                        Owner = users.User(bucket.Owner.Uid),
+                        Owner = bucket.IsOfTeam() ? users.Group(bucket.Owner.Gid) : users.User(bucket.Owner.Uid),
                         found.Tree.Files,
                         found.Tree.Bytes,
                         Versioning = ObjectAttributes.VersioningOf(bucket).ToString().ToLowerInvariant(),
                         Access = BucketPolicies.IsPublic(bucket) ? "public"
                         : BucketPolicy.Of(bucket) is null ? "private"
                         : "by policy",
-                        Anonymous = allowsAnonymous && BucketPolicies.IsPublic(bucket),
+                        Anonymous = allowsAnonymous && PublicBuckets.AdmitsAnonymous(bucket),
                     }
                 );
             }
@@ -55,6 +55,13 @@ internal static class ConsoleBuckets
         if (!await Buckets.TryMakeAsync(root, call.Client, $"{BucketRootOf(call)}/{name}", call.Cancel))
             throw new EosException(Errno.Exists, $"the name {name} is taken");
         await call.SendMessageAsync($"success: created the bucket {name}");
+    }
+
+    private static async Task<bool> ServesPublicBucketsAsync(ConsoleCall call)
+    {
+        var root = CallerResolver.RootClient(call.Dependencies.Node(), ConsoleLogins.App);
+        var status = (await root.AdministerAsync("s3", "public", ["status"], cancel: call.Cancel)).Records[0];
+        return status["public"] == "on" || status["anonymous"] == "on";
     }
 
     private static string BucketRootOf(ConsoleCall call) =>

@@ -67,8 +67,10 @@ internal sealed record S3Dependencies(
 /// <summary>A directory exposed as an S3 bucket.</summary>
 internal sealed record Bucket(string Name, string Path, DirectoryRecord Record)
 {
-    /// <summary>Whether the bucket's path is a symbolic link to the directory.</summary>
-    public bool IsLink { get; init; }
+    /// <summary>The target of the symbolic link that is the bucket's path, or null if that is the directory.</summary>
+    public string? Link { get; init; }
+
+    public bool IsLink => Link is not null;
 
     /// <summary>Whether the bucket came from <see cref="BucketCache"/> and may be out of date.</summary>
     public bool IsCached { get; init; }
@@ -111,7 +113,7 @@ internal sealed record Bucket(string Name, string Path, DirectoryRecord Record)
                 ),
                 _ => null,
             };
-            return found is null ? null : new(name, path, found) { IsLink = entry is FileInformation };
+            return found is null ? null : new(name, path, found) { Link = (entry as FileInformation)?.File.Link };
         }
         catch (EosException missing) when (missing.Why is Errno.NoEntry or Errno.NotADirectory or Errno.Loop)
         {
@@ -121,10 +123,7 @@ internal sealed record Bucket(string Name, string Path, DirectoryRecord Record)
 
     public static S3Error Missing() => new(404, "NoSuchBucket", "there is no such bucket");
 
-    /// <summary>
-    /// Resolves a bucket link. Grants lend the directory owner's permissions, so the link must belong to that owner, or
-    /// belong to root and have no further links in its target.
-    /// </summary>
+    /// <summary>Resolves a bucket link. Returns null unless <see cref="BucketLinks"/> allows it.</summary>
     private static async Task<DirectoryRecord?> FollowAsync(
         EosClient root,
         string path,
@@ -134,11 +133,11 @@ internal sealed record Bucket(string Name, string Path, DirectoryRecord Record)
     {
         if (await root.InfoAsync($"{path}/", cancel) is not DirectoryInformation { Directory: var target })
             return null;
-        if (link.Owner.Uid == target.Owner.Uid)
+        if (BucketLinks.IsOfOwner(link.Owner, target.Owner))
             return target;
         var real = await root.AskAsync<Status>(head => new Stat(head, $"{path}/") { IsOfStored = true }, cancel);
-        var isNamed = real.Entry.Id == target.Id.Value && real.RealPath.TrimEnd('/') == link.Link.TrimEnd('/');
-        return link.Owner.Uid == 0 && isNamed ? target : null;
+        var isServed = BucketLinks.IsServed(link.Owner, link.Link, target.Owner, real.RealPath);
+        return isServed && real.Entry.Id == target.Id.Value ? target : null;
     }
 }
 

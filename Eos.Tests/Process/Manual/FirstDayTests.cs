@@ -184,12 +184,12 @@ public sealed class FirstDayTests(SiteNetwork site) : IClassFixture<SiteNetwork>
 
             . home/fay/s3.env
             export SSL_CERT_FILE=/mnt/ca.pem MC_HOST_eos=https://$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY@host1:8445
-            mc ready eos; mc anonymous set download eos/limited/in
+            mc ready eos; has 's3 public on' "$(mc anonymous set download eos/limited/in 2>&1 || true)"
+            admin s3 public on; soon mc anonymous set download eos/limited/in
             has download "$(mc anonymous get eos/limited/in)"
-            fails 403 web https://host1:8445/limited/in/a
-            admin vid anonymous on; trap 'admin vid anonymous off' EXIT
             soon web https://host1:8445/limited/in/a
             fails 403 web https://host1:8445/limited/out
+            admin s3 public off; admin vid anonymous on; trap 'admin vid anonymous off' EXIT
 
             token=$(as fay eos token --path $H/ --tree --expires 30d)
             is 6 "$(as fay eos user credentials -m | wc -l)"

@@ -138,17 +138,19 @@ public sealed class GuideSharingTests(GuideNode node) : IClassFixture<GuideNode>
         var settings = await ann.SeesAsync("AWS_SECRET_ACCESS_KEY", "dialog pre");
         var sign = "--aws-sigv4 aws:amz:$AWS_DEFAULT_REGION:s3 -u $AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY";
         const string headers = "-H x-amz-content-sha256:UNSIGNED-PAYLOAD -H x-amz-acl:public-read";
+        await node.RunAsync("sudo eos s3 public on");
         await node.RunAsync($"({settings}\n{curl} {sign} {headers} -X PUT $AWS_ENDPOINT_URL/opened)");
+        await node.RunAsync("sudo eos s3 public off");
         await ann.ClickAsync("Close");
 
         await ann.ClickAsync("Buckets");
         await ann.SeesAsync("all users", "td .badge");
-        await node.RunAsync("sudo eos vid anonymous on");
+        await node.RunAsync("sudo eos s3 public on --yes");
         await ann.ClickAsync("Files");
         await ann.SeesAsync("Home", ".trail");
         await ann.ClickAsync("Buckets");
         await ann.SeesAsync("public", "td .badge");
-        await node.RunAsync("sudo eos vid anonymous off");
+        await node.RunAsync("sudo eos s3 public off");
         Assert.Empty(ann.Faults);
     }
 

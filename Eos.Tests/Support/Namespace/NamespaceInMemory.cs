@@ -197,7 +197,8 @@ public sealed partial class NamespaceInMemory : IClock
         var claim = request.Head.Claim;
         var book = VidBook.Parse(Instance.State.Section(VidBook.Section));
         var who = ClaimRules.Identify(claim, book, Facts.Users(), Facts.SigningKeys()!, Facts).Who;
-        return Routes.FindOperation(request, who, Facts with { PublicAccessLevel = book.PublicAccessLevel })!;
+        var facts = Facts with { PublicAccessLevel = book.PublicAccessLevel, Vid = book };
+        return Routes.FindOperation(request, who, facts)!;
     }
 
     public IFinal Do(IRequest request) => DoUntil(request, int.MaxValue)!;

@@ -24,6 +24,8 @@ internal static class GrowthTable
             Command(Flat, Ann, "whoami", ""),
             Command(Flat, Ann, "password", "ls"),
             Command(Linear, Root, "password", "ls"),
+            Command(Linear, Ann, "s3", "bucket", "ls"),
+            Command(Linear, Root, "s3", "public", "ls"),
             Command(Flat, Ann, "s3", "key", "ls"),
             Command(Linear, Root, "s3", "key", "ls"),
             Command(Flat, Ann, "permissions", "explain", SharedFile),

@@ -136,7 +136,7 @@ internal static class BucketAccessRules
     {
         if (request is null || caller.Uid == 0 || BucketPolicy.Of(bucket) is not { } policy)
             return PolicyEffect.None;
-        var isOwner = (caller.Uid ?? VirtualIdentity.NobodyId) == bucket.Owner.Uid;
+        var isOwner = bucket.IsOwnedBy(caller.Uid ?? VirtualIdentity.NobodyId, caller.Gids);
         if (isOwner && request.Actions[0].EndsWith("BucketPolicy", StringComparison.Ordinal))
             return PolicyEffect.None;
 

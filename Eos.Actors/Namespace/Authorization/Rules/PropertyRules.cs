@@ -73,7 +73,10 @@ internal static class PropertyRules
         };
         var (isAllowed, rule) = key.StartsWith("sys.", StringComparison.Ordinal)
             ? (RightsOf(caller, directory, file).Granted.HasFlag(needed), RuleOfRights(caller))
-            : (Owns(caller, directory, file), AccessRule.Owner);
+            : (
+                Owns(caller, directory, file) || (ObjectAttributes.IsKey(key) && OwnsAsMember(caller, directory, file)),
+                AccessRule.Owner
+            );
         return Require(isAllowed, rule, $"no permission to change '{key}'");
     }
 
@@ -122,7 +125,11 @@ internal static class PropertyRules
     public static Verdict CheckOwn(Caller caller, DirectoryRecord directory, FileRecord? file) =>
         ActsAsRoot(caller)
             ? new(AccessRule.Root)
-            : Require(Owns(caller, directory, file), AccessRule.Owner, "the entry belongs to another user");
+            : Require(
+                Owns(caller, directory, file) || OwnsAsMember(caller, directory, file),
+                AccessRule.Owner,
+                "the entry belongs to another user"
+            );
 
     /// <summary>Allows a POSIX ACL change where such ACLs apply and the caller may change the mode.</summary>
     private static Verdict CheckPosixAcl(Caller caller, DirectoryRecord directory, FileRecord? file, string key) =>
@@ -154,6 +161,10 @@ internal static class PropertyRules
 
     private static bool Owns(Caller caller, DirectoryRecord directory, FileRecord? file) =>
         caller.Token is null && caller.Uid == (file?.Owner ?? directory.Owner).Uid;
+
+    /// <summary>Checks for a member of the team whose bucket, or a folder of it, the entry is.</summary>
+    private static bool OwnsAsMember(Caller caller, DirectoryRecord directory, FileRecord? file) =>
+        file is null && caller.Token is null && directory.IsOfTeam() && caller.IsIn(directory.Owner.Gid);
 
     private static bool HasMask(Caller caller, DirectoryRecord directory) =>
         AttributeRules.Effective(caller, directory).ContainsKey(OwnershipRules.MaskKey);

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Xml.Linq;
 using Eos.Api;
 using Eos.Client;
@@ -15,46 +16,20 @@ internal static class Buckets
 
     private const int MaxListed = 10_000;
 
-    /// <summary>Lists the caller's own buckets and the links that root created.</summary>
     public static async Task ListAsync(S3Call call)
     {
         var (prefix, after) = (call.Request.Query("prefix") ?? "", call.Request.Query("continuation-token") ?? "");
         var max = Math.Max(1, call.Request.Limit("max-buckets", MaxListed));
-        var found = new List<Entry>();
-        try
-        {
-            await foreach (var entry in call.Client.ListAsync(call.Dependencies.Settings.Buckets, cancel: call.Cancel))
-            {
-                var owner = entry.Attributes.Owner;
-                var isShown =
-                    entry.Kind != EntryKind.File
-                    && (
-                        call.Signer?.Key.Scope.Bucket is { Length: > 0 } only
-                            ? entry.Name == only
-                            : call.Owns(owner) || (entry.Kind == EntryKind.Link && owner.Uid == 0)
-                    );
-                if (
-                    isShown
-                    && call.Uid is not null
-                    && entry.Name.StartsWith(prefix, StringComparison.Ordinal)
-                    && NameOrder.Instance.Compare(entry.Name, after) > 0
-                )
-                    found.Add(entry);
-                if (found.Count > max)
-                    break;
-            }
-        }
-        catch (EosException none) when (none.Why == Errno.NoEntry)
-        {
-            found.Clear(); // The directory is created with the first bucket.
-        }
-
+        var found = (await FindListedAsync(call))
+            .Where(one => one.Name.StartsWith(prefix, StringComparison.Ordinal))
+            .Where(one => NameOrder.Instance.Compare(one.Name, after) > 0)
+            .ToList();
         var rows = found
             .Take(max)
-            .Select(entry => new XElement(
+            .Select(one => new XElement(
                 "Bucket",
-                new XElement("Name", entry.Name),
-                S3Xml.Date("CreationDate", entry.Attributes.Times.Born)
+                new XElement("Name", one.Name),
+                new XElement("CreationDate", S3Xml.Date(one.Created))
             ));
         await call.AnswerAsync(
             "ListAllMyBucketsResult",
@@ -62,6 +37,21 @@ internal static class Buckets
             new XElement("Buckets", rows),
             S3Xml.Optional("ContinuationToken", found.Count > max ? found[max - 1].Name : null),
             S3Xml.Optional("Prefix", call.Request.Query("prefix"))
+        );
+    }
+
+    /// <summary>Returns the caller's buckets, or the one to which the access key is limited.</summary>
+    private static async Task<IEnumerable<(string Name, DateTimeOffset Created)>> FindListedAsync(S3Call call)
+    {
+        if (call.Signer?.Key.Scope.Bucket is { Length: > 0 } only)
+        {
+            var bucket = await Bucket.FindAsync(call.Dependencies, only, call.Cancel);
+            return bucket is null ? [] : [(only, bucket.Record.Times.Born.ToDateTimeOffset())];
+        }
+
+        var report = await call.Client.AdministerAsync("s3", "bucket", ["ls"], cancel: call.Cancel);
+        return report.Records.Select(one =>
+            (one["name"]!, DateTimeOffset.Parse(one["created"]!, CultureInfo.InvariantCulture))
         );
     }
 
@@ -101,22 +91,32 @@ internal static class Buckets
         )
         {
             if (wanted.Count > 0)
-                await call.Client.SetAttributesAsync(
-                    $"{call.Dependencies.Settings.Buckets}/{name}",
-                    wanted,
-                    cancel: CancellationToken.None
-                );
+                await ConfigureAsync(call.Client, $"{call.Dependencies.Settings.Buckets}/{name}", wanted);
         }
         else
         {
             var there = call.RequestedBucket ?? await Bucket.FindAsync(call.Dependencies, name, call.Cancel);
-            if (there?.Owner.Uid != uid)
+            if (there is null || !there.Record.IsOwnedBy(uid, call.Users.GroupsOf(uid)))
                 throw new S3Error(409, "BucketAlreadyExists", "the bucket name belongs to another user");
             if (wanted.Any(one => there[one.Key] != one.Value))
                 throw new S3Error(409, "BucketAlreadyOwnedByYou", "the bucket already exists with different settings");
         }
 
         call.SetHeader("Location", $"/{Uri.EscapeDataString(name)}");
+    }
+
+    /// <summary>Stores the settings of a new bucket, and removes the bucket again if they are denied.</summary>
+    private static async Task ConfigureAsync(EosClient client, string path, Dictionary<string, string> settings)
+    {
+        try
+        {
+            await client.SetAttributesAsync(path, settings, cancel: CancellationToken.None);
+        }
+        catch (EosException denied) when (denied.Why == Errno.AccessDenied)
+        {
+            await client.RemoveDirectoryAsync(path, CancellationToken.None);
+            throw;
+        }
     }
 
     /// <summary>Deletes a bucket with its incomplete uploads and empty directories, but never an object.</summary>
@@ -135,7 +135,7 @@ internal static class Buckets
             ).Count > 0
         )
             throw notEmpty;
-        if (await client.InfoAsync(bucket.Path, call.Cancel) is not DirectoryInformation)
+        if (bucket.IsLink && !bucket.Record.IsOfTeam())
             throw S3Error.Denied("the bucket is a link; remove it with 'eos rm'");
         await foreach (var page in client.ListUploadsAsync(bucket.At(""), call.Cancel))
         {
@@ -145,13 +145,15 @@ internal static class Buckets
 
         try
         {
-            await RemoveDirectoriesAsync(client, bucket.Path, call.Cancel);
+            await RemoveDirectoriesAsync(client, bucket.Link ?? bucket.Path, call.Cancel);
         }
         catch (EosException kept) when (kept.Why is Errno.NotEmpty or Errno.Busy)
         {
             throw notEmpty;
         }
 
+        if (bucket.IsLink)
+            await call.Dependencies.RootClient.RemoveAsync(bucket.Path, cancel: CancellationToken.None);
         call.AnswerNoContent();
     }
 

@@ -177,11 +177,14 @@ internal static partial class ObjectHeaders
         return [.. kept.Select(one => KeyValuePair.Create(ObjectAttributes.Header + one.Key, one.Value))];
     }
 
-    /// <summary>Builds the ACL. The bucket owner owns a grantee's upload, but the grantee keeps full control.</summary>
+    /// <summary>
+    /// Builds the ACL. The bucket owner owns a grantee's upload, but the grantee keeps full control. In a team's
+    /// bucket, no writer keeps any.
+    /// </summary>
     private static string GrantsOf(S3Call call, IReadOnlyDictionary<string, string> headers)
     {
         var bucketOwner = call.Bucket.Owner.Uid;
-        var writer = call.Uid ?? bucketOwner;
+        var writer = call.Bucket.Record.IsOfTeam() ? bucketOwner : call.Uid ?? bucketOwner;
         var owner = call.IsGranted(call.Bucket, S3Right.WRITE) || call.IsAllowedByPolicy ? bucketOwner : writer;
         var grants = GrantList.FromHeaders(headers, writer, bucketOwner) ?? GrantList.Private(writer);
         return grants.TextForObject(call.Bucket, owner);
