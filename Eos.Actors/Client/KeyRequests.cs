@@ -1,4 +1,5 @@
 using Eos.Api;
+using Eos.Identity;
 using Eos.Kernel;
 using static Eos.Api.KeyProtocol;
 using static Eos.Gateway.GatewayProtocol;
@@ -62,6 +63,19 @@ internal static class KeyRequests
         }
 
         return batches;
+    }
+
+    /// <summary>
+    /// Creates the parent directory of all buckets with mode 0, denies writes to the user <c>nobody</c>, and then opens
+    /// it to users. If the caller stops in between, the directory stays closed until the next call.
+    /// </summary>
+    public static async Task CreateBucketsDirectoryAsync(this EosClient root, string path, CancellationToken cancel)
+    {
+        await root.MakeDirectoryAsync(path, parents: true, mode: 0, cancel);
+        if (((await root.StatAsync(path, cancel)).Attributes.Mode & Modes.PermissionsAndSticky) != 0)
+            return;
+        await root.EditAclAsync(path, $"u:{VirtualIdentity.NobodyId}=!w", ofUser: false, cancel: cancel);
+        await root.ChangeModeAsync(path, Modes.Parse("1777"), CancellationToken.None);
     }
 
     public static Task DropUploadAsync(this EosClient client, KeyAddress at, CancellationToken cancel) =>

@@ -65,10 +65,11 @@ internal static class AccessKeyVerbs
                 Errno.Invalid,
                 "a key id must consist of 3 to 128 letters, digits, dots, dashes and underscores"
             );
-        if (secret.Length is < 16 or > 128 || !secret.All(c => c is > ' ' and <= '~'))
+        var minLength = f.Who.IsRoot ? 8 : 16; // Root can import the short secrets that MinIO allows.
+        if (secret.Length < minLength || secret.Length > 128 || !secret.All(c => c is > ' ' and <= '~'))
             return Refuse(
                 Errno.Invalid,
-                "a secret must consist of 16 to 128 printable ASCII characters, without spaces"
+                $"a secret must consist of {minLength} to 128 printable ASCII characters, without spaces"
             );
         if ((f.Has("user") ? f.Users.Uid(f.Option("user")) : f.Who.Uid) is not { } uid)
             return Refuse(Errno.Invalid, $"no such user: '{f.Option("user")}'");

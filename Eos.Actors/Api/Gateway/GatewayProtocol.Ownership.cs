@@ -91,6 +91,10 @@ public static partial class GatewayProtocol
         [Field(6)]
         public bool Recursive { get; init; }
 
+        /// <summary>Whether root imports the settings of a bucket, which otherwise only S3 requests change.</summary>
+        [Field(170)]
+        internal bool IsImport { get; init; }
+
         string IRequest.Command => Removed.Length > 0 ? "AttrRm" : "AttrSet";
     }
 

@@ -221,13 +221,20 @@ internal sealed partial record KeyRange(
     /// <summary>Builds a resume marker from the last version and, in case that is removed, the next one.</summary>
     /// <param name="next">The next version, or null if the key has no more versions.</param>
     public static string MarkerOf(FileRecord last, FileRecord? next) =>
-        $"{last.VersionId()}{MarkerSeparator}{next?.VersionId()}";
+        $"{Escape(last.VersionId())}{MarkerSeparator}{Escape(next?.VersionId() ?? "")}";
+
+    /// <summary>Returns the version ids in a marker.</summary>
+    public static string[] ParseMarker(string marker) =>
+        Array.ConvertAll(marker.Split(MarkerSeparator), Uri.UnescapeDataString);
 
     /// <summary>Returns the smallest string that sorts after the key.</summary>
     public static string After(string key) => key + '\0';
 
     /// <summary>Returns a string that sorts after all keys with the prefix.</summary>
     public static string AfterPrefix(string prefix) => prefix + "\U0010FFFF\U0010FFFF";
+
+    /// <summary>Escapes the separator, which an imported id may contain.</summary>
+    private static string Escape(string id) => Uri.EscapeDataString(id).Replace(".", "%2E", StringComparison.Ordinal);
 }
 
 /// <param name="File">The record of the version, or null if the row is a common prefix.</param>
@@ -320,6 +327,10 @@ internal sealed partial record KeyChange([Field(1)] KeyAction Action, [Field(2)]
     /// <summary>The open that must have written the source, if that is a part that becomes the object.</summary>
     [Field(151)]
     public OpenId? SourceOpen { get; init; }
+
+    /// <summary>The modification time of an imported delete marker, or the default for the current time.</summary>
+    [Field(170)]
+    public Instant Modified { get; init; }
 
     private static void ExpectsField(FieldWriter w, int flag, int field, OpenId? value)
     {

@@ -22,6 +22,7 @@ internal static class ObjectAttributes
 
     /// <summary>
     /// Marks a file that was stored while versioning was enabled. The value is the version id or <see cref="OwnId"/>.
+    /// An id has 16 hexadecimal digits, unless it was imported from another server, which requires format 8.
     /// </summary>
     public const string Versioned = System + "versioned";
 
@@ -91,7 +92,7 @@ internal static class ObjectAttributes
 
     /// <summary>Returns an id that is unique to this version, even if it is the null version.</summary>
     public static string ExactVersion(this FileRecord file) =>
-        file.Attributes.GetValueOrDefault(Versioned) is { Length: 16 } id ? id : IdOf(file.Id);
+        file.Attributes.GetValueOrDefault(Versioned) is { Length: > 0 } id and not OwnId ? id : IdOf(file.Id);
 
     /// <summary>Derives a deterministic version id from the text. It never collides with a file id.</summary>
     public static string DeriveVersionId(string text) =>

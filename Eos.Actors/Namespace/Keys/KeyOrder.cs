@@ -86,8 +86,9 @@ internal static class KeyOrder
     /// </summary>
     private static IEnumerable<KeyRow> Resume(IEnumerable<KeyRow> rows, StoredKey key, KeyRange range)
     {
-        var ids = range.AfterVersion.Split(KeyRange.MarkerSeparator);
-        if (ids[0].Length > 0 && key.Find(ids[0]) is { } last)
+        // A client may also send a plain id, and an imported one can look like a marker.
+        var ids = KeyRange.ParseMarker(range.AfterVersion);
+        if (((ids[0].Length > 0 ? key.Find(ids[0]) : null) ?? key.Find(range.AfterVersion)) is { } last)
             return SkipWhile(file => file.Id != last.File.Id).Skip(1);
         if (ids is [_, var id])
         {

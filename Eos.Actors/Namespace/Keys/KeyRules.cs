@@ -247,6 +247,8 @@ internal static class KeyRules
         {
             Attributes = NewAttributes(c.Change).SetItem(ObjectAttributes.DeleteMarker, "1"),
         };
+        if (c.Change.Modified != default)
+            marker = marker with { Times = marker.Times with { Modified = c.Change.Modified } };
         return decision.And(new FileMade(c.StampAt(facts), key.NextVersions().Second, marker));
     }
 

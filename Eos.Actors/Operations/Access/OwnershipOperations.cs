@@ -98,7 +98,7 @@ public sealed class OwnershipOperation(IOwnershipRequest request, VirtualIdentit
     }
 
     private string? FindBucketSetting() =>
-        request is ChangeAttributes change
+        request is ChangeAttributes change && !(change.IsImport && Who.IsRoot)
             ? change.Set.Keys.Append(change.Removed).FirstOrDefault(ObjectAttributes.IsBucketSetting)
             : null;
 

@@ -193,9 +193,7 @@ internal static class Buckets
     /// <summary>Creates a bucket's directory as the caller. Returns false if the name is taken.</summary>
     public static async Task<bool> TryMakeAsync(EosClient root, EosClient caller, string path, CancellationToken cancel)
     {
-        var top = path[..path.LastIndexOf('/')];
-        if (await OpenToUsersAsync(root, top, cancel))
-            await root.ChangeModeAsync(top, Modes.Parse("1777"), CancellationToken.None);
+        await root.CreateBucketsDirectoryAsync(path[..path.LastIndexOf('/')], cancel);
         try
         {
             await caller.MakeDirectoryAsync(path, mode: OwnerOnlyMode, cancel: cancel);
@@ -205,19 +203,5 @@ internal static class Buckets
         {
             return false;
         }
-    }
-
-    /// <summary>
-    /// Creates the parent directory of all buckets with mode 0, then denies writes to the user <c>nobody</c>. If the
-    /// node stops in between, the directory stays closed until the next request.
-    /// </summary>
-    /// <returns>Whether the directory's mode still has to be set.</returns>
-    private static async Task<bool> OpenToUsersAsync(EosClient own, string top, CancellationToken cancel)
-    {
-        await own.MakeDirectoryAsync(top, parents: true, mode: 0, cancel);
-        if (((await own.StatAsync(top, cancel)).Attributes.Mode & Modes.PermissionsAndSticky) != 0)
-            return false;
-        await own.EditAclAsync(top, $"u:{VirtualIdentity.NobodyId}=!w", ofUser: false, cancel: cancel);
-        return true;
     }
 }
