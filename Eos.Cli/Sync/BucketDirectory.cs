@@ -23,7 +23,7 @@ internal sealed class BucketDirectory(
     SyncEntry self
 ) : ISyncDirectory
 {
-    private static readonly uint OwnerOnly = Modes.Parse("700"),
+    public static readonly uint OwnerOnly = Modes.Parse("700"),
         ObjectMode = Modes.Parse("644");
 
     public Owner? Creator => tree.Creator;
@@ -112,15 +112,27 @@ internal sealed class BucketDirectory(
     public async Task WriteAsync(SyncEntry file, Stream bytes, CancellationToken cancel)
     {
         var (at, versioning) = await LocateAsync(file.Name, cancel);
+        var upload = new KeyUpload(tree.Client, at, versioning) { Folder = folder.PathOf("") };
+        await StoreAsync(upload, folder.OptionsFor(file with { ObjectMetadata = NoOptions }), file, bytes, cancel);
+    }
+
+    /// <summary>Stores an object with its metadata. Its ETag is the MD5, unless the metadata has one.</summary>
+    public static async Task StoreAsync(
+        KeyUpload upload,
+        PutOptions options,
+        SyncEntry file,
+        Stream bytes,
+        CancellationToken cancel
+    )
+    {
         await using var summing = new ChecksummingStream(bytes, ChecksumType.Md5);
         string? tag = null;
-        var upload = new KeyUpload(tree.Client, at, versioning)
+        upload = upload with
         {
-            Folder = folder.PathOf(""),
             Attributes = () =>
                 NoOptions.Add(ObjectAttributes.ETag, tag ??= summing.Finish().Hex).SetItems(file.ObjectMetadata),
         };
-        await upload.StoreAsync(summing, folder.OptionsFor(file with { ObjectMetadata = NoOptions }), cancel);
+        await upload.StoreAsync(summing, options, cancel);
     }
 
     public async Task CreateAsync(SyncEntry entry, CancellationToken cancel) =>

@@ -16,6 +16,11 @@ internal sealed class ExcludeList(IEnumerable<string> patterns)
     public bool Matches(string path, bool isDirectory) =>
         _patterns.Any(one => (isDirectory || !one.IsForDirectories) && Matches(one.Names, path[1..].Split('/')));
 
+    /// <summary>Checks a file's path and each directory above it.</summary>
+    public bool Covers(string path) =>
+        Matches(path, isDirectory: false)
+        || path.Index().Any(at => at is { Item: '/', Index: > 0 } && Matches(path[..at.Index], isDirectory: true));
+
     private static (string[], bool) Parse(string pattern) =>
         pattern.Split('/', StringSplitOptions.RemoveEmptyEntries) is [_, ..] names
         && !names.Any(name => name is "." or "..")

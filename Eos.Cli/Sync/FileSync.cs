@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using Eos.Cli.Copying;
 using Eos.Kernel;
 
@@ -10,7 +9,7 @@ namespace Eos.Cli.Sync;
 /// </summary>
 internal sealed class FileSync(SyncOptions options, SyncReport report)
 {
-    private readonly Pacer _pacer = new(options.BytesPerSecond, TimeSpan.Zero);
+    private readonly SyncReader _reader = new(options);
 
     /// <summary>
     /// The first target name of each hard-linked source file. A null result means that the copy failed.
@@ -83,22 +82,8 @@ internal sealed class FileSync(SyncOptions options, SyncReport report)
             return false;
         }
 
-        async Task<bool> MatchesAsync(ISyncSource directory, SyncEntry file)
-        {
-            var sum = Checksum.None;
-            await ReadAsync(
-                directory,
-                file,
-                async (bytes, _) =>
-                {
-                    await using var summing = new ChecksummingStream(bytes, known.Type);
-                    await summing.CopyToAsync(Stream.Null, cancel);
-                    sum = summing.Finish();
-                },
-                cancel
-            );
-            return sum == known;
-        }
+        async Task<bool> MatchesAsync(ISyncSource directory, SyncEntry file) =>
+            await _reader.SumAsync(() => directory.ReadAsync(file, cancel), known.Type, cancel) == known;
     }
 
     private async Task CopyAsync(SyncPair pair, CancellationToken cancel)
@@ -124,12 +109,13 @@ internal sealed class FileSync(SyncOptions options, SyncReport report)
             && (target.Creator is null || !file.HasPosixRules || (file.Mode & Modes.OwnerWrite) != 0);
 
         Task WriteAsync(string name) =>
-            ReadAsync(
-                pair.Source,
-                pair.Entry!,
+            _reader.ReadAsync(
+                () =>
+                    pair.Entry!.IsEmptyDirectory
+                        ? Task.FromResult(Stream.Null)
+                        : pair.Source.ReadAsync(pair.Entry, cancel),
                 (bytes, metadata) =>
-                    target.WriteAsync(wanted with { Name = name, ObjectMetadata = metadata }, bytes, cancel),
-                cancel
+                    target.WriteAsync(wanted with { Name = name, ObjectMetadata = metadata }, bytes, cancel)
             );
     }
 
@@ -163,37 +149,6 @@ internal sealed class FileSync(SyncOptions options, SyncReport report)
         {
             if (await target.DescribeAsync(temporary, cancel) is { } leftover)
                 await target.RemoveAsync(leftover, cancel);
-        }
-    }
-
-    /// <summary>
-    /// Passes a file's contents and S3 metadata to a consumer, a second time if the source requires it.
-    /// </summary>
-    private async Task ReadAsync(
-        ISyncSource directory,
-        SyncEntry file,
-        Func<Stream, ImmutableSortedDictionary<string, string>, Task> consume,
-        CancellationToken cancel
-    )
-    {
-        try
-        {
-            await ReadOnceAsync();
-        }
-        catch (UnverifiedException)
-        {
-            await ReadOnceAsync();
-        }
-
-        async Task ReadOnceAsync()
-        {
-            await using var bytes = file.IsEmptyDirectory ? Stream.Null : await directory.ReadAsync(file, cancel);
-            await consume(
-                options.BytesPerSecond == 0
-                    ? bytes
-                    : new PacedStream(bytes, _pacer) { Share = options.BytesPerSecond / (ulong)options.Jobs },
-                (bytes as CheckedStream)?.Metadata ?? Gateway.GatewayProtocol.NoOptions
-            );
         }
     }
 

@@ -16,6 +16,9 @@ internal sealed class ListedObject(S3Bucket bucket, string key, long size, strin
     /// <summary>The MD5 of an earlier download that the ETag did not confirm.</summary>
     private string? _firstMd5;
 
+    /// <summary>The version to read, or null for the current one.</summary>
+    public string? VersionId { get; init; }
+
     private string Url => bucket.UrlOf(key);
 
     /// <exception cref="UnverifiedException">The object must be read again. The stream may throw this too.</exception>
@@ -23,7 +26,7 @@ internal sealed class ListedObject(S3Bucket bucket, string key, long size, strin
     {
         var response = await bucket.CallAsync(
             key,
-            () => bucket.Client.GetObjectAsync(bucket.Name, key, cancel),
+            () => bucket.Client.GetObjectAsync(bucket.Name, key, VersionId, cancel),
             cancel
         );
         try
@@ -40,7 +43,7 @@ internal sealed class ListedObject(S3Bucket bucket, string key, long size, strin
 
             var count = _firstMd5 is null ? ObjectDigest.CountParts(etag) : null;
             var known = count > 1 ? await FindPartsAsync(count.Value, cancel) : null;
-            var tags = response.TagCount > 0 ? await ReadTagsAsync(cancel) : [];
+            var tags = response.TagCount > 0 ? await ReadTagsAsync(cancel) : "";
             var isConclusive = !bucket.HasOpaqueETags && encryption.Length == 0 && (count == 0 || known is not null);
 
             // S3 clients compare an ETag without a part count with the MD5 of what they download.
@@ -94,6 +97,27 @@ internal sealed class ListedObject(S3Bucket bucket, string key, long size, strin
         }
     }
 
+    /// <summary>Returns the tags as Eos stores them.</summary>
+    public async Task<string> ReadTagsAsync(CancellationToken cancel)
+    {
+        var request = new GetObjectTaggingRequest
+        {
+            BucketName = bucket.Name,
+            Key = key,
+            VersionId = VersionId,
+        };
+        var response = await bucket.CallAsync(key, () => bucket.Client.GetObjectTaggingAsync(request, cancel), cancel);
+        return FormatTags(response.Tagging);
+    }
+
+    public static string FormatTags(List<Tag>? tags) =>
+        string.Join(
+            '&',
+            (tags ?? [])
+                .OrderBy(tag => tag.Key, StringComparer.Ordinal)
+                .Select(tag => $"{Uri.EscapeDataString(tag.Key)}={Uri.EscapeDataString(tag.Value ?? "")}")
+        );
+
     private static void Close(GetObjectResponse response)
     {
         try
@@ -108,7 +132,7 @@ internal sealed class ListedObject(S3Bucket bucket, string key, long size, strin
 
     private static string Normalize(string? etag) => (etag ?? "").Trim('"').ToLowerInvariant();
 
-    private static Dictionary<string, string> AttributesOf(GetObjectResponse response, string etag, List<Tag> tags)
+    private static Dictionary<string, string> AttributesOf(GetObjectResponse response, string etag, string tags)
     {
         string[] headers =
         [
@@ -126,10 +150,7 @@ internal sealed class ListedObject(S3Bucket bucket, string key, long size, strin
             attributes[ObjectAttributes.Header + name.ToLowerInvariant()] = response.Metadata[name];
         attributes[ObjectAttributes.Header + "expires"] = response.ExpiresString;
         attributes[ObjectAttributes.ETag] = etag;
-        attributes[ObjectAttributes.Tags] = string.Join(
-            '&',
-            tags.Select(tag => $"{Uri.EscapeDataString(tag.Key)}={Uri.EscapeDataString(tag.Value)}")
-        );
+        attributes[ObjectAttributes.Tags] = tags;
         return attributes;
     }
 
@@ -171,13 +192,6 @@ internal sealed class ListedObject(S3Bucket bucket, string key, long size, strin
         );
     }
 
-    private async Task<List<Tag>> ReadTagsAsync(CancellationToken cancel)
-    {
-        var request = new GetObjectTaggingRequest { BucketName = bucket.Name, Key = key };
-        return (await bucket.CallAsync(key, () => bucket.Client.GetObjectTaggingAsync(request, cancel), cancel)).Tagging
-            ?? [];
-    }
-
     /// <summary>Returns the sizes of the object's parts, or null if the server does not report them.</summary>
     private async Task<long[]?> FindPartsAsync(int count, CancellationToken cancel)
     {
@@ -205,6 +219,7 @@ internal sealed class ListedObject(S3Bucket bucket, string key, long size, strin
             {
                 BucketName = bucket.Name,
                 Key = key,
+                VersionId = VersionId,
                 PartNumber = number,
             };
             return bucket.CallAsync(key, () => bucket.Client.GetObjectMetadataAsync(request, cancel), cancel);

@@ -17,6 +17,25 @@ internal sealed record S3Bucket(AmazonS3Client Client, string Name)
 
     public string UrlOf(string key) => $"{Scheme}{Name}/{key}";
 
+    /// <summary>Requests a setting. Returns null if it is not set, or if the server has no such feature.</summary>
+    public Task<T?> FindAsync<T>(string key, Func<Task<T>> request, CancellationToken cancel)
+        where T : class =>
+        CallAsync(
+            key,
+            async () =>
+            {
+                try
+                {
+                    return await request();
+                }
+                catch (AmazonServiceException refusal) when (IsUnset(refusal))
+                {
+                    return (T?)null;
+                }
+            },
+            cancel
+        );
+
     public async Task<T> CallAsync<T>(string key, Func<Task<T>> request, CancellationToken cancel)
     {
         try
@@ -58,4 +77,13 @@ internal sealed record S3Bucket(AmazonS3Client Client, string Name)
             throw new EosException(Errno.InputOutput, $"{UrlOf(key)}: {text}");
         }
     }
+
+    private static bool IsUnset(AmazonServiceException refusal) =>
+        refusal.StatusCode == HttpStatusCode.NotImplemented
+        || refusal.ErrorCode is "NoSuchObjectLockConfiguration"
+        || refusal
+            is {
+                StatusCode: HttpStatusCode.NotFound,
+                ErrorCode: not ("NoSuchBucket" or "NoSuchKey" or "NoSuchVersion")
+            };
 }

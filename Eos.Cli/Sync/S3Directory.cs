@@ -20,6 +20,10 @@ internal sealed class S3Directory(S3Bucket bucket, string prefix, DefaultEntryFa
     /// <summary>The path of the keys below the directory of all buckets, if the server is an Eos instance.</summary>
     public string PathInBuckets => $"{bucket.Name}/{prefix}";
 
+    public S3Bucket Bucket => bucket;
+
+    public string Prefix => prefix;
+
     private bool OwnsClient { get; init; }
 
     private bool IsTop { get; init; }
@@ -27,7 +31,10 @@ internal sealed class S3Directory(S3Bucket bucket, string prefix, DefaultEntryFa
     /// <summary>Opens a URL as a source in which the entry with the empty name is the URL's prefix.</summary>
     public static S3Directory Connect(string url, string? endpoint, bool opaqueETags, DefaultEntryFactory entryFactory)
     {
-        if (url[S3Bucket.Scheme.Length..].Split('/', 2) is not [{ Length: > 0 } name, .. var rest])
+        if (
+            url[S3Bucket.Scheme.Length..].Split('/', 2) is not [var name, .. var rest]
+            || (name.Length == 0 && rest.Length > 0)
+        )
             throw new EosException(Errno.Invalid, $"{url}: the URL has no bucket name");
         var prefix = rest is [{ Length: > 0 } given] ? given.TrimEnd('/') + "/" : "";
         var source = new S3Bucket(S3Profile.Connect(url, endpoint), name) { HasOpaqueETags = opaqueETags };

@@ -13,6 +13,9 @@ internal sealed record SyncOptions(int Jobs, OwnerMap Owners, ExcludeList Exclud
 
     public bool IsDryRun { get; init; }
 
+    /// <summary>Whether to also copy versions, settings, owners and ACLs from S3 or EOS.</summary>
+    public bool CopiesAll { get; init; }
+
     public bool Widens { get; init; }
 
     /// <summary>Whether the user has named an owner, which then also replaces that of existing entries.</summary>

@@ -22,6 +22,9 @@ internal sealed class SyncReport(Session session, bool listsChanges, bool isDryR
 
     public bool HasChanges => _counts.Sum() > Count(SyncAction.None);
 
+    /// <summary>What the source has and the copy lacks.</summary>
+    public Omissions Omissions { get; } = new();
+
     private string Summary =>
         $"{Count(SyncAction.Create)} created, {Count(SyncAction.Replace)} replaced, "
         + $"{Count(SyncAction.Update)} updated, {Count(SyncAction.Remove)} removed, "
@@ -54,6 +57,26 @@ internal sealed class SyncReport(Session session, bool listsChanges, bool isDryR
         }
     }
 
+    /// <summary>Runs a step, and reports its failure unless the instance is unreachable.</summary>
+    public async Task TryAsync(Func<Task> step)
+    {
+        try
+        {
+            await step();
+        }
+        catch (EosException failure) when (failure.Why != Errno.NoNetwork)
+        {
+            Fail(failure);
+        }
+    }
+
+    /// <summary>Names and counts something that is left out on purpose.</summary>
+    public void Drop(string path, Omission omission)
+    {
+        Omissions.Add(omission.Kind);
+        Warn($"{path}: {omission.Text}");
+    }
+
     public void Warn(string text)
     {
         lock (_lock)
@@ -63,9 +86,28 @@ internal sealed class SyncReport(Session session, bool listsChanges, bool isDryR
         }
     }
 
+    /// <summary>Prints a command that the administrator may want to run, as one line for a shell.</summary>
+    public void Suggest(params string[] arguments)
+    {
+        var line = string.Join(' ', arguments.Select(ShellText.Quote));
+        lock (_lock)
+            Print(new Pairs().Add("command", line), line);
+    }
+
     public void PrintSummary(int exitCode)
     {
         _progress.Clear();
+        foreach (var (kind, count, reason) in Omissions.All)
+        {
+            if (reason is null)
+                Print(new Pairs().Add("missing", kind).Add("count", count), $"not copied: {kind}: {count}");
+            else
+                Print(
+                    new Pairs().Add("unknown", kind).Add("reason", reason),
+                    $"could not ask for {kind}: {PlainText.OneLine(reason)}"
+                );
+        }
+
         var record = new Pairs()
             .Add("created", Count(SyncAction.Create))
             .Add("replaced", Count(SyncAction.Replace))
@@ -88,15 +130,15 @@ internal sealed class SyncReport(Session session, bool listsChanges, bool isDryR
 
     private long Count(SyncAction action) => _counts[(int)action];
 
-    private void List(string action, string path)
+    private void List(string action, string path) =>
+        Print(new Pairs().Add("action", action).Add("path", path), $"{action} {PlainText.OneLine(path)}");
+
+    private void Print(Pairs record, string text)
     {
         _progress.Clear();
-        var record = new Pairs().Add("action", action).Add("path", path);
         if (session.Options.Form == Form.Json)
             _changes.Add(record);
         else
-            session.Out.WriteLine(
-                session.Options.Form == Form.Monitoring ? record.Line() : $"{action} {PlainText.OneLine(path)}"
-            );
+            session.Out.WriteLine(session.Options.Form == Form.Monitoring ? record.Line() : text);
     }
 }

@@ -18,6 +18,8 @@ internal sealed class XRootDDirectory(XRootDDirectory.Server server, string path
 
     public string Path => path;
 
+    public Server Origin => server;
+
     private static XRootDLibrary Library => XRootDLibrary.Instance;
 
     private bool IsTop => parent is { HasParent: false };

@@ -19,6 +19,8 @@ internal static class Guide
     public const string Kubernetes = Folder + "kubernetes.md";
     public const string Laptop = Folder + "laptop.md";
     public const string Mirror = Folder + "mirror.md";
+    public const string MoveFromEos = Folder + "move-from-eos.md";
+    public const string MoveFromMinio = Folder + "move-from-minio.md";
     public const string PlanALargeSite = Folder + "plan-a-large-site.md";
     public const string Runbook = Folder + "runbook.md";
     public const string SetQuotas = Folder + "set-quotas.md";

@@ -64,7 +64,15 @@ internal static class SyncCommand
             "Limit the total rate, in bytes per second, such as 20M. A number without a unit means KiB.",
             "rate"
         );
-        var exitCode = Flag("--exit-code", "With --dry-run, exit with 1 if anything would change.");
+        var exitCode = Flag(
+            "--exit-code",
+            "With --dry-run, exit with 1 if anything would change, or if the copy lacks versions or locks."
+        );
+        var all = Flag(
+            "--all",
+            "Also copy versions, locks and settings from S3, or owners, links and ACLs from EOS (root only). The source s3:// means all buckets."
+        );
+        var acceptLoss = Flag("--accept-loss", "With --exit-code, accept that the copy lacks versions or locks.");
         var command = new Command("sync", Description)
         {
             source,
@@ -83,6 +91,8 @@ internal static class SyncCommand
             maxDelete,
             bandwidth,
             exitCode,
+            all,
+            acceptLoss,
         };
         command.SetAction(
             async (parsed, cancel) =>
@@ -130,6 +140,18 @@ internal static class SyncCommand
                     );
                 if (parsed.GetValue(exitCode) && !parsed.GetValue(dryRun))
                     throw new EosException(Errno.Invalid, "--exit-code requires --dry-run");
+                if (parsed.GetValue(acceptLoss) && !parsed.GetValue(exitCode))
+                    throw new EosException(Errno.Invalid, "--accept-loss requires --exit-code");
+                if (parsed.GetValue(all) && (!isForeign || parsed.GetValue(delete)))
+                    throw new EosException(
+                        Errno.Invalid,
+                        "--all requires an S3 or XRootD source, and excludes --delete"
+                    );
+                if (typed[0] == S3Bucket.Scheme && !parsed.GetValue(all))
+                    throw new EosException(
+                        Errno.Invalid,
+                        $"{typed[0]}: the URL has no bucket name; use --all for all buckets"
+                    );
 
                 var owners = OwnerMap.Parse(ReadLines(parsed.GetValue(map)));
                 var options = new SyncOptions(parsed.GetValue(jobs), owners, new(parsed.GetValue(exclude) ?? []))
@@ -138,6 +160,7 @@ internal static class SyncCommand
                     MaxDelete = parsed.GetValue(maxDelete),
                     ComparesChecksums = parsed.GetValue(checksum),
                     IsDryRun = parsed.GetValue(dryRun),
+                    CopiesAll = parsed.GetValue(all),
                     Widens = parsed.GetValue(widen),
                     SetsOwner = parsed.GetValue(owner) is not null,
                     BytesPerSecond = ParseRate(parsed.GetValue(bandwidth)),
@@ -151,18 +174,22 @@ internal static class SyncCommand
                 using var targetParent = isImport
                     ? await EosTree.OpenTargetAsync(session.Client, RemotePath.Parent(to.Path), cancel)
                     : OpenLocalParent(to.Path, out targetName);
+                if (options.CopiesAll && targetParent.Creator is not null)
+                    throw new EosException(Errno.NotPermitted, "only root can use --all");
+                var defaultOwner = OwnerOf(parsed.GetValue(owner), targetParent.Creator);
                 using var sourceParent =
                     from is null
                         ? Connect(
                             typed[0],
                             parsed.GetValue(endpoint),
                             parsed.GetValue(opaqueETags),
-                            new(OwnerOf(parsed.GetValue(owner), targetParent.Creator), options.Widens)
+                            new(defaultOwner, options.Widens)
                         )
                     : isImport ? OpenLocalParent(from.Path, out sourceName)
                     : new EosDirectory(new EosTree(session.Client), RemotePath.Parent(from.Path));
                 var (remote, local) = isImport ? (to.Path, from?.Path) : (from!.Path, to.Path);
-                await Overlap.RejectAsync(session.Client, remote, sourceParent, local, options, cancel);
+                if (typed[0] != S3Bucket.Scheme)
+                    await Overlap.RejectAsync(session.Client, remote, sourceParent, local, options, cancel);
 
                 using var report = new SyncReport(
                     session,
@@ -170,12 +197,21 @@ internal static class SyncCommand
                     options.IsDryRun
                 );
                 using var run = new SyncRun(options, report);
-                await run.RunAsync(sourceParent, sourceName, targetParent, targetName, cancel);
+                var import = new ImportContext(session.Client, options, report, defaultOwner);
+                if (options.CopiesAll)
+                    await SourceImport.CopyAsync(import, sourceParent, to.Path, cancel);
+                else
+                    await run.RunAsync(sourceParent, sourceName, targetParent, targetName, cancel);
+                if (isForeign && !options.CopiesAll)
+                    await SourceImport.SurveyAsync(import, sourceParent, to.Path, cancel);
                 targetParent.Flush();
                 if (!isImport && report.HasChanges && !options.IsDryRun && Directory.Exists(to.Path))
                     LocalPath.Of(to.Path).Child(".").SyncFilesystem();
 
-                var differs = parsed.GetValue(exitCode) && report.HasChanges;
+                var isLossy = parsed.GetValue(exitCode) && report.Omissions.HasLosses && !parsed.GetValue(acceptLoss);
+                if (isLossy)
+                    report.Warn("the copy lacks versions or locks, or may; see --all and --accept-loss");
+                var differs = isLossy || (parsed.GetValue(exitCode) && report.HasChanges);
                 var code = report.FirstErrno == Errno.None && differs ? 1 : (int)report.FirstErrno;
                 if (!session.Options.Silent)
                     report.PrintSummary(code);
@@ -192,13 +228,12 @@ internal static class SyncCommand
 
     /// <param name="creator">The caller's uid and gid, or null if the caller is root.</param>
     private static Owner OwnerOf(string? given, Owner? creator) =>
-        given?.Split(':') switch
+        given switch
         {
             null => creator ?? default,
             _ when creator is not null => throw new EosException(Errno.NotPermitted, "only root can use --owner"),
-            [var user, var group] when Digits.TryParse(user, out uint uid) && Digits.TryParse(group, out uint gid) =>
-                new(uid, gid),
-            _ => throw new EosException(Errno.Invalid, "--owner must be a numeric uid:gid, such as 1000:100"),
+            _ => OwnerMap.ParseOwner(given)
+                ?? throw new EosException(Errno.Invalid, "--owner must be a numeric uid:gid, such as 1000:100"),
         };
 
     private static string[] ReadLines(string? file)

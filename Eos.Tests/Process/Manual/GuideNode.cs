@@ -14,7 +14,7 @@ public sealed partial class GuideNode : IAsyncLifetime
     private const string Prelude = """
         set -aeo pipefail; cd; touch variables; . ./variables; trap 'export -p > ~/variables' EXIT
         eos() { dotnet "$PROGRAM" "$@"; }
-        sudo() { EOS_DATA=$NODE_DATA XDG_CONFIG_HOME=$NODE_DATA "$@"; }
+        sudo() { [ "$1" != -E ] || shift; EOS_DATA=$NODE_DATA XDG_CONFIG_HOME=$NODE_DATA "$@"; }
         """;
 
     private static readonly (int Port, string StatusKey)[] Ports = [(8444, "davs"), (8445, "s3s"), (1094, "root")];

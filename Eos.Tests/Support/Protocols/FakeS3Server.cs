@@ -70,6 +70,9 @@ internal sealed class FakeS3Server : IAsyncDisposable
     /// <summary>Whether objects of the kind <c>Encrypted</c> lack the header that explains their ETag.</summary>
     public bool HidesEncryption { get; set; }
 
+    /// <summary>Whether requests for bucket settings are denied.</summary>
+    public bool HidesSettings { get; set; }
+
     /// <summary>A callback that runs before each response.</summary>
     public Action<HttpRequest> OnRequest { get; set; } = _ => { };
 
@@ -111,6 +114,12 @@ internal sealed class FakeS3Server : IAsyncDisposable
         var path = http.Features.Get<IHttpRequestFeature>()!.RawTarget.Split('?')[0].Split('/', 3);
         var key = Uri.UnescapeDataString(path.ElementAtOrDefault(2) ?? "");
         var isListing = http.Request.Query.ContainsKey("list-type");
+        if (!isListing && key.Length == 0) // The server has no bucket settings, or hides them.
+        {
+            http.Response.StatusCode = HidesSettings ? 403 : 404;
+            return http.Response.WriteAsync("<Error><Code>NoSetting</Code><Message>refused</Message></Error>");
+        }
+
         var fault = isListing
             ? ListFaults.GetValueOrDefault($"{http.Request.Query["prefix"]}")
             : ReadFaults.GetValueOrDefault(key);
