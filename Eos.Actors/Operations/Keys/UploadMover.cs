@@ -70,9 +70,9 @@ internal sealed class UploadMover(OperationFacts facts, IOperationContext contex
     private async Task<(DirectoryRecord Self, List<FileEntry> Entries)?> ReadAsync(DirectoryId directory)
     {
         var (self, entries) = (default(DirectoryRecord), new List<FileEntry>());
-        await foreach (var page in Session.ReadPagesAsync(directory))
+        await foreach (var (page, error) in Session.ReadPagesAsync(directory))
         {
-            if (page is null || !page.Entries.All(IsInvisible))
+            if (error is not null || !page.Entries.All(IsInvisible))
                 return null;
             self = page.Self;
             entries.AddRange(page.Entries.OfType<FileEntry>().Where(entry => UploadNames.IsRecordOrPart(entry.Name)));
