@@ -88,7 +88,11 @@ internal sealed class KeyImport(
             BucketDirectory.ObjectMode,
             target.Owner
         );
-        var options = new PutOptions(file.Size) { Import = new(file.Owner, file.Mode, file.Modified, NoOptions) };
+        var options = new PutOptions(file.Size)
+        {
+            MayBuffer = _ => true,
+            Import = new(file.Owner, file.Mode, file.Modified, NoOptions),
+        };
         var source = keys.Open(version);
         await context.Reader.ReadAsync(
             () => source.ReadAsync(cancel),
