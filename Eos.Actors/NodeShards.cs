@@ -20,6 +20,7 @@ internal static class NodeShards
         ActorSystem system,
         int shards,
         IActorRef views,
+        IActorRef instance,
         AwakeDirectories awake,
         Func<DirectoryId, Task> changed,
         NodeRoster? roster,
@@ -32,7 +33,7 @@ internal static class NodeShards
         var memory = MemorySettings.From(new Settings(config, "eos.namespace").Section("memory"));
         var budget = memory.BudgetOf(ProcessLimits.Memory);
         var stores = StoresOf(system);
-        var view = Views.LatestView.Follow(system, views);
+        var view = Views.LatestView.Follow(system, views, instance);
         var parts = new DirectoryParts(
             () => sharding.ShardRegion(system.NameOf(DirectorySharding.TypeName)),
             views,
@@ -43,6 +44,7 @@ internal static class NodeShards
         {
             KeepsRows = UsesRaftJournal(system),
             View = () => view.State,
+            ConfigurationVersion = () => view.ConfigurationVersion,
             Format = () => roster?.Format ?? Levels.Current.Formats.Highest,
             Awake = awake,
             Changed = changed,

@@ -93,6 +93,7 @@ internal sealed class NodeStart(ActorSystem system, Func<CapabilityKey> key, ICl
             system,
             shards,
             views,
+            instance,
             awake,
             mounts.Gate.NoteChange,
             group?.Roster,

@@ -46,6 +46,9 @@ public sealed record DirectoryParts(
     /// <summary>The format in which the node stores data.</summary>
     internal Func<int> Format { get; init; } = () => Levels.Current.Formats.Highest;
 
+    /// <inheritdoc cref="Facts.ConfigurationVersion"/>
+    internal Func<ulong> ConfigurationVersion { get; init; } = () => 0;
+
     public AwakeDirectories Awake { get; init; } = new();
 
     /// <summary>The actor that receives a directory's memory reports, and the min interval between them.</summary>
@@ -59,6 +62,7 @@ public sealed record DirectoryParts(
             DeletionPause = deletion.PauseAt(now),
             Uptime = Uptime(),
             Format = Format(),
+            ConfigurationVersion = ConfigurationVersion(),
         };
     }
 }

@@ -14,11 +14,7 @@ internal static class DirectoryTurn
 {
     public static Turn Run(DirectoryState before, object message, TurnContext context)
     {
-        var facts = context.Facts with
-        {
-            Epoch = context.Opens.Epoch,
-            ConfigurationVersion = context.View().Configuration.Version,
-        };
+        var facts = context.Facts with { Epoch = context.Opens.Epoch };
 
         // Decide. A request reaches Decide below through the open buffer, which issues and redeems receipts.
         var (reports, decision) = DirectoryRules.DecideUpkeep(before, message, context)

@@ -161,6 +161,7 @@ public class UpdateSeriesSimulation
 
     [Theory]
     [InlineData("configuration")]
+    [InlineData("revocation")]
     [InlineData("immutable")]
     [InlineData("file ACL")]
     [InlineData("application lock")]
@@ -182,6 +183,8 @@ public class UpdateSeriesSimulation
                     BucketInMemory.MakeVersioned(world.Eos, InlineWorld.Folder);
                 if (change == "configuration")
                     world.Eos.Instance.Set("other", "key", "value");
+                if (change == "revocation")
+                    world.Eos.Instance.Set(Lineage.RevokedSection, $"{CredentialIds.Token}a", "7");
                 var commits = 0;
                 world.Servers.Committed += (_, _) => commits++;
                 world.Servers.Deciding += _ => world.Eos.Now += TimeSpan.FromSeconds(change == "delay" ? 1 : 0);

@@ -231,6 +231,7 @@ public sealed partial class NamespaceInMemory : IClock
         {
             DeletionPause = DeletionGate.PauseAt(Now),
             Uptime = Uptime,
+            ConfigurationVersion = Instance.State.Version,
         };
         var decision = Activate(id).Tell(message, facts);
         foreach (var effect in decision.Effects)
