@@ -11,8 +11,8 @@ namespace Eos.Journal;
 /// </summary>
 internal sealed class NodeSessionActor : UntypedActor, IWithTimers
 {
-    /// <summary>The factor by which a starved node lengthens its session, so that it only slows down.</summary>
-    private const int StarvedFactor = 4;
+    /// <summary>The timeout of a renewal, in session durations. A late response still resumes a session.</summary>
+    private const int RenewalTimeoutFactor = 4;
 
     private readonly NodeSession _session;
     private readonly LateRenewals _late;
@@ -60,26 +60,20 @@ internal sealed class NodeSessionActor : UntypedActor, IWithTimers
         }
     }
 
-    private void Acquire() =>
-        Ask(new AcquireLease(_session.LeaseName, _session.Holder, _settings.Duration), _settings.Believed, null);
+    private void Acquire() => Ask(new AcquireLease(_session.LeaseName, _session.Holder, _settings.Duration), null);
 
     private void RenewSession()
     {
         if (!_session.Holds)
             _session.Silence += _settings.Renewal;
-        var factor = _session.IsStarved ? StarvedFactor : 1;
-        Ask(
-            new RenewLease(_session.LeaseName, _token, _settings.Duration * factor),
-            _settings.Believed * factor,
-            within: _settings.Duration * StarvedFactor
-        );
+        Ask(new RenewLease(_session.LeaseName, _token, _settings.Duration), _settings.Duration * RenewalTimeoutFactor);
     }
 
-    private void Ask(Kv.KvProtocol.IEntry entry, TimeSpan validity, TimeSpan? within)
+    private void Ask(Kv.KvProtocol.IEntry entry, TimeSpan? within)
     {
         var self = Self;
         var sent = _clock.Now;
-        _client.Do(entry, within, answer => self.Tell(new Answered(sent, validity, answer), ActorRefs.NoSender));
+        _client.Do(entry, within, answer => self.Tell(new Answered(sent, answer), ActorRefs.NoSender));
     }
 
     private void HandleAnswered(Answered m)
@@ -122,7 +116,7 @@ internal sealed class NodeSessionActor : UntypedActor, IWithTimers
         var isLate = _late.Record(grant.SentAt, _clock.Now);
         _session.IsStarved = _late.IsStarved;
         _session.Silence = TimeSpan.Zero;
-        _session.ExtendUntil(grant.SentAt + grant.Validity);
+        _session.ExtendUntil(grant.SentAt + _settings.Believed);
         if (isLate)
             LogStarvation("the session was renewed late");
     }
@@ -146,8 +140,7 @@ internal sealed class NodeSessionActor : UntypedActor, IWithTimers
         Context.System.EventStream.Publish(new NodeSessionLost(_session.Holder, why));
     }
 
-    private sealed record Answered(Instant SentAt, TimeSpan Validity, IAnswer Answer)
-        : INoSerializationVerificationNeeded;
+    private sealed record Answered(Instant SentAt, IAnswer Answer) : INoSerializationVerificationNeeded;
 
     private sealed class Renew
     {

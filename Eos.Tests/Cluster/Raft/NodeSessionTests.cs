@@ -97,7 +97,7 @@ public sealed class NodeSessionTests : ActorTest
     }
 
     [Fact]
-    public void A_node_whose_renewals_are_repeatedly_late_asks_for_a_longer_session()
+    public void A_node_whose_renewals_are_repeatedly_late_is_starved_and_keeps_its_session_duration()
     {
         Grant(NextRequest<AcquireLease>());
         AwaitAssert(() => Assert.True(_session.Holds), Soon);
@@ -109,7 +109,7 @@ public sealed class NodeSessionTests : ActorTest
         }
 
         Assert.True(_session.IsStarved);
-        Assert.Equal(4 * Settings.Duration, ((RenewLease)NextFreshRenewal().Entry!).Duration);
+        Assert.Equal(Settings.Duration, ((RenewLease)NextFreshRenewal().Entry!).Duration);
     }
 
     [Fact]
