@@ -56,7 +56,9 @@ internal sealed class RecycleListOperation(
         var isSelected =
             ReportPage.Matches(AdminContext.Request, item.Path, remover)
             && (IsAccessible(item) || (_hasShares && await MayUndoAsRecipientAsync(item.Origin)));
-        if (isSelected && Page.Count >= RecycleBin.MostListed)
+
+        // For a client of an earlier release, each part collects the whole listing.
+        if (isSelected && !AdminContext.Request.AcceptsCursor && Page.Count >= RecycleBin.MostListed)
         {
             Page.AddFooter($"warning: the list is truncated after {RecycleBin.MostListed} entries");
             return false;

@@ -31,7 +31,7 @@ public static class RecycleBin
     /// <summary>The max number of entries in one dated directory; further entries go to the next index.</summary>
     public const ulong FolderSize = 100_000;
 
-    /// <summary>The max number of entries in a listing.</summary>
+    /// <summary>The max number of entries in a listing that a node holds as a whole.</summary>
     public const int MostListed = 100_000;
 
     /// <summary>The root identity that is used to fill, read and empty the bin.</summary>

@@ -15,7 +15,7 @@ internal static class ConsoleBin
     private static async Task ListAsync(ConsoleCall call, string[] options)
     {
         var names = await call.Dependencies.Names.ReadAsync();
-        var report = await ConsolePaging.ReadAsync(call, [call["date"]], options);
+        var report = await ConsolePaging.ReadAsync(call, [call["date"], $"{RecycleBin.MostListed}"], options);
 
         // A gateway of an earlier release does not search, and the user may delete all that the search returns.
         var found = report
