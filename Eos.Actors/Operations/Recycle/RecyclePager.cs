@@ -31,6 +31,9 @@ internal sealed class RecyclePager(
     /// <summary>Whether to read the latest day first, and the named bins together, instead of in name order.</summary>
     public bool StartsWithLatest { get; init; }
 
+    /// <summary>The days to read, or null for all.</summary>
+    public BinPeriod? Days { get; init; }
+
     /// <param name="bins">The names of the bins, or null for all.</param>
     /// <returns>An error if the position is invalid or a directory cannot be read, otherwise null.</returns>
     public async Task<Refused?> RunAsync(IEnumerable<string>? bins)
@@ -45,6 +48,14 @@ internal sealed class RecyclePager(
             await (bins is null ? ReadAllBinsAsync(top) : ReadBinsAsync(top, bins.Distinct()));
         return ReadError;
     }
+
+    protected override bool Enters(ImmutableArray<string> way) =>
+        base.Enters(way)
+        && (
+            Days is not { } days
+            || BinPeriod.Of(way) is not { } period
+            || (period.First <= days.Last && period.Last >= days.First)
+        );
 
     protected override async Task VisitAsync(RecycleFolder folder)
     {

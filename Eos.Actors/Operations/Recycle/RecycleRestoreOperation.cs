@@ -33,8 +33,11 @@ public sealed class RecycleRestoreOperation(
     private string? _restored;
     private string _warning = "";
 
+    /// <summary>The bin that stores the requested entry, or empty if an earlier attempt has restored it.</summary>
+    private string _bin = "";
+
     /// <summary>The contents of the requested directory, from the check of the quota until their restore.</summary>
-    private RecycleListing? _contents;
+    private FoundItems? _contents;
 
     private NewReaders Readers => new(request.Head, Caller, Facts, Context);
 
@@ -72,6 +75,8 @@ public sealed class RecycleRestoreOperation(
             ?? RecycleNames.Parse(recycled.Entry.Name)?.Path
             ?? "";
         var bin = place!.Names[Bin.Names.Length];
+        if (wanted == key)
+            _bin = bin;
         var origin = await LocateAsync(bin, text, recycled);
         if (!isPermitted && !await MayRestoreAsync(bin, origin))
             return Refuse(Errno.NotPermitted, $"{wanted}: not permitted to restore this entry");
@@ -214,12 +219,12 @@ public sealed class RecycleRestoreOperation(
     /// <summary>Sets <see cref="_contents"/>. Returns an error if they can't be read or exceed the quota.</summary>
     private async Task<Refused?> ReadContentsAsync(EosPath directory, string trace)
     {
-        var (listing, end) = await ListAsync(item => item.Path.StartsWith($"{directory}/", StringComparison.Ordinal));
+        var (listing, end) = await new RemovedTreeFinder(_bin, directory, trace, Facts, Context).FindContentsAsync();
         if (end is Refused unread)
-            return unread;
+            return unread with { Op = Op };
 
         _contents = listing;
-        var entries = RemovedTree.ContentsOf(trace, listing.Items).Select(item => item.Entry);
+        var entries = listing.Items.Select(item => item.Entry);
         return await new RestoreQuota(request.Head, Who, Facts, Context).CheckAsync(directory, entries, true);
     }
 
@@ -234,7 +239,7 @@ public sealed class RecycleRestoreOperation(
             var listing = _contents!;
             _contents = null;
             isCut = false;
-            foreach (var item in RemovedTree.ContentsOf(trace, listing.Items))
+            foreach (var item in listing.Items)
             {
                 if (await RestoreAsync(item.Key, withVersions: true) is not Refused refused)
                     isCut = listing.IsTruncated;
@@ -246,27 +251,18 @@ public sealed class RecycleRestoreOperation(
         return null;
     }
 
-    private async Task<Result<RecycleListing>> ListAsync(Func<RecycleItem, bool> fits)
-    {
-        var listing = new RecycleListing(_ => true, [], fits, Facts, Context);
-        if (await listing.RunAsync() is { } refused)
-            return refused with { Op = Op };
-        return listing;
-    }
-
     /// <summary>
     /// Restores missing parent directories from the bin. Any that are not in the bin are created with access only for
     /// the entry's owner, unless they are <see cref="OpenParents"/>. A team that could list them still can.
     /// </summary>
-    private async Task<IFinal?> MakeParentsAsync(EosPath parent, Recycled entry, BinEntry origin)
+    private async Task<IFinal?> MakeParentsAsync(EosPath target, Recycled entry, BinEntry origin)
     {
+        var parent = target.Parent;
         var mode = origin is { Bin.Kind: BinKind.Team, IsFromAccountDirectory: true } ? TeamReadsMode : RecycleBin.Mode;
         var removed = RecycleBin.TimeOf(entry.Trace) ?? 0;
-        var (above, unread) = await ListAsync(item =>
-            item.Key.IsTree && $"{parent}/".StartsWith($"{item.Path}/", StringComparison.Ordinal)
-        );
-        if (unread is not null)
-            return unread;
+        var (above, unread) = await new RemovedTreeFinder(_bin, target, entry.Trace, Facts, Context).FindParentsAsync();
+        if (unread is Refused cause)
+            return cause with { Op = Op };
 
         foreach (var path in Enumerable.Range(1, parent.Names.Length).Select(parent.Above))
         {
@@ -329,7 +325,7 @@ public sealed class RecycleRestoreOperation(
         var (home, end) = await GetCachedDirectoryAsync(path.Parent);
         if (end is Refused { Why: Errno.NoEntry } && parents)
         {
-            if (await MakeParentsAsync(path.Parent, entry, origin) is { } failed)
+            if (await MakeParentsAsync(path, entry, origin) is { } failed)
                 return new(failed);
             (home, end) = await GetCachedDirectoryAsync(path.Parent);
         }

@@ -199,34 +199,3 @@ internal abstract class RecycleWalk(
         }
     }
 }
-
-/// <summary>Collects items, up to <see cref="RecycleBin.MostListed"/>.</summary>
-/// <param name="fits">Selects the items to list.</param>
-internal sealed class RecycleListing(
-    Predicate<string> bins,
-    ImmutableArray<string> date,
-    Func<RecycleItem, bool> fits,
-    OperationFacts facts,
-    IOperationContext context
-) : RecycleWalk(bins, date, facts, context)
-{
-    private readonly List<RecycleItem> _items = [];
-
-    public IReadOnlyList<RecycleItem> Items => _items;
-
-    /// <summary>Whether the listing was truncated at its size limit.</summary>
-    public bool IsTruncated => IsDone;
-
-    protected override async Task VisitAsync(RecycleFolder folder)
-    {
-        await foreach (var item in ReadItemsAsync(folder))
-        {
-            if (!fits(item))
-                continue;
-            if (_items.Count < RecycleBin.MostListed)
-                _items.Add(item);
-            else
-                IsDone = true;
-        }
-    }
-}
