@@ -75,7 +75,8 @@ internal sealed class AccountRemovalOperation(
 
         var shares = ShareTable
             .Of(admin.Instance)
-            .All.Where(share => AccountBin.OfUser(share.Owner) == former.Bin && !share.HasExpired(Facts.Now));
+            .OwnedBy(former.Bin.Id)
+            .Where(share => !former.Bin.IsOfTeam && !share.HasExpired(Facts.Now));
         _lines.AddRange(ShareRemoval.Describe([.. shares], admin.Users));
         return failure switch
         {

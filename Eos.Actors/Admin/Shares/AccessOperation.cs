@@ -109,6 +109,48 @@ internal abstract class AccessOperation(AdminFacts admin, OperationFacts facts) 
         return within;
     }
 
+    /// <summary>Returns those of the current shares of all users that are on a directory or below it.</summary>
+    /// <remarks>No index lists them, so it reads either the tree or all shares, whichever costs less.</remarks>
+    protected async Task<List<Share>> FindAllWithinAsync(AccessProbe probe, Func<Share, bool> isWanted)
+    {
+        if (probe.File is not null)
+            return [];
+
+        var (top, table) = (probe.Directory.Id, Shares);
+        var isSmall =
+            await AskAsync(Lookup(top, "")) is DirectoryProtocol.Found { Tree: var tree }
+            && tree.Directories + tree.Files / EntryPages.MaxEntries < (ulong)table.Count;
+        var candidates = (isSmall ? await ReadTreeAsync(top, table) : null) ?? table.All;
+        return await FindWithinAsync(probe, candidates.Where(share => !share.HasExpired(Facts.Now) && isWanted(share)));
+    }
+
+    /// <summary>Returns the shares of a tree's entries, sorted by id, or null if a directory cannot be read.</summary>
+    private async Task<IEnumerable<Share>?> ReadTreeAsync(DirectoryId top, ShareTable table)
+    {
+        var session = DirectorySession.OfRoot(Facts, Context);
+        var shares = new HashSet<Share>();
+        var pending = new Stack<DirectoryId>([top]);
+        while (pending.TryPop(out var directory))
+        {
+            shares.UnionWith(table.OfEntry(new(IsFile: false, directory.Value)));
+            await foreach (var (page, error) in session.ReadPagesAsync(directory))
+            {
+                if (error is not null)
+                    return null;
+                Context.NoteProgress();
+                foreach (var entry in page.Entries)
+                {
+                    if (entry is ChildEntry child)
+                        pending.Push(child.Id);
+                    else if (entry is FileEntry { File.ShareId: { } id })
+                        shares.UnionWith(table.OfEntry(new(IsFile: true, id)));
+                }
+            }
+        }
+
+        return shares.OrderBy(share => share.Id, StringComparer.Ordinal);
+    }
+
     /// <summary>Formats rows. They never contain the code of a link.</summary>
     protected async Task<List<AdminRecord>> RecordsOfAsync(AccessProbe probe, IAsyncEnumerable<AccessHolder> holders)
     {

@@ -37,12 +37,11 @@ internal sealed class OpenToSharesOperation(AdminFacts admin, OperationFacts fac
             return "everybody with whom its directory is shared, links included";
 
         // The shares of other users may have been inactive, and that of a subdirectory covers what was private in it.
-        var widened = CurrentShares.Where(share =>
+        var below = await FindAllWithinAsync(probe, share =>
             !share.IsUpload
             && probe.PathOf(share) is null
             && (share.Owner != probe.Owner.Uid || (Admin.Has("all") && !share.Entry.IsFile))
         );
-        var below = await FindWithinAsync(probe, widened);
         var others = await ListOthersAsync(probe);
         others.AddRange(await ListRecipientsAsync(below));
         return others.Count > 0 ? Summarize(others) : "nobody else until it is shared";
@@ -105,8 +104,7 @@ internal sealed class CloseToSharesOperation(AdminFacts admin, OperationFacts fa
         if (await StoreAclsAsync(probe, acls) is { } refused)
             return refused;
 
-        var below = await FindWithinAsync(probe, CurrentShares);
-        var ofOwner = below.Where(share => share.Owner == probe.Owner.Uid).Select(share => share.Id).ToHashSet();
+        var ofOwner = (await FindWithinAsync(probe, SharesOfOwner(probe))).Select(share => share.Id).ToHashSet();
         var (recycled, end) = await FindRecycledAsync(probe);
         if (end is not null)
             return end;
@@ -116,14 +114,20 @@ internal sealed class CloseToSharesOperation(AdminFacts admin, OperationFacts fa
 
         ofOwner.UnionWith(recycled.Select(share => share.Id));
         var entry = EntryOf(probe.Found);
-        var ended = CurrentShares.Where(IsEnded).Select(share => AccessHolder.Of(share, default, Admin.Users)).ToList();
+        var ended = FindEnded(Shares)
+            .Where(share => !share.HasExpired(Facts.Now))
+            .Select(share => AccessHolder.Of(share, default, Admin.Users))
+            .ToList();
         var revoked = ChooseRevoked(probe, tokens);
-        if (await ChangeSharesAsync(now => Revoke(EndShares(now, IsEnded), revoked)) is { } failed)
+        if (
+            await ChangeSharesAsync(now => Revoke(EndShares(now, FindEnded(ShareTable.Of(now))), revoked)) is { } failed
+        )
             return failed;
 
         // This node may not have received the new configuration yet.
         var others = (await ListOthersAsync(probe)).FindAll(holder => holder.Share is null || !IsEnded(holder.Share));
-        others.AddRange(await ListRecipientsAsync(below.Where(share => !IsEnded(share))));
+        var below = await FindAllWithinAsync(probe, share => !IsEnded(share));
+        others.AddRange(await ListRecipientsAsync(below));
         List<string> lines = [$"success: closed {probe.Real}"];
         if (ended.Count > 0)
             lines.Add($"note: ended the shares with {Summarize(ended)}");
@@ -136,7 +140,18 @@ internal sealed class CloseToSharesOperation(AdminFacts admin, OperationFacts fa
         return new Report(Op, [], [.. lines, .. DescribeRemaining(probe, [.. tokens.Except(revoked)])]);
 
         bool IsEnded(Share share) => share.Entry == entry || ofOwner.Contains(share.Id);
+
+        List<Share> FindEnded(ShareTable table) =>
+            [
+                .. table
+                    .OfEntry(entry)
+                    .Union(table.OwnedBy(probe.Owner.Uid).Where(IsEnded))
+                    .OrderBy(share => share.Id, StringComparer.Ordinal),
+            ];
     }
+
+    private IEnumerable<Share> SharesOfOwner(AccessProbe probe) =>
+        Shares.OwnedBy(probe.Owner.Uid).Where(share => !share.HasExpired(Facts.Now));
 
     /// <summary>Acts as root, because whoever could change the mode may narrow the ACLs too.</summary>
     private async Task<IFinal?> StoreAclsAsync(AccessProbe probe, ImmutableSortedDictionary<string, string> acls)
@@ -179,7 +194,7 @@ internal sealed class CloseToSharesOperation(AdminFacts admin, OperationFacts fa
     private async Task<Result<List<Share>>> FindRecycledAsync(AccessProbe probe)
     {
         var deleted = new List<Share>();
-        foreach (var share in CurrentShares.Where(share => share.Owner == probe.Owner.Uid))
+        foreach (var share in SharesOfOwner(probe))
         {
             if (await FindStateAsync(share) is { Path: null })
                 deleted.Add(share);
@@ -192,9 +207,8 @@ internal sealed class CloseToSharesOperation(AdminFacts admin, OperationFacts fa
         return walk.Found;
     }
 
-    private Revision EndShares(InstanceState instance, Func<Share, bool> isEnded)
+    private Revision EndShares(InstanceState instance, List<Share> shares)
     {
-        var shares = ShareTable.Of(instance).All.Where(isEnded).ToList();
         var logged = Revision.None with { Note = ShareLog.Describe("rm", shares, Requester, Admin.Users) };
         return shares.Count == 0 ? Revision.None : ShareRemoval.AddTo(logged, shares, instance, Facts);
     }

@@ -21,8 +21,7 @@ internal abstract class ShareOperation(AdminFacts admin, OperationFacts facts)
 
     protected AdminFacts Admin => admin;
 
-    protected IEnumerable<Share> CurrentShares =>
-        ShareTable.Of(Facts.Instance()).All.Where(share => !share.HasExpired(Facts.Now));
+    protected ShareTable Shares => ShareTable.Of(Facts.Instance());
 
     /// <summary>Returns the line that says how to open the private entries of a tree, if it has any.</summary>
     public static string[] NoteOf(TreeOpener opener, EosPath top) =>

@@ -20,13 +20,9 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
         MaxPageCharacters = 40_000,
         MaxNamedShares = 20;
 
-    /// <summary>The shares that the caller may list, including those that have ended.</summary>
-    private ILookup<SharedEntry, Share> Shares =>
-        field ??= ShareTable
-            .Of(Facts.Instance())
-            .All.Concat(ShareTable.Of(Facts.Instance()).Ended)
-            .Where(share => Caller.IsRoot || share.Owner == Who.Uid)
-            .ToLookup(share => share.Entry);
+    private ShareTable Shares => field ??= ShareTable.Of(Facts.Instance());
+
+    private ILookup<SharedEntry, Share> EndedShares => field ??= Shares.Ended.ToLookup(share => share.Entry);
 
     protected override async Task<IFinal> RunStepAsync()
     {
@@ -260,7 +256,7 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
     /// <summary>Names the shares of that time that have ended, and those that the entry has got since.</summary>
     private async Task<RestoreItem> AddSharesAsync(RestoreItem item, EosPath source, EntryState past, EntryState? live)
     {
-        if (Shares.Count == 0)
+        if (Shares.IsEmpty && EndedShares.Count == 0)
             return item;
 
         var time = OpenSnapshot(source, past.Directory).Snapshot.CreatedAt;
@@ -286,7 +282,13 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
             Widens = item.Widens || (past.IsDirectory && current.Except(earlier).Any()),
         };
 
-        IEnumerable<Share> SharesOf(ulong? id) => id is null ? [] : Shares[new(!past.IsDirectory, id.Value)];
+        IEnumerable<Share> SharesOf(ulong? id) =>
+            id is { } known && new SharedEntry(!past.IsDirectory, known) is var entry
+                ? Shares
+                    .OfEntry(entry)
+                    .Concat(EndedShares[entry])
+                    .Where(share => Caller.IsRoot || share.Owner == Who.Uid)
+                : [];
 
         string NameOf(Share share) =>
             share.Kind switch
