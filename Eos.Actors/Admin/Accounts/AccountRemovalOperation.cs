@@ -62,6 +62,12 @@ internal sealed class AccountRemovalOperation(
             if (await CheckMoveAsync(tree, target) is { } obstacle)
                 return Refuse(obstacle);
 
+        if (
+            top is { Self.IsQuotaNode: true }
+            && !await new QuotaNodeFinder(Facts, Context).NoteRemovalAsync(top.Entry.Id)
+        )
+            return new Unknown(Op, "the metadata store does not respond");
+
         var removed = await new AdminOperation(admin.Request, remove, admin.Who, Facts).RunAsync(Context);
         if (removed is not Report)
             return removed;

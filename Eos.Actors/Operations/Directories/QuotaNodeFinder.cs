@@ -1,7 +1,9 @@
 using System.Globalization;
+using Eos.Api;
 using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
+using Eos.Kv;
 using Eos.Namespace;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -14,12 +16,19 @@ internal sealed record FoundQuotaNode(DirectoryId Id, string? Path, QuotaProtoco
 /// <summary>Finds quota nodes as root: all of them, or only those that can concern one user.</summary>
 /// <remarks>
 /// Nearly all nodes are homes and team directories that concern only their own account. From format 8 on, the others
-/// are <i>common</i> nodes and have a row in the metadata store. A row of a former node is harmless.
+/// are <i>common</i> nodes and have a row in the metadata store. A user with files in the directory of another account
+/// has a row too, which <see cref="QuotaCensus"/> adds. A row that no longer applies is harmless.
 /// </remarks>
 internal sealed class QuotaNodeFinder(OperationFacts facts, IOperationContext context)
     : DirectoryClient(new Head(facts.NewOp(), 0, Claim.Nobody), RecycleBin.Keeper, facts, context)
 {
     public const string Rows = "quota-node/";
+
+    /// <summary>The prefix of the rows that name an owner of files, and then the node.</summary>
+    public const string OwnerRows = "quota-owner/";
+
+    /// <summary>The prefix of the rows with the paths of the homes and teams whose limits have changed.</summary>
+    public const string ChangeRows = "quota-change/";
 
     /// <summary>The row that is written once the nodes of earlier formats have their rows.</summary>
     private const string CompleteRow = Rows + "complete";
@@ -35,14 +44,34 @@ internal sealed class QuotaNodeFinder(OperationFacts facts, IOperationContext co
     /// <summary>Returns the error for an instance whose nodes cannot be listed.</summary>
     public static Refusal NoIndexes => new(Errno.NotSupported, "this instance has no indexes; specify a path with -p");
 
-    /// <summary>Gives a node its row if it is common. Call it after a change of limits.</summary>
+    /// <summary>Gives a node its row if it is common, and notifies the census. Call it after setting limits.</summary>
+    /// <param name="hasNewLimits">False if the limits were already as wanted.</param>
     /// <returns>False if the metadata store does not respond.</returns>
-    public async Task<bool> NoteChangeAsync(DirectoryId directory)
+    public async Task<bool> NoteChangeAsync(DirectoryId directory, bool hasNewLimits = true)
     {
-        if (!KeepsRows)
-            return true;
         var node = await ReadAsync(directory, _ => true);
-        return !IsCommon(node) || await StoreAsync([RowOf(node)]);
+        var rows = IsCommon(node) ? Revision.None.AndRow(RowOf(directory), "1") : Revision.None;
+        if (hasNewLimits && node.Path is { } path && AccountOf(path) is not null)
+            rows = rows.AndRow($"{ChangeRows}{directory.Value}", path);
+        return rows.Rows.IsEmpty || await StoreIfKeptAsync(rows);
+    }
+
+    /// <summary>Gives a row to the node of an account that is removed. Returns false without a response.</summary>
+    public Task<bool> NoteRemovalAsync(DirectoryId directory) =>
+        StoreIfKeptAsync(Revision.None.AndRow(RowOf(directory), "1"));
+
+    /// <summary>Returns the keys of the rows by which users find a node.</summary>
+    public IEnumerable<string> RowsOf(FoundQuotaNode node)
+    {
+        if (IsCommon(node))
+            return [RowOf(node.Id)];
+
+        // The members of a team get rows too, because they may leave it.
+        var user = Accounts.UserOfHome(node.Path!)?.Uid;
+        return node.Quota!.Usage.Select(one => one.Owner.Uid)
+            .Where(uid => uid != user && uid != 0)
+            .Distinct()
+            .Select(uid => $"{OwnerRows}{uid}/{node.Id.Value}");
     }
 
     /// <summary>Returns all nodes, or null if the instance has no indexes.</summary>
@@ -59,14 +88,16 @@ internal sealed class QuotaNodeFinder(OperationFacts facts, IOperationContext co
         return nodes;
     }
 
-    /// <summary>Returns the common nodes and those of a user's home and teams, or null without indexes.</summary>
+    /// <summary>Returns at least the nodes that concern a user, or null without indexes.</summary>
     public async Task<List<FoundQuotaNode>?> FindForAsync(VirtualIdentity user)
     {
-        var reply = KeepsRows ? await Context.AskInstanceAsync(new InstanceProtocol.ReadRows(Rows)) : null;
-        if (reply is not InstanceProtocol.Rows { Values: var rows } || !rows.ContainsKey(CompleteRow))
-            return await FindByVisitingAllAsync(user, storesRows: reply is InstanceProtocol.Rows);
+        var common = KeepsRows ? await ReadKeysAsync(Rows) : null;
+        if (common is null || !common.Remove(CompleteRow))
+            return await FindByVisitingAllAsync(storesRows: common is not null);
+        if (await ReadKeysAsync($"{OwnerRows}{user.Uid}/") is not { } owned)
+            return await FindAllAsync();
 
-        var directories = rows.Keys.Where(key => key != CompleteRow).Select(DirectoryOf).ToHashSet();
+        var directories = common.Concat(owned).Select(DirectoryOf).ToHashSet();
         foreach (var path in DirectoriesOf(user))
             if (await ResolveDirectoryIdAsync(EosPath.ParseUnchecked(path)) is ({ } place, null))
                 directories.Add(place.Directory);
@@ -90,21 +121,40 @@ internal sealed class QuotaNodeFinder(OperationFacts facts, IOperationContext co
         return nodes;
     }
 
-    private static string RowOf(FoundQuotaNode node) => $"{Rows}{node.Id.Value}";
+    /// <summary>Returns the keys of the rows with a prefix, or null if the metadata store does not respond.</summary>
+    public async Task<List<string>?> ReadKeysAsync(string prefix) =>
+        await Context.AskInstanceAsync(new InstanceProtocol.ReadRows(prefix)) is InstanceProtocol.Rows rows
+            ? [.. rows.Values.Keys]
+            : null;
+
+    /// <summary>Stores rows in their order, or removes them if the value is null. Stops at the first failure.</summary>
+    public async Task<bool> StoreAsync(IEnumerable<string> keys, string? value = "1")
+    {
+        foreach (var some in keys.Chunk(PageSize))
+            if (!await WriteAsync(some.Aggregate(Revision.None, (revision, key) => revision.AndRow(key, value))))
+                return false;
+        return true;
+    }
+
+    private static string RowOf(DirectoryId node) => $"{Rows}{node.Value}";
 
     private static DirectoryId DirectoryOf(string row) =>
-        new(ulong.Parse(row[Rows.Length..], CultureInfo.InvariantCulture));
+        new(ulong.Parse(row[(row.LastIndexOf('/') + 1)..], CultureInfo.InvariantCulture));
+
+    /// <summary>Checks whether an ACL has a rule with the right to set quotas, whose holders see the node.</summary>
+    private static bool HasQuotaManagers(DirectoryRecord directory) =>
+        directory
+            .Attributes.GetValueOrDefault(EntryAcl.SysKey, "")
+            .Split(',')
+            .Any(rule => rule[(rule.LastIndexOf(':') + 1)..].Contains('q', StringComparison.Ordinal));
 
     /// <summary>A failed write is not an error, because the next request visits all nodes again.</summary>
-    private async Task<List<FoundQuotaNode>?> FindByVisitingAllAsync(VirtualIdentity user, bool storesRows)
+    private async Task<List<FoundQuotaNode>?> FindByVisitingAllAsync(bool storesRows)
     {
-        if (await FindAllAsync() is not { } all)
-            return null;
-        if (storesRows)
-            await StoreAsync([.. all.Where(IsCommon).Select(RowOf), CompleteRow]);
-
-        var own = DirectoriesOf(user).ToHashSet();
-        return all.FindAll(node => IsCommon(node) || own.Contains(node.Path!));
+        var all = await FindAllAsync();
+        if (all is not null && storesRows)
+            await StoreAsync([.. all.SelectMany(RowsOf), CompleteRow]);
+        return all;
     }
 
     private IEnumerable<string> DirectoriesOf(VirtualIdentity user) =>
@@ -119,27 +169,37 @@ internal sealed class QuotaNodeFinder(OperationFacts facts, IOperationContext co
         if (node is not { Path: { } path, Quota.Book: var book })
             return true;
 
-        QuotaSubject? own = null;
-        if (Accounts.UserOfHome(path) is { } user)
-            own = new(QuotaKind.User, user.Uid);
-        else if (Accounts.TeamOfDirectory(path) is { } team)
-            own = new(QuotaKind.Group, team.Gid);
-        return own is null
+        return AccountOf(path) is not { } own
+            || HasQuotaManagers(node.Quota.Self)
             || book.Limits.Keys.Concat(book.Corrections.Keys).Any(one => one != own && one != QuotaSubject.Project);
     }
 
-    /// <summary>Stores rows in their order, and stops at the first failure.</summary>
-    private async Task<bool> StoreAsync(List<string> keys)
+    /// <summary>Returns the user or team whose directory has the path, or null.</summary>
+    private QuotaSubject? AccountOf(string path)
     {
-        foreach (var some in keys.Chunk(PageSize))
-        {
-            var rows = some.Aggregate(Revision.None, (revision, key) => revision.AndRow(key, "1")).Rows;
-            if (await Context.AskInstanceAsync(new InstanceProtocol.WriteRows(rows)) is not InstanceProtocol.RowWritten)
-                return false;
-        }
-
-        return true;
+        if (Accounts.UserOfHome(path) is { } user)
+            return new(QuotaKind.User, user.Uid);
+        return Accounts.TeamOfDirectory(path) is { } team ? new(QuotaKind.Group, team.Gid) : null;
     }
+
+    /// <summary>
+    /// Writes rows unless the stored format is too old. This node may not know of an upgrade yet, while another has
+    /// already visited all nodes.
+    /// </summary>
+    private async Task<bool> StoreIfKeptAsync(Revision rows)
+    {
+        if (KeepsRows)
+            return await WriteAsync(rows);
+
+        var query = new InstanceProtocol.ReadRows(SystemConfiguration.FormatKey);
+        if (await Context.AskInstanceAsync(query) is not InstanceProtocol.Rows stored)
+            return false;
+        var format = Digits.Parse<uint>(stored.Values.GetValueOrDefault(SystemConfiguration.FormatKey, "")) ?? 0;
+        return format < Levels.QuotaNodeRowsFormat || await WriteAsync(rows);
+    }
+
+    private async Task<bool> WriteAsync(Revision rows) =>
+        await Context.AskInstanceAsync(new InstanceProtocol.WriteRows(rows.Rows)) is InstanceProtocol.RowWritten;
 
     private async Task<FoundQuotaNode> ReadAsync(DirectoryId directory, Predicate<string> isWanted)
     {

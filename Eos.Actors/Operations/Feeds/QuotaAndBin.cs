@@ -60,6 +60,8 @@ internal sealed class QuotaAndBinWriter(OperationFacts facts, IOperationContext 
 
     private async Task SetLimitsAsync(QuotaProtocol.QuotaRead old, Dictionary<QuotaSubject, QuotaLimit> limits)
     {
+        var hasNewLimits = limits.Any(limit => limit.Value != old.Book.Limits.GetValueOrDefault(limit.Key));
+
         // Setting the project's limit, even to none, makes the directory a quota node.
         foreach (var subject in limits.Keys.Union(old.Book.Limits.Keys).Union([QuotaSubject.Project]))
         {
@@ -75,7 +77,7 @@ internal sealed class QuotaAndBinWriter(OperationFacts facts, IOperationContext 
                 ));
         }
 
-        if (!await new QuotaNodeFinder(Facts, Context).NoteChangeAsync(old.Directory))
+        if (!await new QuotaNodeFinder(Facts, Context).NoteChangeAsync(old.Directory, hasNewLimits))
             throw new EosException(Errno.TryAgain, "the metadata store does not respond");
     }
 

@@ -29,7 +29,7 @@ internal sealed class QuotaCensus
         ChecksPerStep = 1024,
         RechecksPerRound = 256;
 
-    /// <summary>How often some unchanged holders are checked, because a new limit changes no totals.</summary>
+    /// <summary>How often some unchanged holders are checked, in case a change went unnoticed.</summary>
     private static readonly TimeSpan RecheckInterval = TimeSpan.FromMinutes(5);
 
     private readonly ChildReports _bins = new();
@@ -38,6 +38,12 @@ internal sealed class QuotaCensus
     private readonly HashSet<HistoryHolder> _queued = [];
     private readonly HashSet<HistoryHolder> _full = [];
     private readonly HashSet<HistoryHolder> _oversized = [];
+
+    /// <summary>The rows of <see cref="QuotaNodeFinder"/> that the checked nodes need and may not have yet.</summary>
+    private readonly HashSet<string> _neededRows = [];
+
+    /// <summary>The rows of <see cref="QuotaNodeFinder"/> that are stored, or null until they are read.</summary>
+    private HashSet<string>? _nodeRows;
     private Holders _holders = new(AccountTable.Empty);
     private HistoryAllowance? _allowance;
     private Instant _nextRecheck;
@@ -57,18 +63,21 @@ internal sealed class QuotaCensus
         var policy = RecycleBin.PolicyOf(facts.Instance());
         FollowSettings(AccountTable.Of(facts.Instance()), policy.Allowance, facts.Now);
         await FindChangesAsync(facts, context);
+        var finder = new QuotaNodeFinder(facts, context);
+        await FindNewLimitsAsync(finder, context);
 
         // A larger quota ends a warning at once.
         Enqueue(Named(_full).Concat(Named(_oversized)));
         var meter = new BinMeter(facts, context);
         foreach (var some in _queue.Take(ChecksPerStep).Chunk(facts.Settings.WalkWidth).ToList())
         {
-            await Task.WhenAll(some.Select(holder => CheckAsync(meter, holder)));
+            await Task.WhenAll(some.Select(holder => CheckAsync(meter, finder, holder)));
             context.NoteProgress();
             for (var done = 0; done < some.Length; done++)
                 _queued.Remove(_queue.Dequeue());
         }
 
+        await StoreNodeRowsAsync(finder);
         if (_rows is not null || _queue.Count == 0)
             await StoreAsync(context, FindUnlimited(policy, facts));
     }
@@ -145,7 +154,34 @@ internal sealed class QuotaCensus
         }
     }
 
-    private async Task CheckAsync(BinMeter meter, HistoryHolder holder)
+    /// <summary>The rows are removed before the check, so that a later change of limits leaves a new one.</summary>
+    private async Task FindNewLimitsAsync(QuotaNodeFinder finder, IOperationContext context)
+    {
+        var query = new InstanceProtocol.ReadRows(QuotaNodeFinder.ChangeRows);
+        if (await context.AskInstanceAsync(query) is not InstanceProtocol.Rows { Values: var changes })
+            return;
+
+        await finder.StoreAsync(changes.Keys, value: null);
+        Enqueue(changes.Values.SelectMany(path => _holders.ByPath[path]));
+    }
+
+    private async Task StoreNodeRowsAsync(QuotaNodeFinder finder)
+    {
+        if (_nodeRows is null)
+        {
+            var common = await finder.ReadKeysAsync(QuotaNodeFinder.Rows);
+            var owned = await finder.ReadKeysAsync(QuotaNodeFinder.OwnerRows);
+            if (common is null || owned is null)
+                return;
+            _nodeRows = [.. common, .. owned];
+        }
+
+        _neededRows.RemoveWhere(_nodeRows.Contains);
+        if (await finder.StoreAsync(_neededRows))
+            _nodeRows.UnionWith(_neededRows);
+    }
+
+    private async Task CheckAsync(BinMeter meter, QuotaNodeFinder finder, HistoryHolder holder)
     {
         var isCurrent = _holders.ByPath[holder.Path].Contains(holder);
         var node = await meter.ReadNodeAsync(holder);
@@ -158,6 +194,8 @@ internal sealed class QuotaCensus
             _oversized.Remove(holder);
             return;
         }
+
+        _neededRows.UnionWith(finder.RowsOf(new(node.Directory, holder.Path, node)));
         if (await meter.MeasureAsync(holder) is not { } bin)
             return;
 

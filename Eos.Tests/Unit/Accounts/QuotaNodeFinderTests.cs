@@ -1,4 +1,5 @@
 using Eos.Instance;
+using Eos.Kv;
 using Eos.Operations;
 using Eos.Tests.Support;
 using static Eos.Tests.Support.LabInMemory;
@@ -10,6 +11,8 @@ public sealed class QuotaNodeFinderTests
     private const string Project = "/eos/dev/project";
 
     private readonly LabInMemory _lab = new(new() { HasRoster = true, Format = 7 });
+
+    public QuotaNodeFinderTests() => StoreFormat(7);
 
     [Theory]
     [InlineData(true)]
@@ -43,6 +46,52 @@ public sealed class QuotaNodeFinderTests
 
         Assert.Empty(Rows());
     }
+
+    [Fact]
+    public void A_gateway_that_has_not_noticed_the_upgrade_records_new_limits()
+    {
+        StoreFormat(8);
+        _lab.Eos.Format = 8;
+        _ = NodesOf(Ann);
+
+        _lab.Eos.Format = 7;
+        SetLimits();
+
+        _lab.Eos.Format = 8;
+        Assert.Contains($"{Project}/", NodesOf(Ann));
+        Assert.Contains($"{Homes}/bob/", NodesOf(Ann));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_former_member_sees_the_usage_of_her_files_in_the_team_directory(bool isStoredBeforeUpgrade)
+    {
+        if (!isStoredBeforeUpgrade)
+            Upgrade();
+        _lab.Put(Ann, $"{LabInMemory.Lab}/f");
+        _lab.Eos.Settle();
+        if (isStoredBeforeUpgrade)
+            Upgrade();
+        else
+            _lab.Eos.Do(new QuotaCensusOperation(_lab.Eos.Head(), new QuotaCensus(), _lab.Eos.Facts).RunAsync);
+
+        _lab.Run(Root, "team leave lab ann");
+
+        Assert.Equal([$"{Homes}/ann/", $"{LabInMemory.Lab}/"], NodesOf(Ann));
+
+        void Upgrade()
+        {
+            _lab.Eos.Format = 8;
+            _ = NodesOf(Cem);
+        }
+    }
+
+    private void StoreFormat(int format) =>
+        _lab.Eos.Instance.Answer(
+            new InstanceProtocol.WriteRows(SystemConfiguration.FormatKey, $"{format}"),
+            _lab.Eos.Now
+        );
 
     private void SetLimits()
     {
