@@ -93,7 +93,7 @@ internal static class ConfigVerbs
                             Note = $"saved config {name}",
                         },
                         now.Name,
-                        ConfigText.Write(now),
+                        SavedConfiguration.Write(now),
                         date
                     );
                     if (f.Has("comment"))
@@ -102,10 +102,10 @@ internal static class ConfigVerbs
                             f.Now.Seconds.ToString(CultureInfo.InvariantCulture),
                             $"{date} {f.Who.Name} {f.Option("comment")}"
                         );
-                    revision = SaveAs(revision, name, ConfigText.Write(now), date);
+                    revision = SaveAs(revision, name, SavedConfiguration.Write(now), date);
                     return old is null ? revision : AddBackup(revision, name, old, f.Now);
                 },
-                $"success: saved the configuration as '{name}'"
+                [$"success: saved the configuration as '{name}'", .. NoteOn(f.Instance)]
             );
         });
     }
@@ -117,12 +117,16 @@ internal static class ConfigVerbs
         return WithSavedConfig(name, values => Change(
                 now =>
                 {
-                    var revision = Replace(now, values) with { Name = name, Note = $"loaded config {name}" };
+                    var revision = SavedConfiguration.Replace(now, values) with
+                    {
+                        Name = name,
+                        Note = $"loaded config {name}",
+                    };
                     return now.Name == name
-                        ? AddBackup(revision, name, ConfigText.Write(now), f.Now)
-                        : SaveAs(revision, now.Name, ConfigText.Write(now), date);
+                        ? AddBackup(revision, name, SavedConfiguration.Write(now), f.Now)
+                        : SaveAs(revision, now.Name, SavedConfiguration.Write(now), date);
                 },
-                $"success: loaded the configuration '{name}'"
+                [$"success: loaded the configuration '{name}'", .. NoteOn(f.Instance)]
             ));
     }
 
@@ -158,15 +162,15 @@ internal static class ConfigVerbs
         Change(
             now =>
                 AddBackup(
-                    Replace(now, ImmutableSortedDictionary<string, string>.Empty) with
+                    SavedConfiguration.Replace(now, ImmutableSortedDictionary<string, string>.Empty) with
                     {
                         Note = $"reset config {now.Name}",
                     },
                     now.Name,
-                    ConfigText.Write(now),
+                    SavedConfiguration.Write(now),
                     f.Now
                 ),
-            "success: the configuration has been reset; the previous one was saved as a backup"
+            ["success: the configuration has been reset; the previous one was saved as a backup", .. NoteOn(f.Instance)]
         );
 
     private static AdminVerdict ChangeLog(AdminFacts f)
@@ -203,21 +207,10 @@ internal static class ConfigVerbs
             );
     }
 
-    private static Revision Replace(InstanceState now, ImmutableSortedDictionary<string, string> values)
-    {
-        var gone = now
-            .All.Where(v => !values.ContainsKey(v.Key))
-            .Select(v => KeyValuePair.Create(v.Key, (string?)null));
-        return Revision.None with
-        {
-            Values = gone.Concat(
-                    values
-                        .Where(v => !InstanceState.IsAccountSection(v.Key))
-                        .Select(v => KeyValuePair.Create(v.Key, (string?)v.Value))
-                )
-                .ToImmutableSortedDictionary(StringComparer.Ordinal),
-        };
-    }
+    private static string[] NoteOn(InstanceState instance) =>
+        SavedConfiguration.FitsCredentials(instance)
+            ? []
+            : ["note: there are too many passwords and console sessions to save, so they stay as they are"];
 
     private static Revision SaveAs(Revision revision, string name, string text, string date) =>
         revision.AndRow(InstanceRows.Saved + name, date).AndRow(InstanceRows.Text + InstanceRows.Saved + name, text);
