@@ -68,6 +68,10 @@ internal static partial class FeedProtocol
         [Field(6)]
         public bool WantsApplied { get; init; }
 
+        /// <summary>The wanted part of <see cref="Described.Site"/>, counted from 1, or 0 for all of it.</summary>
+        [Field(7)]
+        public uint SitePart { get; init; }
+
         string IRequest.Command => "Describe";
     }
 
@@ -86,6 +90,10 @@ internal static partial class FeedProtocol
         /// <summary>The changes that the tree had applied as a mirror, as JSON, or empty if that is unknown.</summary>
         [Field(5)]
         public string Applied { get; init; } = "";
+
+        /// <summary>The digest of the whole text if <see cref="Site"/> is a part of it, otherwise empty.</summary>
+        [Field(6)]
+        public string SiteDigest { get; init; } = "";
     }
 
     /// <param name="Entry">The entry. Null without an error means that the name does not exist.</param>

@@ -194,9 +194,8 @@ internal sealed class DescribeOperation(Describe request, Identity.VirtualIdenti
 
         // The accounts are read last, so that they include the owners of the entries.
         var (site, digest) = PeerSite.Encode(Facts.Instance(), Store, Facts.Settings.Instance);
-        return described with
+        return SiteParts.AddTo(described, request, site, digest) with
         {
-            Site = digest == request.KnownSite ? "" : site,
             Applied = request.WantsApplied ? $"{await AppliedChanges.ReadAsync(Context, directory.Id)}" : "",
         };
     }

@@ -72,9 +72,9 @@ internal sealed class MirrorSource : IAsyncDisposable
 
     private async Task<Described> AskAsync(Func<Head, Describe> request, CancellationToken cancel)
     {
-        var described = await _client.AskAsync<Described>(
-            head => request(head) with { KnownSite = _site?.Digest ?? "none" },
-            cancel
+        var known = _site?.Digest ?? "none";
+        var described = await SiteParts.ReadAsync(part =>
+            _client.AskAsync<Described>(head => request(head) with { KnownSite = known, SitePart = part }, cancel)
         );
         if (described.Site.Length > 0)
             _site = PeerSite.Parse(described.Site);

@@ -10,7 +10,7 @@ using Eos.Kernel;
 namespace Eos.Operations;
 
 /// <summary>A user as the other site sees it: without credentials, email address and administrator's rights.</summary>
-/// <remarks>Defaults are omitted, so that all users of a site fit in one message.</remarks>
+/// <remarks>Defaults are omitted, because a mirror of format 7 gets all users in one message.</remarks>
 internal sealed record PeerUser(string Name, uint Uid, uint Gid)
 {
     public string Home { get; init; } = "";
