@@ -16,7 +16,8 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
 {
     public const string Name = "account-summary";
 
-    private const string FileName = "accounts.json";
+    private const string FileName = "accounts.json",
+        DeltaFileName = "accounts-delta.json";
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5),
         Timeout = TimeSpan.FromSeconds(30);
@@ -29,33 +30,30 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
     private readonly string _cluster = Context.System.Settings.Config.GetString("eos.qdb.cluster");
     private readonly string _dataFolder;
     private readonly NodeDisks? _disks;
+    private readonly Func<int> _format;
 
-    /// <summary>The summary that each folder is known to have.</summary>
-    private readonly Dictionary<string, AccountSummary> _written = [];
+    /// <summary>The summary and the delta that each folder is known to have.</summary>
+    private readonly Dictionary<string, (AccountSummary Summary, AccountSummaryDelta Delta)> _written = [];
     private InstanceState _state = InstanceState.Empty;
     private AccountSummary? _summary;
+    private AccountSummaryDelta? _delta;
     private bool _isOutdated;
 
     /// <param name="disks">Null if the node does not have the fst role.</param>
-    public AccountSummaryWriter(string dataFolder, NodeDisks? disks)
+    /// <param name="format">Returns the storage format of the instance.</param>
+    public AccountSummaryWriter(string dataFolder, NodeDisks? disks, Func<int> format)
     {
         _dataFolder = dataFolder;
         _disks = disks;
-        Receive<InstanceProtocol.Published>(published =>
-        {
-            _state = published.State.Version < _state.Version ? _state : published.State;
-            if (_isOutdated || (!published.Edits.IsEmpty && _summary?.Survives(published.Edits) == true))
-                return;
-            _isOutdated = true;
-            Self.Tell(new Poll()); // Changes that arrive during a write share the next one.
-        });
+        _format = format;
+        Receive<InstanceProtocol.Published>(Follow);
         ReceiveAsync<Poll>(_ => WriteAllAsync());
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(string dataFolder, NodeDisks? disks) =>
-        Akka.Actor.Props.Create(() => new AccountSummaryWriter(dataFolder, disks));
+    public static Props Props(string dataFolder, NodeDisks? disks, Func<int> format) =>
+        Akka.Actor.Props.Create(() => new AccountSummaryWriter(dataFolder, disks, format));
 
     protected override void PreStart()
     {
@@ -63,9 +61,26 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
         Timers.StartPeriodicTimer(nameof(Poll), new Poll(), PollInterval); // Finds new disks, and retries.
     }
 
+    private void Follow(InstanceProtocol.Published published)
+    {
+        if (_summary is not null && published.State.Version <= _state.Version)
+            return;
+        _state = published.State;
+        if (_isOutdated)
+            return;
+
+        var delta = published.Edits.IsEmpty ? null : _delta?.With(published.Edits, _state, _summary!);
+        if (delta is not null && ReferenceEquals(delta, _delta))
+            return;
+        _delta = delta;
+        _isOutdated = delta is null || delta.IsTooLargeFor(_summary!) || _format() < Levels.ConfigurationDeltasFormat;
+        Self.Tell(new Poll()); // Changes that arrive during a write share the next one.
+    }
+
     private void Summarize()
     {
         _summary = AccountSummary.Of(_state, _cluster, SystemClock.Instance.Now);
+        _delta = AccountSummaryDelta.EmptyFor(_summary);
         _isOutdated = false;
     }
 
@@ -88,24 +103,27 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
     private async Task WriteAsync(string folder, IFilesystemGate? gate)
     {
         var known = _written.GetValueOrDefault(folder);
-        if (ReferenceEquals(known, _summary))
+        if (ReferenceEquals(known.Delta, _delta))
             return;
 
         var file = Path.Combine(folder, FileName);
         try
         {
-            if (known is null && await RunAsync(gate, () => Read(file)) is { } earlier)
+            if (known.Summary is null && await RunAsync(gate, () => Read(folder)) is { } earlier)
                 await ReapplyAsync(earlier);
 
-            var summary = _summary!;
+            var (summary, delta) = (_summary!, _delta!);
             _written[folder] = await RunAsync(gate, () =>
             {
                 if (summary.Ids.IsEmpty && summary.Shares.IsEmpty && !File.Exists(file))
-                    return summary;
+                    return (summary, delta);
                 gate?.Disk.CheckLabel();
                 StableStorage.CreateFolder(folder);
-                StableStorage.WriteFile(file, summary.Encode());
-                return summary;
+                if (!ReferenceEquals(known.Summary, summary) || !File.Exists(file))
+                    StableStorage.WriteFile(file, summary.Encode());
+                if (!delta.Ids.IsEmpty || !delta.Shares.IsEmpty)
+                    StableStorage.WriteFile(Path.Combine(folder, DeltaFileName), delta.Encode());
+                return (summary, delta);
             });
         }
         catch (Exception e)
@@ -115,8 +133,14 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
         }
     }
 
-    private static AccountSummary? Read(string file) =>
-        File.Exists(file) ? AccountSummary.Decode(File.ReadAllBytes(file)) : null;
+    /// <summary>A delta that an earlier summary has left behind does not apply to a later one.</summary>
+    private static AccountSummary? Read(string folder) =>
+        AccountSummary.Decode(ReadFile(folder, FileName)) is { } summary
+            ? AccountSummaryDelta.Decode(ReadFile(folder, DeltaFileName))?.ApplyTo(summary) ?? summary
+            : null;
+
+    private static byte[] ReadFile(string folder, string name) =>
+        Path.Combine(folder, name) is var file && File.Exists(file) ? File.ReadAllBytes(file) : [];
 
     private async Task ReapplyAsync(AccountSummary earlier)
     {
@@ -124,7 +148,7 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
         var change = new InstanceProtocol.Change(_ops.Next(), now => earlier.ReapplyTo(now, cluster));
         if (await _instance.Ask<InstanceProtocol.IReply>(change, Timeout) is not InstanceProtocol.Changed changed)
             throw new IOException("the metadata store does not respond");
-        if (changed.State.Version < _state.Version || changed.State.Changes == _summary!.Changes)
+        if (changed.State.Version < _state.Version || changed.State.Changes == _delta!.Changes)
             return;
         _state = changed.State;
         Summarize();

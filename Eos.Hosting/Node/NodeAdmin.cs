@@ -87,7 +87,9 @@ internal sealed class NodeAdmin
     public void Start()
     {
         _dependencies.System.ActorOf(
-            AccountSummaryWriter.Props(_dependencies.Folder.Path, _dependencies.Disks),
+            AccountSummaryWriter.Props(_dependencies.Folder.Path, _dependencies.Disks, () =>
+                _dependencies.Roster.Format
+            ),
             AccountSummaryWriter.Name
         );
         _ = RepeatAsync(_members.AdvanceAsync);

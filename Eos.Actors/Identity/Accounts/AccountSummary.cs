@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Eos.Instance;
 using Eos.Kernel;
 
@@ -24,6 +25,10 @@ internal sealed record AccountSummary(
 
     /// <summary>The shares that existed at that time.</summary>
     public ImmutableArray<string> Shares { get; init; } = [];
+
+    /// <summary>The shares that have ended since, according to an <see cref="AccountSummaryDelta"/>.</summary>
+    [JsonIgnore]
+    public ImmutableHashSet<string> EndedShares { get; init; } = [];
 
     public static AccountSummary Of(InstanceState instance, string cluster, Instant now)
     {
@@ -80,7 +85,7 @@ internal sealed record AccountSummary(
         );
     }
 
-    private static string VersionOf(Share share) => $"{share.Id} {share.Created} {share.IsWritable}";
+    public static string VersionOf(Share share) => $"{share.Id} {share.Created} {share.IsWritable}";
 
     private static (uint Gid, bool IsDisabled)? StatusOf(string? row) =>
         row is not null && AccountTable.ParseUser(row) is var user
@@ -107,7 +112,9 @@ internal sealed record AccountSummary(
         var known = Shares.ToHashSet();
         return ShareTable
             .Of(now)
-            .All.Where(share => share.Created <= Time && !known.Contains(VersionOf(share)))
+            .All.Where(share =>
+                share.Created <= Time ? !known.Contains(VersionOf(share)) : EndedShares.Contains(VersionOf(share))
+            )
             .Aggregate(revision, (all, share) => all.And(ShareTable.Section, share.Id, null));
     }
 }
