@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json;
 
 namespace Eos.Instance;
 
@@ -24,7 +25,7 @@ internal static class SavedConfiguration
         var length = 0;
         foreach (var (key, value) in CredentialSections.SelectMany(state.Section))
         {
-            length += key.Length + value.Length + ValueOverhead;
+            length += key.Length + JsonSerializer.Serialize(value).Length + ValueOverhead;
             if (length > MaxCredentialsLength)
                 return false;
         }

@@ -5,7 +5,7 @@ using Eos.Instance;
 
 namespace Eos.Identity;
 
-/// <summary>What has changed since an <see cref="AccountSummary"/>, so that a large one is rarely written. Pure.</summary>
+/// <summary>The changes since an <see cref="AccountSummary"/>, so that a large one is rarely written.</summary>
 /// <param name="Base">Identifies the summary.</param>
 /// <param name="Changes">The number of configuration changes at the last edit.</param>
 /// <param name="Ids">Whether each changed id is now that of a disabled, removed or lost user.</param>
