@@ -12,11 +12,15 @@ namespace Eos.Admin;
 /// <param name="sourceTop">The path of the tree at the source; <paramref name="top"/> is its path here.</param>
 internal sealed class FollowedAccounts(PeerSite site, UserBook system, string instance, string sourceTop, string top)
 {
-    /// <summary>Adds the changes that enable the users who were followed from a site.</summary>
+    /// <summary>The max number of users that one change enables, so that it fits into a log entry.</summary>
+    public const int MaxPromoted = 2_000;
+
+    /// <summary>Adds the changes that enable the next users who were followed from a site.</summary>
     public static Revision Promote(Revision revision, InstanceState now, string? store) =>
         AccountTable
             .Of(now)
             .Users.Where(user => user.AwaitsPromotion && user.Peer == store)
+            .Take(MaxPromoted)
             .Aggregate(revision, (others, user) =>
                 AccountTable.Store(others, user with { IsDisabled = false, AwaitsPromotion = false })
             );

@@ -217,7 +217,7 @@ internal static class MirrorVerbs
         var regained = lockouts.IsEmpty
             ? ""
             : $"users who lost access at the other site still have it here; run {Lockout.CommandsFor(lockouts)}";
-        return await operation.ChangeAsync(
+        var promoted = await operation.ChangeAsync(
             (top, now) =>
                 top.SettingsIn(now) switch
                 {
@@ -249,6 +249,29 @@ internal static class MirrorVerbs
                 },
             $"success: {operation.Top?.Path} takes writes{loss}{(lockouts.IsEmpty ? "" : $"; {regained}")}"
         );
+        if (promoted is not Report)
+            return promoted;
+        return await operation.ChangeUntilDoneAsync(now => EnableRemaining(operation.Top!, now)) ?? promoted;
+    }
+
+    /// <summary>Enables the users who did not fit into the promotion's change, also after an interruption.</summary>
+    private static Revision EnableRemaining(TreeTop top, InstanceState now)
+    {
+        var site = PeerIds.SiteOf(now, top.Key);
+        if (
+            top.SettingsIn(now) is not { State: TreeState.Writable, Term: > 0 }
+            || site is null
+            || PeerIds.IsFollowed(now, site)
+        )
+            return Revision.None;
+
+        var enabled = FollowedAccounts.Promote(Revision.None, now, site);
+        return enabled.Values.IsEmpty
+            ? Revision.None
+            : enabled with
+            {
+                Note = $"enable the followed users of {top.Path}",
+            };
     }
 
     private static async Task<IFinal> StatusAsync(TreeOperation operation)
