@@ -32,14 +32,13 @@ public sealed class BinServiceTests
     [InlineData(false, 8, null)]
     public void Only_a_new_instance_of_the_current_format_gets_an_allowance(bool isNew, int format, string? expected)
     {
-        // The top directory of `dev` exists.
-        Memory.Configure(isNew ? "instance = fresh" : "");
-        Memory.HasRoster = true;
-        Memory.Format = format;
+        var eos = new NamespaceInMemory { HasRoster = true, Format = format };
+        if (isNew)
+            eos.Must(head => new RemoveDirectory(head, "/eos/dev"));
 
-        Memory.Do(new TopDirectoryOperation(Memory.Head(), RecycleBin.Keeper, Memory.Facts).RunAsync);
+        Assert.IsType<Done>(eos.Do(new TopDirectoryOperation(eos.Head(), RecycleBin.Keeper, eos.Facts).RunAsync));
 
-        Assert.Equal(expected, Memory.Instance.State[RecycleBin.Section, RecyclePolicy.AllowanceKey]);
+        Assert.Equal(expected, eos.Instance.State[RecycleBin.Section, RecyclePolicy.AllowanceKey]);
     }
 
     [Theory]

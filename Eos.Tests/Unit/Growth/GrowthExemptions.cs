@@ -8,7 +8,7 @@ internal static class GrowthExemptions
         access allow, ban, rm, set, stallhosts, unallow, unban
         backup
         backup verify
-        config export, load, reset, save
+        config export, load, reset
         console link, login, logout
         convert config, file
         debug set
@@ -34,10 +34,10 @@ internal static class GrowthExemptions
         permissions posix
         qdb add, demote, lead, promote, rm
         quota buckets, rm, rmnode, set
-        recycle clean, config, keep, project, purge, restore
+        recycle clean, config, keep, project
         route link, unlink
         service clear, config, release
-        share add, close, leave, open, rm
+        share add, leave, rm
         site home
         snapshot allowance, apply, create, disable, enable, exclude, include, keep, lock, mkdir, pause, purge
         snapshot resume, rm, schedule
@@ -46,7 +46,7 @@ internal static class GrowthExemptions
         token
         tree add, notify, rm, watch
         upgrade finish
-        user add, disable, enable, invite, logout, revoke, rm, set
+        user add, enable, invite, logout, revoke, rm, set
         vid add, anonymous, disable, enable, publicaccesslevel, remove, rm, set, tokensudo
         webhook add, rm
         """;
@@ -59,7 +59,6 @@ internal static class GrowthExemptions
         fsck stat
         fusex caps, ls
         geosched show
-        health
         health all, drain, nodes, placement
         inspector
         io history, ns, report, shaping config ls, shaping ls, shaping policy ls, shaping pressure ls
@@ -101,14 +100,13 @@ internal static class GrowthExemptions
 
     /// <summary>These pages show one of the reports above, or only repeat a measured command.</summary>
     private const string ReportPages = """
-        /backups /bans /busiest /disks /health /health/files /health/log /load/day /load/hour /mappings /members
-        /mirrors /services /services/status /session /session/clients /session/methods /snapshots /spaces /upgrade
+        /backups /bans /busiest /disks /health/files /health/log /load/day /load/hour /mappings /members
+        /mirrors /services /services/status /session /session/clients /session/methods /spaces /upgrade
         """;
 
     /// <summary>These pages read one entry or directory, or the tree that the caller names.</summary>
     private const string EntryPages = """
-        /buckets /files/access /files/archive /files/contents /files/history /files/info /files/rights /files/search
-        /files/versions
+        /files/archive /files/contents /files/info /files/search /files/versions
         """;
 
     /// <summary>These services work disk by disk; <c>LargeViewTests</c> measures how they plan.</summary>

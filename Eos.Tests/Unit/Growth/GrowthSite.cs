@@ -21,6 +21,10 @@ internal sealed class GrowthSite(int size)
     /// <summary>A file that Ann has shared with Cem.</summary>
     public const string SharedFile = $"{Homes}/ann/shared";
 
+    /// <summary>Two directories of Ann, with one file each.</summary>
+    public const string Folder = $"{Homes}/ann/folder",
+        Scratch = $"{Homes}/ann/scratch";
+
     private const uint FirstUid = 80_000;
 
     private static readonly ServiceSettings ServiceDefaults = ServiceSettings.From(
@@ -44,6 +48,12 @@ internal sealed class GrowthSite(int size)
         site.AddBelongings(Ann, "ann");
         site.Lab.Put(Ann, $"{Homes}/ann/deleted");
         site.Lab.Remove(Ann, $"{Homes}/ann/deleted");
+        foreach (var directory in new[] { Folder, Scratch })
+        {
+            site.Lab.Mkdir(Ann, directory);
+            site.Lab.Put(Ann, $"{directory}/file");
+        }
+
         site.AddUsers();
         for (var number = 0; number < size; number++)
         {

@@ -12,7 +12,7 @@ namespace Eos.Tests.Unit.Growth;
 /// </summary>
 internal static class GrowthTable
 {
-    public static readonly GrowthCase[] Rows = [.. Commands(), .. Pages(), .. Passes()];
+    public static readonly GrowthCase[] Rows = [.. Commands(), .. Changes(), .. Pages(), .. Passes()];
 
     private static GrowthCase[] Commands() =>
         [
@@ -20,6 +20,7 @@ internal static class GrowthTable
             Command(Flat, Root, "config", "ls"),
             Command(Linear, Root, "config", "changelog"),
             Command(Flat, Root, "access", "ls"),
+            Command(Linear, Root, "health", ""),
             Command(Flat, Root, "vid", "ls"),
             Command(Flat, Ann, "whoami", ""),
             Command(Flat, Ann, "password", "ls"),
@@ -58,8 +59,31 @@ internal static class GrowthTable
             Command(Flat, Ann, "user", "show"),
         ];
 
+    /// <summary>The changes that search the bins, shares or accounts. Each can be repeated.</summary>
+    private static GrowthCase[] Changes() =>
+        [
+            Command(Linear, Root, "config", "save", "copy --force"),
+            Command(Flat, Ann, "share", "close", Folder),
+            Command(Flat, Ann, "share", "open", Folder),
+            Command(Flat, Ann, "recycle", "purge", "1999"),
+            new("recycle restore", "ann: restore a tree that a mount has removed", Flat, site =>
+                site.RunAsync(Ann, "recycle", "restore", site.Lab.RemoveAsOnMount(Ann, Scratch))
+            ),
+            new("user disable", "root: disable and enable a user", Flat, async site =>
+            {
+                await site.RunAsync(Root, "user", "disable", "user1");
+                await site.RunAsync(Root, "user", "enable", "user1");
+            }),
+        ];
+
     private static GrowthCase[] Pages() =>
         [
+            Page(Linear, Root, "health"),
+            Page(Linear, Ann, "buckets"),
+            Page(Flat, Ann, "files/access", $"path={Homes}/ann"),
+            Page(Flat, Ann, "files/history", $"path={SharedFile}"),
+            Page(Flat, Ann, "files/rights", $"path={SharedFile}"),
+            Page(Flat, Root, "snapshots"),
             Page(Flat, Ann, "bin", "limit=50"),
             Page(Flat, Bob, "bin", "limit=50"),
             Page(Linear, Bob, "bin"),
