@@ -38,6 +38,7 @@ public sealed class RecycleRestoreOperation(
 
     /// <summary>The contents of the requested directory, from the check of the quota until their restore.</summary>
     private FoundItems? _contents;
+    private RemovedTreeFinder? _finder;
 
     private NewReaders Readers => new(request.Head, Caller, Facts, Context);
 
@@ -219,7 +220,8 @@ public sealed class RecycleRestoreOperation(
     /// <summary>Sets <see cref="_contents"/>. Returns an error if they can't be read or exceed the quota.</summary>
     private async Task<Refused?> ReadContentsAsync(EosPath directory, string trace)
     {
-        var (listing, end) = await new RemovedTreeFinder(_bin, directory, trace, Facts, Context).FindContentsAsync();
+        _finder ??= new RemovedTreeFinder(_bin, directory, trace, Facts, Context);
+        var (listing, end) = await _finder.FindContentsAsync();
         if (end is Refused unread)
             return unread with { Op = Op };
 
@@ -269,7 +271,7 @@ public sealed class RecycleRestoreOperation(
             if ((await ResolveDirectoryIdAsync(path)).End is not Refused { Why: Errno.NoEntry })
                 continue;
             if (
-                RemovedTree.DirectoryAt(path, removed, above.Items) is { } kept
+                RemovedTree.DirectoryAt(path, removed, above) is { } kept
                 && await RestoreAsync(kept.Key, withVersions: false) is Done
             )
                 continue;

@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <param name="IsTruncated">Whether the search ended after <see cref="RecycleBin.MostListed"/> items.</param>
+/// <param name="IsTruncated">Whether files beyond the first <see cref="RecycleBin.MostListed"/> were left out.</param>
 internal sealed record FoundItems(List<RecycleItem> Items, bool IsTruncated);
 
 /// <summary>Finds the other entries of a <see cref="RemovedTree"/>, in the bins and days that can hold them.</summary>
@@ -24,54 +24,86 @@ internal sealed class RemovedTreeFinder(
 
     private readonly long _removed = RecycleBin.TimeOf(trace) ?? 0;
 
-    /// <summary>Returns the entries that were removed with the directory, parents first.</summary>
+    /// <summary>The time at which the removal began, kept because a restore in batches leaves gaps before it.</summary>
+    private long? _start;
+
+    /// <summary>Returns the entries that the same user removed below the directory just before it.</summary>
     public async Task<Result<FoundItems>> FindContentsAsync()
     {
-        // The removal may have begun on an earlier day, which only its entries show.
-        for (var first = DayBefore(_removed); ; )
-        {
-            var days = new BinPeriod(first, DayOf(_removed + RemovedTree.MaxPause));
-            var (below, end) = await SearchAsync(days, item =>
-                item.Path.StartsWith($"{path}/", StringComparison.Ordinal)
-            );
-            if (end is not null)
-                return new(end);
+        if (_start is null && await FindStartAsync() is { } unread)
+            return unread;
 
-            var needed = DayBefore(RemovedTree.StartOf(trace, below.Items));
-            if (needed >= first)
-                return below with { Items = [.. RemovedTree.ContentsOf(trace, below.Items)] };
-            first = needed;
-        }
+        var items = new List<RecycleItem>();
+        var files = 0;
+        var error = await VisitContentsAsync(DayBefore(_start!.Value), item =>
+        {
+            if (item.Deleted >= _start && (item.Key.IsTree || ++files <= RecycleBin.MostListed))
+                items.Add(item);
+        });
+        if (error is not null)
+            return error;
+        return new FoundItems([.. RemovedTree.InRestoreOrder(items)], files > RecycleBin.MostListed);
     }
 
     /// <summary>Returns the directories above the entry that were removed after it.</summary>
-    public Task<Result<FoundItems>> FindParentsAsync() =>
-        SearchAsync(new BinPeriod(DayBefore(_removed), DateOnly.MaxValue), item =>
-            item.Key.IsTree && $"{path}".StartsWith($"{item.Path}/", StringComparison.Ordinal)
-        );
+    public async Task<Result<List<RecycleItem>>> FindParentsAsync()
+    {
+        var parents = new List<RecycleItem>();
+        var error = await VisitAsync(new BinPeriod(DayBefore(_removed), DateOnly.MaxValue), item =>
+        {
+            if (item.Key.IsTree && $"{path}".StartsWith($"{item.Path}/", StringComparison.Ordinal))
+                parents.Add(item);
+        });
+        return error is null ? parents : error;
+    }
 
     private static DateOnly DayOf(long seconds) => DateOnly.FromDateTime(DateTime.UnixEpoch.AddSeconds(seconds));
 
     /// <summary>Allows for a pause, and for the time between the choice of a folder and the removal.</summary>
     private static DateOnly DayBefore(long seconds) => DayOf(seconds - 2 * RemovedTree.MaxPause);
 
-    private async Task<Result<FoundItems>> SearchAsync(BinPeriod days, Predicate<RecycleItem> fits)
+    /// <summary>The removal may have begun on an earlier day, which only its entries show.</summary>
+    private async Task<Refused?> FindStartAsync()
+    {
+        for (var first = DayBefore(_removed); _start is null; )
+        {
+            var times = new HashSet<long>();
+            if (await VisitContentsAsync(first, item => times.Add(item.Deleted)) is { } error)
+                return error;
+
+            var start = RemovedTree.StartOf(_removed, times);
+            if (DayBefore(start) >= first)
+                _start = start;
+            first = DayBefore(start);
+        }
+
+        return null;
+    }
+
+    /// <summary>Visits what the same user removed below the directory, from a day on until its removal.</summary>
+    private Task<Refused?> VisitContentsAsync(DateOnly first, Action<RecycleItem> visit)
+    {
+        var (prefix, remover) = ($"{path}/", RecycleBin.RemoverOf(trace));
+        return VisitAsync(new BinPeriod(first, DayOf(_removed + RemovedTree.MaxPause)), item =>
+        {
+            if (
+                item.Path.StartsWith(prefix, StringComparison.Ordinal)
+                && item.Deleted <= _removed
+                && item.Origin.Remover == remover
+            )
+                visit(item);
+        });
+    }
+
+    private async Task<Refused?> VisitAsync(BinPeriod days, Action<RecycleItem> visit)
     {
         var (bins, end) = await FindBinsAsync();
-        if (end is not null)
-            return new(end);
-
-        var items = new List<RecycleItem>();
-        var pager = new RecyclePager([], "", Take, Facts, Context) { Days = days };
-        if (await pager.RunAsync(bins) is { } refused)
-            return refused;
-        return new FoundItems(items, items.Count == RecycleBin.MostListed);
+        return end as Refused ?? await new RecyclePager([], "", Take, Facts, Context) { Days = days }.RunAsync(bins);
 
         Task<bool> Take(string position, RecycleItem item)
         {
-            if (fits(item))
-                items.Add(item);
-            return Task.FromResult(items.Count < RecycleBin.MostListed);
+            visit(item);
+            return Task.FromResult(true);
         }
     }
 
