@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
@@ -28,9 +29,16 @@ internal sealed class ReportReader(
     /// <summary>The max number of records, or 0 for the whole report. A command without cursors ignores it.</summary>
     public uint Limit { get; init; }
 
+    /// <summary>If set, receives the parts of a long report in batches, and the result has only the rest.</summary>
+    public Action<Report>? TakeBatch { get; init; }
+
+    /// <summary>The number of records at which a batch ends.</summary>
+    public int BatchSize { get; init; } = 20_000;
+
     public async Task<Report> ReadAsync(CancellationToken cancel)
     {
         var parts = new List<Report>();
+        var taken = 0ul;
         var request = new Administer(default!, noun, verb, _arguments, _options)
         {
             AcceptsCursor = true,
@@ -43,6 +51,8 @@ internal sealed class ReportReader(
             if (request.Cursor.Length > 0 && !part.UsesCursor)
             {
                 // A node of an earlier release has taken over. Its parts begin at other rows.
+                if (taken > 0)
+                    throw new EosException(Errno.TryAgain, "a node of an earlier release has taken over; list again");
                 parts.Clear();
                 request = new Administer(default!, noun, verb, _arguments, _options);
                 continue;
@@ -54,6 +64,12 @@ internal sealed class ReportReader(
                 return Join(parts);
             if (isPaged && (part.Records.Length >= request.Limit || parts.Count == MaxPartsPerPage))
                 return Join(parts);
+            if (TakeBatch is not null && part.Cursor.Length > 0 && part.Next - taken >= (ulong)BatchSize)
+            {
+                TakeBatch(Join(parts));
+                parts.Clear();
+                taken = part.Next;
+            }
 
             request = request with
             {

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Runtime.CompilerServices;
 using Eos.Cli.Render;
+using Eos.Client;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -51,6 +52,40 @@ internal static class Reports
         return command;
     }
 
+    /// <summary>Builds a subcommand whose report can exceed the memory, and is printed as it arrives.</summary>
+    /// <remarks>JSON is one document, and is printed at the end.</remarks>
+    public static Command LongListing(
+        Session session,
+        string noun,
+        string verb,
+        string description,
+        Argument[] operands,
+        Option[] flags
+    )
+    {
+        var command = new Command(verb, description);
+        foreach (var operand in operands)
+            command.Arguments.Add(operand);
+        foreach (var flag in flags)
+            command.Options.Add(flag);
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            var reader = new ReportReader(
+                session.Client,
+                noun,
+                verb,
+                ArgumentsOf(parsed, operands),
+                OptionsOf(parsed, flags)
+            )
+            {
+                TakeBatch = form == Form.Json ? null : batch => Print(session, form, batch),
+            };
+            Print(session, form, await reader.ReadAsync(cancel));
+            return 0;
+        });
+        return command;
+    }
+
     /// <summary>Makes an existing command send <c>noun verb</c> and print the report.</summary>
     /// <param name="isProvisional">Returns true if a report should be requested again, for up to three seconds.</param>
     public static void Configure(
@@ -73,7 +108,7 @@ internal static class Reports
             async (parsed, cancel) =>
             {
                 var form = printing.Form(parsed, session);
-                var arguments = operands.SelectMany(w => parsed.GetResult(w)?.Tokens.Select(t => t.Value) ?? []);
+                var arguments = ArgumentsOf(parsed, operands);
                 var options = OptionsOf(parsed, flags);
                 var report = await session.Client.AdministerAsync(noun, verb, arguments, options, cancel);
                 for (var retries = 15; retries > 0 && isProvisional?.Invoke(report) == true; retries--)
@@ -86,6 +121,9 @@ internal static class Reports
             }
         );
     }
+
+    private static IEnumerable<string> ArgumentsOf(ParseResult parsed, Argument[] operands) =>
+        operands.SelectMany(operand => parsed.GetResult(operand)?.Tokens.Select(token => token.Value) ?? []);
 
     /// <summary>Returns the options that were specified, keyed by name without the leading dashes.</summary>
     public static IEnumerable<KeyValuePair<string, string>> OptionsOf(ParseResult parsed, Option[] flags) =>

@@ -15,7 +15,7 @@ internal static class RecycleCommand
     {
         var command = new Command("recycle", "Manage the recycle bin. Without a subcommand, show its usage.")
         {
-            Reports.Verb(
+            Reports.LongListing(
                 session,
                 "recycle",
                 "ls",

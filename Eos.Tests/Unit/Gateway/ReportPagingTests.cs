@@ -65,6 +65,31 @@ public sealed class ReportPagingTests
     }
 
     [Fact]
+    public async Task A_long_listing_can_be_taken_in_batches()
+    {
+        Fill("recycle ls");
+        var batches = new List<Report>();
+        var client = new EosClient(new LinkInMemory(Eos), Eos.Head(Ann).Claim);
+        var reader = new ReportReader(client, "recycle", "ls", [], []) { TakeBatch = batches.Add, BatchSize = 10 };
+
+        batches.Add(await reader.ReadAsync(CancellationToken.None));
+
+        Assert.InRange(batches.Count, 2, Count);
+        Assert.Equal(ReadAsReleasedClient("recycle ls").Lines, batches.SelectMany(batch => batch.Lines));
+    }
+
+    [Fact]
+    public void A_client_with_a_cursor_lists_the_bin_beyond_the_limit_of_released_clients()
+    {
+        Fill("recycle ls");
+        var first = Ask(Ann, "recycle ls", null);
+
+        var later = Ask(Ann, "recycle ls", first with { Next = RecycleBin.MostListed });
+
+        Assert.NotEmpty(later.Records);
+    }
+
+    [Fact]
     public void Held_reports_expire_and_give_way_to_newer_ones()
     {
         var held = new HeldReports(Eos);
