@@ -84,7 +84,10 @@ internal sealed class GrowthSite(int size)
         var http = new DefaultHttpContext { Response = { Body = body } };
         var client = ClientOf(uid);
         var dependencies = new ConsoleDependencies(
-            DataPort.Settings,
+            DataPort.Settings with
+            {
+                S3 = new(0, 0, []) { Instance = Eos.Settings.Instance },
+            },
             Ports: null!,
             () => client,
             Callers: null!,
