@@ -54,9 +54,8 @@ public static class DirectoryCopies
         if (!IsPrivate(mode) || (mode & Modes.GroupBits) == 0 || gid is null)
             return;
         var made = (await client.StatAsync(target, cancel).ConfigureAwait(false)).Attributes;
-        if (made.Owner.Gid == gid)
-            await client
-                .ChangeModeAsync(target, Modes.OwnerBits | (mode & Modes.GroupBits), cancel)
-                .ConfigureAwait(false);
+        var allowed = ModeAccess.ModeOfCopy(made.Owner with { Gid = gid.Value }, mode, null, made.Owner.Gid);
+        if ((allowed & Modes.GroupBits) != 0)
+            await client.ChangeModeAsync(target, Modes.OwnerBits | allowed, cancel).ConfigureAwait(false);
     }
 }

@@ -3,34 +3,9 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Sync;
 
-/// <summary>Compares the access that modes and POSIX ACLs give, without knowing who is in which group.</summary>
+/// <summary>Limits the permissions that a sync gives an existing entry.</summary>
 internal static class SyncAccess
 {
-    /// <summary>The permissions, as in one digit of a mode.</summary>
-    public const uint ReadAndEnter = 5,
-        All = 7;
-
-    private static readonly (char Tag, uint Id) Others = ('o', 0);
-
-    /// <summary>Checks that one entry gives nobody any of the permissions that another withholds.</summary>
-    public static bool IsWithin(SyncEntry inner, SyncEntry outer, uint permissions)
-    {
-        var (given, allowed) = (PermissionsOf(inner), PermissionsOf(outer));
-
-        // A user or group that an entry does not name may be in any of its groups.
-        var maxGiven = given.Where(one => one.Key.Tag != 'u').Aggregate(0u, (all, one) => all | one.Value);
-        var minAllowed = allowed.Where(one => one.Key.Tag != 'u').Aggregate(All, (all, one) => all & one.Value);
-        return given
-            .Keys.Union(allowed.Keys)
-            .All(who =>
-                (
-                    given.GetValueOrDefault(who, who.Tag == 'u' ? maxGiven : given[Others])
-                    & ~allowed.GetValueOrDefault(who, minAllowed)
-                    & permissions
-                ) == 0
-            );
-    }
-
     /// <summary>
     /// Returns the wanted properties of an entry if they open it to nobody. Otherwise it keeps its owner and ACL, and
     /// only loses permissions. A private entry stays private.
@@ -51,7 +26,7 @@ internal static class SyncAccess
             existing = existing with { Owner = wanted.Owner };
         var allowsRemovals =
             (existing.Mode & ~wanted.Mode & Modes.Sticky) != 0 && (wanted.Mode & Modes.GroupAndOthersWrite) != 0;
-        if (IsWithin(wanted, existing, All) && !allowsRemovals)
+        if (wanted.Access.IsWithin(existing.Access) && !allowsRemovals)
             return wanted;
 
         var attributes = wanted
@@ -61,7 +36,7 @@ internal static class SyncAccess
             (existing.Mode & ~Modes.OwnerBits & (wanted.Mode | ~Modes.GroupAndOthers))
             | (wanted.Mode & Modes.OwnerBits);
         var narrowed = (wanted with { Owner = existing.Owner, Attributes = attributes }).WithMode(mode);
-        return IsWithin(narrowed, wanted, ReadAndEnter) ? narrowed : narrowed.WithMode(mode & ~Modes.GroupAndOthers);
+        return narrowed.Access.IsWithin(wanted.Access, ModeAccess.ReadAndEnter) ? narrowed : narrowed.WithMode(mode & ~Modes.GroupAndOthers);
     }
 
     /// <summary>
@@ -69,23 +44,7 @@ internal static class SyncAccess
     /// </summary>
     private static bool IsPublicPlaceholder(SyncEntry directory) =>
         directory.Owner.Uid == 0
-        && (directory.Mode & ReadAndEnter) == ReadAndEnter
-        && ((directory.Mode >> 3) & All) == (directory.Mode & All)
+        && (directory.Mode & ModeAccess.ReadAndEnter) == ModeAccess.ReadAndEnter
+        && ((directory.Mode >> 3) & ModeAccess.All) == (directory.Mode & ModeAccess.All)
         && !directory.Attributes.ContainsKey(PosixAcl.AccessKey);
-
-    private static Dictionary<(char Tag, uint Id), uint> PermissionsOf(SyncEntry entry)
-    {
-        var mask = (entry.Mode >> 3) & All;
-        var acl = PosixAcl.Of(entry.Attributes, entry.Mode)?.Entries ?? [new('g', null, mask)];
-        var permissions = new Dictionary<(char, uint), uint> { [Others] = entry.Mode & All };
-        foreach (var one in acl.Where(one => one.Tag == 'g' || one.Id is not null))
-        {
-            var who = (one.Tag, one.Id ?? entry.Owner.Gid);
-            permissions[who] = permissions.GetValueOrDefault(who) | (one.Bits & mask);
-        }
-
-        // The owner can change the mode.
-        permissions[('u', entry.Owner.Uid)] = permissions[('u', 0)] = All;
-        return permissions;
-    }
 }

@@ -68,6 +68,8 @@ internal sealed record SyncEntry(string Name, LocalKind Kind, ulong Size, Instan
     /// <summary>The error that prevented reading the entry's metadata, or null.</summary>
     public EosException? Failure { get; init; }
 
+    public ModeAccess Access => new(Owner, Mode, Attributes);
+
     public bool IsDirectory => Kind == LocalKind.Directory;
 
     /// <summary>Whether this is a directory that gives its group access to all new entries, as a team's does.</summary>

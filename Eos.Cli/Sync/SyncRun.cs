@@ -1,3 +1,4 @@
+using Eos.Api;
 using Eos.Cli.Copying;
 using Eos.Kernel;
 
@@ -120,7 +121,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
         if (
             (isHeldBack || old.KeepsPermissions || old.Owner.Uid != (pair.Target!.Creator ?? old.Owner).Uid)
             && !pair.Entry!.HasDefaultOwnership
-            && !SyncAccess.IsWithin(wanted, pair.Original, SyncAccess.ReadAndEnter)
+            && !wanted.Access.IsWithin(pair.Original.Access, ModeAccess.ReadAndEnter)
         )
             options.RejectWidening(pair, $"the mode and owner of {pair.Path} would let other users read it");
 

@@ -81,7 +81,7 @@ internal sealed class AccessHolders(
     OperationFacts facts
 )
 {
-    private const uint Stranger = AccessComparison.Stranger;
+    private const uint Stranger = AccessProbe.Stranger;
 
     private readonly List<AccessHolder> _rows = [];
 
@@ -306,7 +306,7 @@ internal sealed class AccessHolders(
             .Append(attributes.GetValueOrDefault(AttributeKeys.ShareOwner, ""));
         return
         [
-            .. AccessComparison.SubjectsOf(owner, attributes),
+            .. EntryComparison.SubjectsOf(owner, attributes),
             .. users.Select(Users.Uid).OfType<uint>().Select(uid => (AclSubject.User, uid, "")),
             .. isGroup[true].Select(name => (AclSubject.EGroup, 0u, name)),
         ];

@@ -11,8 +11,6 @@ namespace Eos.Operations;
 internal sealed class CopiedPermissions(Head head, VirtualIdentity who, OperationFacts facts, IOperationContext context)
     : DirectoryClient(head, who, facts, context)
 {
-    private const uint OwnerAndGroupBits = Modes.OwnerBits | Modes.GroupBits;
-
     public static bool AreRequested(ImmutableSortedDictionary<string, string> options) =>
         options.ContainsKey(CopyOptions.Source) || options.ContainsKey(CopyOptions.SourceMode);
 
@@ -36,15 +34,14 @@ internal sealed class CopiedPermissions(Head head, VirtualIdentity who, Operatio
         if (isInherited && TeamDirectory.Is(target))
             return plan;
 
-        // The group bits apply to the same users only if the group is the same and the bits are not an ACL mask.
-        var keepsGroup =
-            OwnershipRules.OwnerOfNew(Caller, target).Gid == source.Owner.Gid
-            && !source.Attributes.ContainsKey(PosixAcl.AccessKey);
+        var gid = OwnershipRules.OwnerOfNew(Caller, target).Gid;
+        var defaultAcl = target.Attributes.GetValueOrDefault(PosixAcl.DefaultKey);
+        var mode = ModeAccess.ModeOfCopy(source.Owner, source.Mode, source.Attributes, gid, defaultAcl);
         var headers = (plan.Headers ?? NoOptions).SetItem(PosixRules.Key, PosixRules.Posix);
         return plan with
         {
-            Mode = source.Mode & (keepsGroup ? OwnerAndGroupBits : Modes.OwnerBits),
-            Headers = isInherited && !keepsGroup ? headers.SetItem(PrivateEntries.InheritedKey, "1") : headers,
+            Mode = mode,
+            Headers = isInherited && PrivateEntries.IsPrivate(mode) ? headers.SetItem(PrivateEntries.InheritedKey, "1") : headers,
         };
     }
 }

@@ -96,8 +96,8 @@ internal sealed class NewReaders(Head head, Caller user, OperationFacts facts, I
     private string? Describe(AccessSite after, AccessSite before)
     {
         var action = after.File is null ? EntryAction.List : EntryAction.Inspect;
-        var names = new AccessComparison(user, Facts)
-            .FindGains(after, [before], [action])
+        var names = new EntryComparison(user, Facts)
+            .NameGains(after, [before], [action])
             .Except([Facts.Users().User(user.Uid)])
             .ToList();
         if (names.Count == 0)

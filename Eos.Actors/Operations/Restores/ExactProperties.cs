@@ -143,7 +143,7 @@ internal sealed class ExactProperties(Caller caller, OperationFacts facts)
         if (keys.Exists(MayOpen))
             return true;
         var isSame = keys.Count == 0 && (wanted.Owner, wanted.Mode) == (other.Owner, other.Mode);
-        return !isSame && !new AccessComparison(caller, facts).IsNoWider(SiteOf(wanted), [SiteOf(other)]);
+        return !isSame && !new EntryComparison(caller, facts).IsNoWider(SiteOf(wanted), [SiteOf(other)]);
 
         static bool IsPrivate(EntryState state) => PrivateEntries.IsPrivate(state.Mode, state.Attributes);
 
@@ -183,7 +183,7 @@ internal sealed class ExactProperties(Caller caller, OperationFacts facts)
                 .Files.Concat(item.Limits.Select(limit => limit.File).OfType<FileRecord>())
                 .Select(record => past with { File = PosixRules.Arriving(past.Directory, record) });
         return later.Append(past).Any(other => IsWider(wanted, other))
-            || !new AccessComparison(caller, facts).IsWithin(new([], wanted.Directory, wanted.File), item.Limits);
+            || !new EntryComparison(caller, facts).IsWithin(new([], wanted.Directory, wanted.File), item.Limits);
     }
 
     private static string MarkOf(FileRecord past, FileRecord copy, uint uid) =>

@@ -58,7 +58,7 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
             Mode = file.Mode & ~Modes.GroupAndOthers,
             Attributes = WithoutAcls(file.Attributes, NoOptions).SetItem(PosixRules.Key, PosixRules.Posix),
         };
-        var comparison = new AccessComparison(Caller, Facts);
+        var comparison = new EntryComparison(Caller, Facts);
         FileRecord?[] candidates =
         [
             file,
@@ -159,15 +159,15 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
         var shares = AccessSite.SharesOf([.. way.Select(step => step.Directory)], null, Facts);
         var isPrivate = PrivateEntries.IsPrivate(source.Directory, source.File);
         var restored = source with { Way = way, Shares = isPrivate ? [] : shares };
-        return !new AccessComparison(Caller, Facts).IsNoWider(restored, [source]);
+        return !new EntryComparison(Caller, Facts).IsNoWider(restored, [source]);
     }
 
     /// <param name="earlier">The original, and the replaced file. That stays private if it has the same owner.</param>
     private bool IsSafe(AccessSite restored, AccessSite[] earlier) =>
         earlier
             .Where(site => site.File?.Owner.Uid == earlier[0].File?.Owner.Uid)
-            .All(site => AccessComparison.KeepsPrivacy(restored, site))
-        && new AccessComparison(Caller, Facts).IsNoWider(restored.WithShares(Facts), earlier);
+            .All(site => EntryComparison.KeepsPrivacy(restored, site))
+        && new EntryComparison(Caller, Facts).IsNoWider(restored.WithShares(Facts), earlier);
 
     private static bool IsSetByAdministrator(string key) => key is EntryAcl.SysKey or EntryAcl.EvaluateKey;
 

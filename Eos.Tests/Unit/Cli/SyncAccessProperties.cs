@@ -15,14 +15,16 @@ public sealed class SyncAccessProperties
     [
         .. from uid in (uint[])[101, 102, 103, 104]
         from gid in (uint[])[101, 102, 103, 104]
-        select new Caller(uid, gid),
+        from second in (uint[])[101, 102, 103, 104]
+        where gid <= second
+        select new Caller(uid, gid) { Gids = [second] },
     ];
 
     [Fact]
     public void A_directory_that_is_within_another_gives_no_user_more() => Seeds.ForAll(4000, random =>
         {
             var (inner, outer) = (Draw(random), Draw(random));
-            if (SyncAccess.IsWithin(inner, outer, SyncAccess.All))
+            if (inner.Access.IsWithin(outer.Access))
                 Assert.All(Users, user => Assert.Equal(default, BitsOf(user, inner) & ~BitsOf(user, outer)));
         });
 

@@ -6,64 +6,34 @@ using Eos.Namespace;
 
 namespace Eos.Operations;
 
-/// <summary>
-/// Finds who gains access by a change of an entry's permissions or location. It tries every user and group that the
-/// permissions and shares name, and a stranger, through <see cref="Authorization"/>.
-/// </summary>
-internal sealed class AccessComparison(Caller caller, OperationFacts facts)
+/// <summary>Compares access to entries in Eos by <see cref="Authorization"/>, their shares and their links.</summary>
+internal sealed class EntryComparison(Caller caller, OperationFacts facts) : AccessComparison<AccessSite, EntryAction>
 {
-    /// <summary>An id that no permission names.</summary>
-    public const uint Stranger = uint.MaxValue - 1;
-
     private static readonly EntryAction[] FileActions = [EntryAction.Inspect, EntryAction.Write.WithoutLocks],
         DirectoryActions = [EntryAction.Enter, EntryAction.List, EntryAction.Create.WithoutLocks];
 
-    /// <summary>A caller who stands for a user, or for a class of users.</summary>
-    private sealed record Probe(string Name, Caller Caller)
+    public IEnumerable<string> NameGains(AccessSite changed, IReadOnlyList<AccessSite> earlier, EntryAction[] actions)
     {
-        public bool Includes(Caller other) =>
-            Caller.Uid == Stranger
-            && Caller.Gids.All(other.IsIn)
-            && Caller.Groups.All(other.Groups.Contains)
-            && (string.IsNullOrEmpty(Caller.Key) || Caller.Key == other.Key);
-    }
-
-    /// <summary>
-    /// Names those who may use the changed entry in a way in which they could use none of the earlier ones. The members
-    /// of a group that is named are left out.
-    /// </summary>
-    public IEnumerable<string> FindGains(AccessSite changed, IReadOnlyList<AccessSite> earlier, EntryAction[] actions)
-    {
-        if (changed.Shares.Except(earlier.SelectMany(site => site.Shares)).Any(share => share.Kind == ShareKind.Link))
-            yield return "anyone with a link";
-
-        var named = new List<Probe>();
-        foreach (var probe in ProbesOf([changed, .. earlier], [.. earlier.SelectMany(LimitsOf)]))
-        {
-            if (named.Exists(one => one.Includes(probe.Caller)) || !actions.Any(action => Gains(probe.Caller, action)))
-                continue;
-            named.Add(probe);
-            yield return probe.Name;
-        }
-
-        bool Gains(Caller probe, EntryAction action) =>
-            (IsShared(changed, probe, action) || Allows(changed, probe, action, withChmod: false))
-            && !earlier.Any(site => IsShared(site, probe, action) || Allows(site, probe, action, withChmod: true));
+        var names = FindGains(changed, earlier, actions).Select(NameOf);
+        return changed.Shares.Except(earlier.SelectMany(site => site.Shares)).Any(share => share.Kind == ShareKind.Link)
+            ? names.Prepend("anyone with a link")
+            : names;
     }
 
     /// <summary>Checks that nobody gains any kind of access.</summary>
     public bool IsNoWider(AccessSite restored, IReadOnlyList<AccessSite> earlier) =>
-        !FindGains(restored, earlier, ActionsOf(restored)).Any();
+        !NameGains(restored, earlier, ActionsOf(restored)).Any();
 
     /// <summary>Checks that whoever may use the new entry has the last permissions of its original.</summary>
     public bool IsWithin(AccessSite restored, ImmutableArray<HistoryLimit> limits) =>
         limits.IsEmpty
-        || ProbesOf([restored], limits)
+        || ProbesOf(FindSubjects([restored], limits))
+            .Select(CallerOf)
             .All(probe =>
                 ActionsOf(restored)
                     .All(action =>
-                        !Allows(restored, probe.Caller, action, withChmod: false)
-                        || limits.All(limit => Allows(limit, restored, probe.Caller, action))
+                        !Allows(restored, probe, action, withChmod: false)
+                        || limits.All(limit => Allows(limit, restored, probe, action))
                     )
             );
 
@@ -147,7 +117,17 @@ internal sealed class AccessComparison(Caller caller, OperationFacts facts)
             select (entry.Tag == 'u' ? AclSubject.User : AclSubject.Group, entry.Id.GetValueOrDefault(), ""),
         ];
 
-    /// <param name="withChmod">Whether to count what an owner can get by changing the mode.</param>
+    protected override Subjects FindSubjects(AccessSite[] sites) => FindSubjects(sites, [.. sites.SelectMany(LimitsOf)]);
+
+    protected override IEnumerable<AccessProbe> WithGroups(uint uid, ImmutableArray<uint> gids)
+    {
+        var user = Mapping.WithGroups(uid, VirtualIdentity.NobodyId, facts.Users());
+        return uid == caller.Uid ? [] : [new(uid, [user.Gid, .. user.Gids], user.Groups)];
+    }
+
+    protected override bool Allows(AccessSite site, AccessProbe probe, EntryAction action, bool withChmod) =>
+        IsShared(site, CallerOf(probe), action) || Allows(site, CallerOf(probe), action, withChmod);
+
     private bool Allows(AccessSite site, Caller probe, EntryAction action, bool withChmod)
     {
         var (directories, files) = RecordsOf(site);
@@ -193,8 +173,13 @@ internal sealed class AccessComparison(Caller caller, OperationFacts facts)
     private bool May(Caller probe, EntryAction action, DirectoryRecord directory, DirectoryEntry? entry) =>
         facts.AuthorizeWithoutPath(probe, action, directory, entry) is null;
 
-    /// <summary>Returns the wider classes of users before their members.</summary>
-    private IEnumerable<Probe> ProbesOf(AccessSite[] sites, ImmutableArray<HistoryLimit> limits)
+    private Caller CallerOf(AccessProbe probe)
+    {
+        var gid = probe.Uid == AccessProbe.Stranger ? AccessProbe.Stranger : probe.Gids[0];
+        return caller.As(new(probe.Uid, gid, probe.Gids, probe.Groups)) with { Key = probe.Key };
+    }
+
+    private static Subjects FindSubjects(AccessSite[] sites, ImmutableArray<HistoryLimit> limits)
     {
         var directories = sites
             .SelectMany(site => RecordsOf(site).Directories.Concat(site.Way.Select(step => step.Directory)))
@@ -219,26 +204,26 @@ internal sealed class AccessComparison(Caller caller, OperationFacts facts)
             )
             .Distinct()
             .ToLookup(subject => subject.Kind);
-        var stranger = caller.As(new(Stranger, Stranger, [], []));
+        return new(
+            [.. subjects[AclSubject.User].Select(user => user.Id)],
+            [.. subjects[AclSubject.Group].Select(group => group.Id)],
+            [.. subjects[AclSubject.EGroup].Select(group => group.Name)],
+            [.. subjects[AclSubject.Key].Select(key => key.Name)]
+        );
+    }
+
+    private string NameOf(AccessProbe probe)
+    {
         var users = facts.Users();
-        var inAllGroups = stranger with
+        return probe switch
         {
-            Gids = [.. subjects[AclSubject.Group].Select(group => group.Id)],
-            Groups = [.. subjects[AclSubject.EGroup].Select(group => group.Name)],
+            { Uid: not AccessProbe.Stranger } => users.User(probe.Uid),
+            { Key.Length: > 0 } => "anyone with a key",
+            { Gids: [], Groups: [] } => "all users",
+            { Gids: [var gid], Groups: [] } => NameOfGroup(gid),
+            { Gids: [], Groups: [var name] } => $"group {name}",
+            _ => "members of several groups",
         };
-        return
-        [
-            new("all users", stranger),
-            .. inAllGroups.Gids.Select(gid => new Probe(NameOfGroup(gid), stranger with { Gids = [gid] })),
-            .. inAllGroups.Groups.Select(name => new Probe($"group {name}", stranger with { Groups = [name] })),
-            .. from key in subjects[AclSubject.Key]
-            select new Probe("anyone with a key", stranger with { Key = key.Name }),
-            .. from user in subjects[AclSubject.User]
-            where user.Id != caller.Uid
-            let identity = Mapping.WithGroups(user.Id, VirtualIdentity.NobodyId, users)
-            select new Probe(users.User(user.Id), caller.As(identity)),
-            new("members of several groups", inAllGroups),
-        ];
 
         // A user's personal group stands for the user.
         string NameOfGroup(uint gid)
