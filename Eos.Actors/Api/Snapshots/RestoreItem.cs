@@ -1,9 +1,10 @@
 using System.Globalization;
+using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Api;
 
-/// <summary>What an exact restore does with an entry. The names are sent in requests.</summary>
+/// <summary>What a restore does with an entry. The names are sent in requests.</summary>
 internal enum RestoreAction
 {
     None,
@@ -61,11 +62,17 @@ internal sealed record RestoreItem(string Name, RestoreAction Action)
     /// <summary>Whether the entry is in a bucket with S3 versions.</summary>
     public bool IsVersioned { get; init; }
 
-    /// <summary>Whether this is a directory of the caller that must be unlocked before its entries change.</summary>
+    /// <summary>Whether the caller must unlock this directory before it changes, or cannot overwrite this file.</summary>
     public bool IsReadOnly { get; init; }
 
     /// <summary>Whether the action gives somebody more access than today.</summary>
     public bool Widens { get; init; }
+
+    /// <summary>Whether the entry is private today, but was not in the snapshot.</summary>
+    public bool IsClosed { get; init; }
+
+    /// <summary>The error if <see cref="Warning"/> makes a default restore fail.</summary>
+    public Errno Why { get; init; }
 
     public ulong Size { get; init; }
 
@@ -92,6 +99,8 @@ internal sealed record RestoreItem(string Name, RestoreAction Action)
             IsVersioned = Number("versioned") != 0,
             IsReadOnly = Number("readonly") != 0,
             Widens = Number("widens") != 0,
+            IsClosed = Number("closed") != 0,
+            Why = (Errno)Number("why"),
             Size = Number("size"),
             Holes = record["holes"]!,
             Changes = record["changes"]!,
@@ -99,7 +108,7 @@ internal sealed record RestoreItem(string Name, RestoreAction Action)
             Note = record["note"]!,
         };
 
-        ulong Number(string key) => ulong.Parse(record[key]!, CultureInfo.InvariantCulture);
+        ulong Number(string key) => ulong.Parse(record[key] ?? "0", CultureInfo.InvariantCulture);
     }
 
     public AdminRecord ToRecord() =>
@@ -113,6 +122,8 @@ internal sealed record RestoreItem(string Name, RestoreAction Action)
             .Add("versioned", Convert.ToUInt64(IsVersioned))
             .Add("readonly", Convert.ToUInt64(IsReadOnly))
             .Add("widens", Convert.ToUInt64(Widens))
+            .Add("closed", Convert.ToUInt64(IsClosed))
+            .Add("why", (ulong)Why)
             .Add("size", Size)
             .Add("holes", Holes)
             .Add("changes", Changes)

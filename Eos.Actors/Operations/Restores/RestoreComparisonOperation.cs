@@ -11,7 +11,7 @@ namespace Eos.Operations;
 /// Implements <c>snapshot compare TARGET SOURCE</c>, which returns the <see cref="RestoreItem"/>s of one entry and
 /// changes nothing. With <c>--after NAME</c> it compares a page of two directories, of which one path may be empty, and
 /// a line has the name to continue after. For a newer directory, <c>--above</c> is the nearest one above it in the
-/// snapshot. With <c>--access</c> a line names the permissions that differ.
+/// snapshot. The plan is exact, unless <c>--default original|copy [--force]</c> selects the other policy.
 /// </summary>
 internal sealed class RestoreComparisonOperation(Administer request, VirtualIdentity who, OperationFacts facts)
     : RestoreOperation(request.Head, who, facts)
@@ -24,6 +24,12 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
 
     private ILookup<SharedEntry, Share> EndedShares => field ??= Shares.Ended.ToLookup(share => share.Entry);
 
+    /// <summary>The policy of a default restore, or null for an exact one.</summary>
+    private DefaultRestorePolicy? Policy =>
+        (request.Options.GetValueOrDefault("default") ?? request.Options.GetValueOrDefault("access")) is { } place
+            ? new(Caller, Properties, place == "copy", request.Options.ContainsKey("force"))
+            : null;
+
     protected override async Task<IFinal> RunStepAsync()
     {
         if (request.Arguments is not [var targetText, var sourceText])
@@ -32,34 +38,25 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
         var after = request.Options.GetValueOrDefault("after");
         var target = after is not null && targetText.Length == 0 ? null : Require(await ParseAsync(targetText));
         var source = after is not null && sourceText.Length == 0 ? null : Require(await ParseAsync(sourceText));
-        if (after is null && request.Options.TryGetValue("access", out var kind))
-            return new Report(Op, [], [await CompareAccessAsync(target!, source!, isCopy: kind == "copy")]);
+        if (after is null && request.Options.ContainsKey("access"))
+            return await CompareAccessAsync(target!, source!);
 
-        RequireExactRestores();
+        if (Policy is null || Who.Link is not null)
+            RequireExactRestores();
         if (after is not null)
             return await ComparePageAsync(target, source, after);
 
         var items = await CompareAsync(target!.Name, target, source);
-        if (await new RestorePlanner(request.Head, Who, Facts, Context).HasWiderPathAsync(sourceText, target))
+        if (Policy is null && await new RestorePlanner(request.Head, Who, Facts, Context).HasWiderPathAsync(sourceText, target))
             items[^1] = items[^1] with { Widens = true };
         return new Report(Op, [.. items.Select(item => item.ToRecord())], []);
     }
 
-    /// <param name="isCopy">Whether the target is elsewhere, where it has no quota and belongs to its creator.</param>
-    private async Task<string> CompareAccessAsync(EosPath target, EosPath source, bool isCopy)
+    /// <summary>Serves <c>--access</c> for clients of format 7, which walk the tree themselves.</summary>
+    private async Task<Report> CompareAccessAsync(EosPath target, EosPath source)
     {
-        var past = await ReadPastAsync(source);
         var live = await ReadLiveAsync(target, (await LookUpAsync(target)).Found) ?? throw StaleError(target);
-        var isOwnCopy = isCopy && !Caller.IsRoot;
-        past = past.With(isOwnCopy ? live.Owner : past.Owner, past.Mode, past.SetIds, live.Modified, past.Attributes);
-        if (isCopy || !Caller.IsRoot || live.Directory.IsQuotaNode)
-            past = past with { Quota = live.Quota };
-        return Properties.Describe(live, past, key =>
-            PosixAcl.IsKey(key)
-            || key is EntryAcl.UserKey or EntryAcl.OwnerKey
-            || (key == EntryAcl.SysKey && !isOwnCopy)
-            || (key == PrivateEntries.InheritedKey && !isCopy && PrivateEntries.IsPrivate(live.Mode, live.Attributes))
-        );
+        return new(Op, [], [Policy!.DescribeAccess(await ReadPastAsync(source), live)]);
     }
 
     private async Task<Report> ComparePageAsync(EosPath? target, EosPath? source, string after)
@@ -91,6 +88,8 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
         async Task<RestoreItem[]> CompareNameAsync(string name)
         {
             var entry = today.GetValueOrDefault(name);
+            if (Policy is not null && !then.ContainsKey(name))
+                return [];
             if (entry is not null && !TreeRules.IsMember(live!.Self, name))
                 return CompareHidden(entry, isInNewer: past is null);
             if (
@@ -98,7 +97,7 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
                 && entry is FileEntry file
                 && IsUnchanged(live!.Self, old.File, file.File)
             )
-                return [];
+                return Policy is null ? [] : [new(name, RestoreAction.None)];
 
             Context.NoteProgress();
             if (reader is not null && !then.ContainsKey(name) && await IsPurgedAsync(reader, past?.Self, entry!))
@@ -163,19 +162,22 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
         var (parent, found) = target is null ? default : await LookUpAsync(target);
         var live = target is null ? null : await ReadLiveAsync(target, found);
         var past = source is null ? null : await ReadPastAsync(source);
+        var isOtherKind = live is not null && live.IsDirectory != past?.IsDirectory;
+        var item = new RestoreItem(name, RestoreAction.None)
+        {
+            Past = past?.Inode ?? 0,
+            Live = isOtherKind ? 0 : live?.Inode ?? 0,
+            IsDirectory = past is { IsDirectory: true },
+        };
+        if (Policy is { } policy)
+            return [policy.Plan(item, past!, live)];
+
         var directory = live is { IsDirectory: true } ? live.Directory : parent?.Record;
         if (past is { Directory.Exclusion.IsActive: true } || directory is { Exclusion.IsActive: true })
             return [new(name, RestoreAction.Keep) { Note = "is left out of snapshots, and stays as it is" }];
         if (past is null)
             return live is null ? [] : [PlanRemoval(target!, parent!, live)];
 
-        var isOtherKind = live is not null && live.IsDirectory != past.IsDirectory;
-        var item = new RestoreItem(name, RestoreAction.None)
-        {
-            Past = past.Inode,
-            Live = isOtherKind ? 0 : live?.Inode ?? 0,
-            IsDirectory = past.IsDirectory,
-        };
         var isClosed =
             !MayRead(source!, past) || (live is { IsDirectory: true } && !isOtherKind && !MayRead(target!, live));
         if (isClosed)

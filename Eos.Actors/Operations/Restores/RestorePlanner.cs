@@ -19,12 +19,6 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
         "the ACL of its directory would give more users access than the snapshot does; restore it elsewhere, or copy it"
     );
 
-    /// <summary>A token that may create an entry may also give it the properties that its user could.</summary>
-    private ExactProperties Exact =>
-        Caller is { Token: not null, Uid: not 0 }
-            ? new(Caller.As(new(Caller.Uid, Caller.Gid, Caller.Gids, Caller.Groups)), Facts)
-            : new(Caller, Facts);
-
     /// <summary>Adds the properties of the snapshot's file to the plan of the upload that restores it.</summary>
     public async Task<(DirectoryProtocol.OpenPlan? Plan, Refusal? Error)> PlanFileAsync(
         DirectoryProtocol.OpenPlan plan,
@@ -51,7 +45,7 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
             return (null, denied);
 
         var way = await ReadWayAsync(directory.Path);
-        var file = Exact.ForNew(new(source.Directory, original), found.Self, name).File!;
+        var file = ForNew(new(source.Directory, original), found.Self, name).File!;
         file = file with { Attributes = Allowed(file.Attributes, existing?.Attributes ?? NoOptions) };
         var closed = file with
         {
@@ -66,7 +60,7 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
                 ? null
                 : file with
                 {
-                    Owner = Exact.ForNew(new(found.Self, existing), found.Self, name).Owner,
+                    Owner = ForNew(new(found.Self, existing), found.Self, name).Owner,
                     Mode = existing.Mode,
                     Attributes = RestoredProperties.Merge(
                         file.Attributes,
@@ -119,7 +113,7 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
             return new(end ?? Refuse(Errno.NotADirectory, $"{sourcePath}: is not a directory"));
 
         var inherited = AttributeRules.Inherited(parent, target.Name);
-        var directory = Exact.ForNew(new(original, null), parent, target.Name).Directory;
+        var directory = ForNew(new(original, null), parent, target.Name).Directory;
         var attributes = RestoredProperties.Merge(directory.Attributes, inherited, StaysInherited);
         directory = directory with { Attributes = attributes, Times = original.Times.ChangedAt(Facts.Now) };
         var closed = directory with
@@ -160,6 +154,17 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
         var isPrivate = PrivateEntries.IsPrivate(source.Directory, source.File);
         var restored = source with { Way = way, Shares = isPrivate ? [] : shares };
         return !new EntryComparison(Caller, Facts).IsNoWider(restored, [source]);
+    }
+
+    /// <summary>A token may set the properties that its user could, but root's gives no owner or set-ID bit.</summary>
+    private EntryState ForNew(EntryState past, DirectoryRecord parent, string name)
+    {
+        var user = Caller.Token is null ? Caller : Caller.As(new(Caller.Uid, Caller.Gid, Caller.Gids, Caller.Groups));
+        var wanted = new ExactProperties(user, Facts).ForNew(past, parent, name);
+        if (user.IsRoot == Caller.IsRoot)
+            return wanted;
+        var setIds = past.IsDirectory ? parent.SetIds & SetIds.Group : 0;
+        return wanted.With(OwnershipRules.OwnerOfNew(Caller, parent), wanted.Mode, setIds, wanted.Modified, wanted.Attributes);
     }
 
     /// <param name="earlier">The original, and the replaced file. That stays private if it has the same owner.</param>

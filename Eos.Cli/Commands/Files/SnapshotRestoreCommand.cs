@@ -40,7 +40,7 @@ internal static class SnapshotRestoreCommand
                 if (!parsed.GetValue(exact))
                     return parsed.GetValue(dryRun) || parsed.GetValue(yes)
                         ? throw new EosException(Errno.Invalid, "--dry-run and --yes need --exact")
-                        : await new SnapshotRestore(session, parsed.GetValue(force), cancel).RunAsync(
+                        : await new SnapshotRestore(session, new RestoreCopier(), parsed.GetValue(force), cancel).RunAsync(
                             original,
                             snapshot,
                             copy

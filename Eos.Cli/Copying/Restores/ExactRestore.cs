@@ -1,6 +1,9 @@
+using System.Globalization;
 using Eos.Api;
 using Eos.Cli.Render;
+using Eos.Client;
 using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Copying;
 
@@ -35,7 +38,11 @@ internal sealed class ExactRestore(Session session, IRestoreCopier copier, Cance
         using var progress = new ProgressLine(session);
         for (var round = 0; ; )
         {
-            var plan = await new RestorePlan(session.Client, progress.Show, cancel).BuildAsync(target, source);
+            var parent = RemotePath.Parent(target);
+            var above = await SnapshotRestore.LookAsync(session.Client, parent, cancel)
+                ?? throw new EosException(Errno.NoEntry, $"{parent}: no longer exists; restore that directory instead");
+            var planner = new RestorePlan(session.Client, NoOptions, progress.Show, cancel);
+            var plan = await planner.BuildAsync(RestoreNode.Above(parent, above.Id), target, source);
             progress.Clear();
             Show(plan, target);
             if (IsDryRun)
@@ -52,7 +59,7 @@ internal sealed class ExactRestore(Session session, IRestoreCopier copier, Cance
 
             // Each level of locked directories needs a plan of its own.
             var unlocked = _unlocked.Count;
-            await ApplyAsync(plan, target, progress);
+            await RunPlanAsync(plan, target, progress);
             if (_unlocked.Count == unlocked)
                 round++;
         }
@@ -71,9 +78,9 @@ internal sealed class ExactRestore(Session session, IRestoreCopier copier, Cance
             _ => $"{item.Action}".ToLowerInvariant(),
         };
 
-    private async Task ApplyAsync(List<RestoreNode> plan, string target, ProgressLine progress)
+    private async Task RunPlanAsync(List<RestoreNode> plan, string target, ProgressLine progress)
     {
-        var run = new RestoreRun(session.Client, copier, progress.Show, cancel);
+        var run = new RestoreRun(RunStepAsync, copier.MaxConcurrency, progress.Show, cancel);
         await run.RunAsync(plan);
         progress.Clear();
         foreach (var node in run.Done.Where(IsShown))
@@ -87,10 +94,51 @@ internal sealed class ExactRestore(Session session, IRestoreCopier copier, Cance
             paths.Add(node.Target);
         }
 
+        // The next plan covers the entries that have changed meanwhile.
+        run.Errors.RemoveAll(error => error.Why == Errno.Stale);
         foreach (var error in run.Errors)
             session.Terminal.Error.WriteLine($"error: {PlainText.OneLine(error.Message)}");
         if (run.Errors is [var first, ..])
             throw new EosException(first.Why, $"{Summarize(target)}, {run.Errors.Count} failed");
+    }
+
+    private Task RunStepAsync(RestoreNode node, RestoreAction action) =>
+        action switch
+        {
+            RestoreAction.Copy => CopyAsync(node),
+            RestoreAction.Link => LinkAsync(node, node.Original!),
+            _ => ApplyAsync(node, action),
+        };
+
+    private async Task ApplyAsync(RestoreNode node, RestoreAction action, params KeyValuePair<string, string>[] options)
+    {
+        string[] arguments = [node.Target, node.Source, $"{action}", $"{node.Item.Past}", $"{node.Item.Live}"];
+        var report = await session.Client
+            .At(node.Parent!.Anchors)
+            .AdministerAsync("snapshot", "apply", arguments, options, cancel);
+        node.Item = node.Item with { Live = ulong.Parse(report.Records[0]["inode"]!, CultureInfo.InvariantCulture) };
+    }
+
+    private async Task CopyAsync(RestoreNode node)
+    {
+        var name = $"{RestoreItem.StagedPrefix}{Guid.NewGuid():N}";
+        var options = new PutOptions(node.Item.Size, Overwrite: false)
+        {
+            Import = new(null, Modes.OwnerRead | Modes.OwnerWrite, SystemClock.Instance.Now, NoOptions),
+            Supersedes = node.Item.Name,
+        };
+        var client = session.Client.At(node.Parent!.Anchors);
+        var file = await copier.CopyAsync(client, node, $"{node.Parent.Target}/{name}", options, cancel);
+        await ApplyAsync(node, RestoreAction.Copy, new("staged", name), new("file", $"{file}"));
+    }
+
+    private async Task LinkAsync(RestoreNode node, RestoreNode original)
+    {
+        if (node.Item.Live != 0)
+            await ApplyAsync(node, RestoreAction.Remove);
+        await session.Client
+            .At([.. node.Parent!.Anchors, new(original.Target, original.Item.Live, IsFile: true)])
+            .AskAsync<Done>(head => new MountProtocol.MakeHardLink(head, original.Target, node.Target), cancel);
     }
 
     private void Show(List<RestoreNode> plan, string target)

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
@@ -33,27 +34,42 @@ internal sealed class RestoreNode(RestoreNode? parent, RestoreItem item, string 
     /// <summary>Pins the paths of a directory to the directories that were compared.</summary>
     public Anchor[] Anchors => [new(target, Item.Live, IsFile: false), new(source, Item.Past, IsFile: false)];
 
+    /// <summary>Returns a node for the directory above a plan. Without a path, it pins nothing.</summary>
+    public static RestoreNode Above(string path = "", ulong id = 0) =>
+        new(null, new("", RestoreAction.None) { Live = id }, path, "");
+
     /// <summary>Returns this entry and all below it, each directory before its entries.</summary>
     public IEnumerable<RestoreNode> Walk() => Children.SelectMany(child => child.Walk()).Prepend(this);
 }
 
-/// <summary>Compares a tree with its state in a snapshot, and collects the steps of an exact restore.</summary>
-internal sealed class RestorePlan(EosClient client, Action<string> showProgress, CancellationToken cancel)
+/// <summary>Compares a tree with its state in a snapshot, and collects the steps of a restore.</summary>
+/// <param name="policy">The options by which the gateway chooses the steps. Without any, they are exact.</param>
+internal sealed class RestorePlan(
+    EosClient client,
+    ImmutableSortedDictionary<string, string> policy,
+    Action<string> showProgress,
+    CancellationToken cancel
+)
 {
     private int _directories;
 
-    /// <summary>Returns the entries of the plan, each directory before its entries.</summary>
-    public async Task<List<RestoreNode>> BuildAsync(string target, string source)
+    /// <summary>The number of entries that the gateway has listed, and that need no step or message.</summary>
+    public int Unchanged { get; private set; }
+
+    /// <summary>Compares one entry. An exact restore has two items for an entry of another kind.</summary>
+    public async Task<List<RestoreNode>> CompareAsync(RestoreNode parent, string target, string source)
     {
-        var path = target[..target.LastIndexOf('/')];
-        var directory = await SnapshotRestore.LookAsync(client, path, cancel)
-            ?? throw new EosException(Errno.NoEntry, $"{path}: no longer exists; restore that directory instead");
-        var above = new RestoreNode(null, new("", RestoreAction.None) { Live = directory.Id }, path, "");
         var report = await client
-            .At(above.Anchors)
-            .AdministerAsync("snapshot", "compare", [target, source], null, cancel);
-        foreach (var item in report.Records.Select(RestoreItem.Parse))
-            await AddAsync(new(above, item, target, source));
+            .At(parent.Anchors)
+            .AdministerAsync("snapshot", "compare", [target, source], policy, cancel);
+        return [.. report.Records.Select(record => new RestoreNode(parent, RestoreItem.Parse(record), target, source))];
+    }
+
+    /// <summary>Returns the entries of the plan, each directory before its entries.</summary>
+    public async Task<List<RestoreNode>> BuildAsync(RestoreNode above, string target, string source)
+    {
+        foreach (var node in await CompareAsync(above, target, source))
+            await AddAsync(node);
 
         List<RestoreNode> nodes = [.. above.Walk().Skip(1)];
         foreach (var names in nodes.Where(node => node.Item.IsLinked).GroupBy(node => node.Item.Past))
@@ -104,7 +120,7 @@ internal sealed class RestorePlan(EosClient client, Action<string> showProgress,
             catch (EosException error) when (error.Why != Errno.NoNetwork)
             {
                 node.Children.Clear();
-                node.Item = node.Item with { Action = RestoreAction.Skip, Warning = $"is skipped: {error.Message}" };
+                node.Item = node.Item with { Action = RestoreAction.Skip, Why = error.Why, Warning = $"is skipped: {error.Message}" };
             }
             if (node.Item.Action == RestoreAction.Remove)
                 PlanRemoval(node);
@@ -115,6 +131,8 @@ internal sealed class RestorePlan(EosClient client, Action<string> showProgress,
             || node.Item is not { Action: RestoreAction.None, IsLinked: false, Note: "", Warning: "" }
         )
             node.Parent!.Children.Add(node);
+        else
+            Unchanged++;
     }
 
     private async Task AddEntriesAsync(RestoreNode directory)
@@ -126,7 +144,7 @@ internal sealed class RestorePlan(EosClient client, Action<string> showProgress,
         ];
         for (var after = ""; after is not null; )
         {
-            KeyValuePair<string, string>[] options = [new("after", after), new("above", directory.NearestSource)];
+            var options = policy.Add("after", after).Add("above", directory.NearestSource);
             var page = await client
                 .At(directory.Anchors)
                 .AdministerAsync("snapshot", "compare", paths, options, cancel);

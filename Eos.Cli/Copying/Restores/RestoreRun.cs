@@ -1,15 +1,12 @@
-using System.Globalization;
 using Eos.Api;
-using Eos.Client;
 using Eos.Kernel;
-using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Copying;
 
 /// <summary>Carries out a <see cref="RestorePlan"/>. A step that fails stops only those that depend on it.</summary>
 internal sealed class RestoreRun(
-    EosClient client,
-    IRestoreCopier copier,
+    Func<RestoreNode, RestoreAction, Task> step,
+    int maxConcurrency,
     Action<string> showProgress,
     CancellationToken cancel
 )
@@ -18,7 +15,6 @@ internal sealed class RestoreRun(
     private readonly HashSet<RestoreNode> _done = [];
     private int _total;
 
-    /// <summary>The errors, apart from those of entries that have changed since the comparison.</summary>
     public List<EosException> Errors { get; } = [];
 
     /// <summary>The entries whose step has succeeded.</summary>
@@ -64,7 +60,7 @@ internal sealed class RestoreRun(
     private Task RunEachAsync(IEnumerable<RestoreNode> nodes, RestoreAction action) =>
         Parallel.ForEachAsync(
             nodes,
-            new ParallelOptions { MaxDegreeOfParallelism = copier.MaxConcurrency, CancellationToken = cancel },
+            new ParallelOptions { MaxDegreeOfParallelism = maxConcurrency, CancellationToken = cancel },
             async (node, _) => await RunAsync(node, action)
         );
 
@@ -76,14 +72,7 @@ internal sealed class RestoreRun(
 
         try
         {
-            await (
-                action switch
-                {
-                    RestoreAction.Copy => CopyAsync(node),
-                    RestoreAction.Link => LinkAsync(node, node.Original!),
-                    _ => ApplyAsync(node, action),
-                }
-            );
+            await step(node, action);
             lock (_lock)
                 if (action == node.Item.Action && _done.Add(node))
                     showProgress($"restoring: {_done.Count} of {_total} entries");
@@ -91,41 +80,9 @@ internal sealed class RestoreRun(
         catch (EosException error) when (error.Why != Errno.NoNetwork)
         {
             node.HasFailed = true;
-            if (error.Why == Errno.Stale)
-                return;
             var isNamed = error.Message.StartsWith($"{node.Target}:", StringComparison.Ordinal);
             lock (_lock)
                 Errors.Add(isNamed ? error : new(error.Why, $"{node.Target}: {error.Message}"));
         }
-    }
-
-    private async Task ApplyAsync(RestoreNode node, RestoreAction action, params KeyValuePair<string, string>[] options)
-    {
-        string[] arguments = [node.Target, node.Source, $"{action}", $"{node.Item.Past}", $"{node.Item.Live}"];
-        var report = await client
-            .At(node.Parent!.Anchors)
-            .AdministerAsync("snapshot", "apply", arguments, options, cancel);
-        node.Item = node.Item with { Live = ulong.Parse(report.Records[0]["inode"]!, CultureInfo.InvariantCulture) };
-    }
-
-    private async Task CopyAsync(RestoreNode node)
-    {
-        var name = $"{RestoreItem.StagedPrefix}{Guid.NewGuid():N}";
-        var file = await copier.StageAsync(
-            client.At(node.Parent!.Anchors),
-            node,
-            $"{node.Parent.Target}/{name}",
-            cancel
-        );
-        await ApplyAsync(node, RestoreAction.Copy, new("staged", name), new("file", $"{file}"));
-    }
-
-    private async Task LinkAsync(RestoreNode node, RestoreNode original)
-    {
-        if (node.Item.Live != 0)
-            await ApplyAsync(node, RestoreAction.Remove);
-        await client
-            .At([.. node.Parent!.Anchors, new(original.Target, original.Item.Live, IsFile: true)])
-            .AskAsync<Done>(head => new MountProtocol.MakeHardLink(head, original.Target, node.Target), cancel);
     }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Eos.Api;
+using Eos.Cli.Render;
 using Eos.Client;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
@@ -7,26 +8,22 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Cli.Copying;
 
 /// <summary>
-/// Copies a file or tree from a snapshot. The gateway chooses the permissions of each entry. An entry that fails, or
-/// that ends up with other permissions than it had, is reported. A repeated run skips the files that are done.
+/// Implements the default <c>snapshot restore</c>. The gateway chooses the steps and each entry's permissions. One of
+/// format 7 sends an exact plan, so no step relies on it to spare anything. A repeated run skips what is done.
 /// </summary>
-internal sealed class SnapshotRestore(Session session, bool overwrites, CancellationToken cancel)
+internal sealed class SnapshotRestore(Session session, IRestoreCopier copier, bool overwrites, CancellationToken cancel)
 {
-    private const int MaxConcurrency = 8;
+    private readonly Lock _lock = new();
 
-    private readonly Lock _errorLock = new();
+    /// <summary>The new directories, each with the mode that it gets once it is filled.</summary>
+    private readonly Dictionary<RestoreNode, string?> _created = [];
+
+    /// <summary>Compares restored entries. With <c>force</c>, no error hides the permissions that differ.</summary>
+    private RestorePlan _forced = null!;
     private bool _isCopy;
-    private bool _locksOwnerOut;
-    private int _restored;
-    private int _unchanged;
     private int _different;
     private int _closed;
-    private int _failed;
-    private Errno _error = Errno.NotPermitted;
-
-    /// <summary>An entry to restore.</summary>
-    /// <param name="Client">The client whose requests are pinned to the directories of both paths.</param>
-    private sealed record Item(EosClient Client, Entry Entry, string Source, string Target);
+    private Errno _error;
 
     /// <summary>Returns an entry's path in a snapshot, and the target path with symbolic links resolved.</summary>
     public static async Task<(string Source, string Target)> LocateAsync(
@@ -60,18 +57,43 @@ internal sealed class SnapshotRestore(Session session, bool overwrites, Cancella
     {
         var (source, target) = await LocateAsync(session.Client, path, snapshot, to ?? path, cancel);
         _isCopy = to is not null;
+        var policy = NoOptions.Add("default", _isCopy ? "copy" : "original");
+        _forced = new(session.Client, policy.Add("force", ""), _ => { }, cancel);
+        var planner = overwrites ? _forced : new(session.Client, policy, _ => { }, cancel);
         if (!_isCopy)
             await RestoreParentsAsync(source, target, $"/{TreeSnapshotSettings.DirectoryName}/{snapshot}");
-        await RestoreAsync(await FindAsync(source, target));
+        var plan = await planner.BuildAsync(RestoreNode.Above(), target, source);
+        var run = new RestoreRun(RunStepAsync, copier.MaxConcurrency, _ => { }, cancel);
+        await run.RunAsync(plan);
 
-        var counts = $"{_restored} entries restored, {_unchanged} unchanged";
-        if (_failed > 0)
-            counts += $", {_failed} failed";
+        var (restored, unchanged) = (0, planner.Unchanged);
+        foreach (var node in plan.Where(node => !node.HasFailed))
+        {
+            if (IsCopied(node.Item.Action))
+                restored++;
+            else if (node.Item.Action == RestoreAction.Skip)
+                run.Errors.Add(new(node.Item.Why, $"{node.Target}: {node.Item.Warning}"));
+            else
+            {
+                unchanged++;
+                if (!(_isCopy && node.Item.IsDirectory))
+                    Warn(node, isNew: false);
+            }
+        }
+        foreach (var error in run.Errors)
+        {
+            _error = error.Why == Errno.None ? Errno.NotPermitted : error.Why;
+            session.Terminal.Error.WriteLine($"error: {PlainText.OneLine(error.Message)}");
+        }
+
+        var counts = $"{restored} entries restored, {unchanged} unchanged";
+        if (run.Errors.Count > 0)
+            counts += $", {run.Errors.Count} failed";
         if (_closed > 0)
             counts += $", {_closed} came back private";
         if (_different > 0)
             counts += $", {_different} with other permissions" + (_isCopy ? "" : "; --exact restores those too");
-        if (_failed > 0 || _locksOwnerOut)
+        if (_error != Errno.None)
             throw new EosException(_error, $"{target}: {counts}");
         session.Out.WriteLine(
             $"{(_different + _closed == 0 ? "success" : "warning")}: {PlainText.OneLine(target)}: {counts}"
@@ -79,272 +101,148 @@ internal sealed class SnapshotRestore(Session session, bool overwrites, Cancella
         return 0;
     }
 
-    private static string ParentOf(string path) => path[..Math.Max(1, path.LastIndexOf('/'))];
-
-    private static ulong InodeOf(Entry entry) => entry.Origin == default ? entry.Id : entry.Origin.Value;
+    private static bool IsCopied(RestoreAction action) =>
+        action is RestoreAction.Create or RestoreAction.Copy or RestoreAction.Link;
 
     private async Task<Entry> GetAsync(EosClient client, string path) =>
         await LookAsync(client, path, cancel) ?? throw new EosException(Errno.NoEntry, $"{path}: no such entry");
 
-    private async Task<Item> FindAsync(string source, string target) =>
-        new(session.Client, await GetAsync(session.Client, source), source, target);
-
     /// <summary>Restores the directories above an entry that were deleted with it.</summary>
     private async Task RestoreParentsAsync(string source, string target, string top)
     {
+        var parent = new RestoreNode(RestoreNode.Above(), new("", RestoreAction.Create), RemotePath.Parent(target), RemotePath.Parent(source));
         if (
             source.EndsWith(top, StringComparison.Ordinal)
-            || await LookAsync(session.Client, ParentOf(target), cancel) is not null
+            || await LookAsync(session.Client, parent.Target, cancel) is not null
         )
             return;
-        await RestoreParentsAsync(ParentOf(source), ParentOf(target), top);
-        var parent = await FindAsync(ParentOf(source), ParentOf(target));
-        await MakeDirectoryAsync(parent);
-        await CompareAsync(parent, existing: null);
+        await RestoreParentsAsync(parent.Source, parent.Target, top);
+        await MakeDirectoryAsync(session.Client, parent);
+        await CheckAsync(parent);
     }
 
-    private async Task RestoreAsync(Item item)
+    private async Task RunStepAsync(RestoreNode node, RestoreAction action)
     {
-        try
+        var client = session.Client.At(node.Parent!.Anchors);
+        if (action == RestoreAction.Create && node.Item.IsDirectory)
         {
-            var existing = await LookAsync(item.Client, item.Target, cancel);
-            var isDirectory = item.Entry.Kind == EntryKind.Directory;
-            var isNew = await (isDirectory ? RestoreDirectoryAsync(item, existing) : RestoreFileAsync(item, existing));
-            if (isNew || !(_isCopy && isDirectory))
-                await CompareAsync(item, isNew ? null : existing);
-            Interlocked.Increment(ref isNew ? ref _restored : ref _unchanged);
+            await MakeDirectoryAsync(client, node);
+            return;
         }
-        catch (EosException error) when (error.Why != Errno.NoNetwork)
-        {
-            lock (_errorLock)
-            {
-                (_failed, _error) = (_failed + 1, error.Why);
-                session.Terminal.Error.WriteLine($"error: {PlainText.OneLine(error.Message)}");
-            }
-        }
+
+        if (action == RestoreAction.Update && _created.TryGetValue(node, out var mode))
+            await FinishDirectoryAsync(node, mode);
+        else if (action == RestoreAction.Create)
+            await MakeLinkAsync(client, node);
+        else if (IsCopied(action))
+            await CopyAsync(client, node);
+        else
+            return;
+        await CheckAsync(node);
     }
+
+    private async Task CheckAsync(RestoreNode restored) =>
+        Warn((await _forced.CompareAsync(restored.Parent!, restored.Target, restored.Source))[^1], isNew: true);
 
     /// <summary>Names an entry whose permissions are not those of the snapshot.</summary>
-    /// <param name="existing">The entry if it was left as it is, or null if it was restored.</param>
-    private async Task CompareAsync(Item item, Entry? existing)
+    private void Warn(RestoreNode node, bool isNew)
     {
-        var restored = existing ?? await GetAsync(item.Client, item.Target);
-        if (existing is null && IsPrivate(restored) && !IsPrivate(item.Entry))
-            lock (_errorLock)
-            {
-                _closed++;
-                session.Terminal.Error.WriteLine(
-                    $"warning: {PlainText.OneLine(item.Target)}: came back private, because a share, link or team "
-                        + "could give it new readers; 'eos share open' opens it"
-                );
-            }
-
-        var (then, now) = (item.Entry.Attributes, restored.Attributes);
-        var isSame = (then.Owner, then.Mode, item.Entry.SetIds) == (now.Owner, now.Mode, restored.SetIds);
-        if (isSame && !then.Extended && !now.Extended)
-            return;
-
-        // A node of an earlier release does not know this command.
-        var options = NoOptions.Add("access", _isCopy ? "copy" : "original");
-        var answer = await item.Client.AskAsync<IFinal>(
-            head => new Administer(head, "snapshot", "compare", [item.Target, item.Source], options),
-            cancel,
-            Errno.Invalid
-        );
-        var differences = (answer as Report)?.Lines[0] ?? (isSame ? "" : "owner or mode");
-        if (differences.Length == 0)
-            return;
-        lock (_errorLock)
+        lock (_lock)
         {
-            _different++;
-            _locksOwnerOut |= !_isCopy && LocksOwnerOut(item.Entry, restored);
-            session.Terminal.Error.WriteLine(PlainText.OneLine($"warning: {item.Target}: not restored: {differences}"));
+            if (isNew && node.Item.IsClosed)
+                Print(
+                    ref _closed,
+                    "came back private, because a share, link or team could give it new readers; "
+                        + "'eos share open' opens it"
+                );
+            if (node.Item.Warning.Length == 0 || node.Item.Action == RestoreAction.Skip)
+                return;
+            Print(ref _different, node.Item.Warning);
+            _error = node.Item.Why == Errno.None ? _error : node.Item.Why;
+        }
+
+        void Print(ref int count, string text)
+        {
+            count++;
+            session.Terminal.Error.WriteLine(PlainText.OneLine($"warning: {node.Target}: {text}"));
         }
     }
 
-    /// <returns>The id and the intended mode of the directory, or null if it already existed.</returns>
-    private async Task<AdminRecord?> MakeDirectoryAsync(Item item)
+    private async Task MakeDirectoryAsync(EosClient client, RestoreNode node)
     {
         var options = _isCopy ? NoOptions : NoOptions.Add("quota", "");
-        var report = await item.Client.AdministerAsync(
-            "snapshot",
-            "mkdir",
-            [item.Source, item.Target],
-            options,
-            cancel
-        );
-        return report.Records.FirstOrDefault();
-    }
-
-    private async Task<bool> RestoreDirectoryAsync(Item item, Entry? existing)
-    {
-        var (_, entry, source, target) = item;
-        if (await item.Client.InfoAsync(source, cancel) is DirectoryInformation { Directory.Exclusion.IsActive: true })
-            throw new EosException(Errno.NoData, $"{target}: is skipped, because the snapshot left it out");
-        if (existing is null)
-            RequireRestorable(entry, source);
-
-        var created = await MakeDirectoryAsync(item);
+        var report = await client.AdministerAsync("snapshot", "mkdir", [node.Source, node.Target], options, cancel);
+        var created = report.Records.FirstOrDefault();
         var id = created?["id"] is { } text
             ? ulong.Parse(text, CultureInfo.InvariantCulture)
-            : (existing ?? await GetAsync(item.Client, target)).Id;
-        var client = item.Client.At(new(target, id, IsFile: false), new(source, entry.Id, IsFile: false));
-        var directories = new List<Item>();
-        await Parallel.ForEachAsync(
-            FilesAsync(),
-            new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrency, CancellationToken = cancel },
-            async (file, _) => await RestoreAsync(file)
-        );
-        foreach (var directory in directories)
-            await RestoreAsync(directory);
-        if (created is null)
-            return false;
+            : (await GetAsync(client, node.Target)).Id;
+        node.Item = node.Item with { Live = id };
+        _created[node] = created?["mode"];
+    }
 
+    private async Task FinishDirectoryAsync(RestoreNode node, string? modeText)
+    {
+        var client = session.Client.At(node.Anchors);
+        var modified = (await GetAsync(client, node.Source)).Attributes.Times.Modified;
         await client.AskAsync<IFinal>(
-            head => new MountProtocol.ChangeTimes(head, target, null, entry.Attributes.Times.Modified),
+            head => new MountProtocol.ChangeTimes(head, node.Target, null, modified),
             cancel,
             Errno.NotPermitted
         );
-        var mode = uint.Parse(created["mode"]!, CultureInfo.InvariantCulture);
-        if ((mode & Modes.OwnerBits) != Modes.OwnerBits)
-            await client.ChangeModeAsync(target, mode, cancel);
-        return true;
-
-        async IAsyncEnumerable<Item> FilesAsync()
-        {
-            await foreach (var child in client.ListAsync(source, detailed: true, cancel))
-            {
-                var below = new Item(client, child, $"{source}/{child.Name}", $"{target}/{child.Name}");
-                if (child.Kind == EntryKind.Directory)
-                    directories.Add(below);
-                else
-                    yield return below;
-            }
-        }
+        if (Digits.TryParse(modeText, out uint mode) && (mode & Modes.OwnerBits) != Modes.OwnerBits)
+            await client.ChangeModeAsync(node.Target, mode, cancel);
     }
 
-    private async Task<bool> RestoreFileAsync(Item item, Entry? existing)
+    private async Task MakeLinkAsync(EosClient client, RestoreNode node)
     {
-        var (_, entry, source, target) = item;
-        if (existing is not null && IsSame(entry, existing) && !(overwrites && IsWider(existing, entry)))
-            return false;
-        RequireRestorable(entry, source);
-        if (existing is not null && existing.Kind != entry.Kind)
-            throw new EosException(
-                Errno.Exists,
-                $"{target}: exists as another kind of entry; move it away, or use --to"
-            );
-        if (existing is not null && !overwrites)
-            throw new EosException(Errno.Exists, $"{target}: has changed since; --force overwrites it");
-
-        if (entry.Kind == EntryKind.Link)
-        {
-            await RestoreLinkAsync(item, replace: existing is not null);
-            return true;
-        }
-
+        if (await GetAsync(client, node.Source) is not { Kind: EntryKind.Link } original)
+            throw new EosException(Errno.NotSupported, $"{node.Target}: is a special file; use --exact");
+        await client.LinkAsync(node.Target, original.Target, overwrites && node.Item.Live != 0, cancel);
+        var link = await GetAsync(client, node.Target);
+        var inode = link.Origin == default ? link.Id : link.Origin.Value;
+        string[] arguments = [node.Target, node.Source, $"{RestoreAction.Update}", $"{node.Item.Past}", $"{inode}"];
         try
         {
-            await CopyAsync(item, target, overwrite: existing is not null);
-        }
-        catch (EosException error) when (error.Why == Errno.TooManyLinks || IsReadOnly(existing, error))
-        {
-            await ReplaceNameAsync(item);
-        }
-        return true;
-    }
-
-    private async Task RestoreLinkAsync(Item item, bool replace)
-    {
-        await item.Client.LinkAsync(item.Target, item.Entry.Target, replace, cancel);
-        var link = await GetAsync(item.Client, item.Target);
-        try
-        {
-            string[] arguments =
-            [
-                item.Target,
-                item.Source,
-                $"{RestoreAction.Update}",
-                $"{InodeOf(item.Entry)}",
-                $"{InodeOf(link)}",
-            ];
-            await item.Client.AdministerAsync("snapshot", "apply", arguments, null, cancel);
+            await client.AdministerAsync("snapshot", "apply", arguments, null, cancel);
         }
         catch (EosException error) when (error.Why is Errno.Invalid or Errno.NotSupported or Errno.NotPermitted)
         {
-            // With a token, or during an upgrade, the link stays the caller's. The comparison reports that.
+            // With a token, the link stays the caller's. The comparison reports that.
         }
-    }
-
-    private async Task CopyAsync(Item item, string target, bool overwrite)
-    {
-        await using var data = await item.Client.OpenReadAsync(item.Source, cancel);
-        var options = new PutOptions(item.Entry.Size, overwrite)
-        {
-            Query = NoOptions.Add(CopyOptions.Restores, item.Source),
-        };
-        await item.Client.PutAsync(target, data, options, cancel: cancel);
     }
 
     /// <summary>Replaces a hard link or a read-only file by a rename, so other names keep their data.</summary>
-    private async Task ReplaceNameAsync(Item item)
+    private async Task CopyAsync(EosClient client, RestoreNode node)
     {
-        var temporary = $"{ParentOf(item.Target)}/.restore-{Guid.NewGuid():N}";
-        await CopyAsync(item, temporary, overwrite: false);
+        var options = new PutOptions(node.Item.Size, overwrites && node.Item.Live != 0)
+        {
+            Query = NoOptions.Add(CopyOptions.Restores, node.Source),
+        };
         try
         {
-            await item.Client.AskAsync<Done>(
-                head => new Rename(head, temporary, item.Target, true) { IsExact = true },
-                cancel
-            );
+            await copier.CopyAsync(client, node, node.Target, options, cancel);
+        }
+        catch (EosException error) when (options.Overwrite && NeedsRename(error.Why))
+        {
+            var temporary = $"{RemotePath.Parent(node.Target)}/.restore-{Guid.NewGuid():N}";
+            await copier.CopyAsync(client, node, temporary, options with { Overwrite = false }, cancel);
+            await RenameAsync(client, temporary, node.Target);
+        }
+
+        bool NeedsRename(Errno why) =>
+            why == Errno.TooManyLinks || (node.Item.IsReadOnly && why is Errno.AccessDenied or Errno.NotPermitted);
+    }
+
+    private async Task RenameAsync(EosClient client, string temporary, string target)
+    {
+        try
+        {
+            await client.AskAsync<Done>(head => new Rename(head, temporary, target, true) { IsExact = true }, cancel);
         }
         catch (EosException error) when (error.Why != Errno.NoNetwork)
         {
-            await item.Client.RemoveAsync(temporary, cancel: cancel);
+            await client.RemoveAsync(temporary, cancel: cancel);
             throw;
         }
     }
-
-    private static void RequireRestorable(Entry entry, string source)
-    {
-        if (entry.Special != default)
-            throw new EosException(Errno.NotSupported, $"{source}: is a special file; use --exact");
-        if (!EntryRoles.OfName(entry.Name).IsListed())
-            throw new EosException(
-                Errno.NotSupported,
-                $"{ParentOf(source)}: has an S3 key that is no file name, such as 'dir/'; use --exact"
-            );
-    }
-
-    private static bool IsReadOnly(Entry? existing, EosException error) =>
-        error.Why is Errno.AccessDenied or Errno.NotPermitted && (existing?.Attributes.Mode & Modes.OwnerWrite) == 0;
-
-    /// <summary>Checks whether today's mode keeps the owner of that time from reading the entry.</summary>
-    private static bool LocksOwnerOut(Entry entry, Entry restored)
-    {
-        var (then, now) = (entry.Attributes, restored.Attributes);
-        var needed =
-            now.Owner.Uid == then.Owner.Uid ? Modes.OwnerRead
-            : now.Owner.Gid == then.Owner.Gid ? Modes.GroupRead
-            : Modes.OthersRead;
-        return then.Owner.Uid != 0 && (then.Mode & Modes.OwnerRead) != 0 && (now.Mode & needed) == 0;
-    }
-
-    private static bool IsPrivate(Entry entry) =>
-        PrivateEntries.IsPrivate(entry.Attributes.Mode) && !entry.IsModeInherited;
-
-    private static bool IsWider(Entry existing, Entry entry) =>
-        (existing.Attributes.Mode & ~entry.Attributes.Mode) != 0;
-
-    /// <summary>Checks for the same contents. The time alone proves nothing, because ransomware can keep it.</summary>
-    private static bool IsSame(Entry entry, Entry existing) =>
-        (entry.Kind, entry.Size, entry.Target, entry.Special)
-            == (existing.Kind, existing.Size, existing.Target, existing.Special)
-        && (
-            entry.Kind == EntryKind.Link
-            || (
-                entry.Attributes.Times.Modified == existing.Attributes.Times.Modified
-                && (entry.Size == 0 || (entry.Checksum.Hex.Length > 0 && entry.Checksum == existing.Checksum))
-            )
-        );
 }

@@ -22,20 +22,25 @@ internal sealed class RestoreInMemory(SnapshotsInMemory tree) : IGatewayLink, IR
     /// <summary>Runs before each request, and returns after how many of its messages the gateway dies.</summary>
     public Func<IRequest, int?> BeforeRequest { get; set; } = _ => null;
 
+    public string Snapshot { get; set; } = "s";
+
+    /// <summary>Changes each request on its way to the gateway.</summary>
+    public Func<IRequest, IRequest> Rewrite { get; set; } = request => request;
+
     private NamespaceInMemory Eos => tree.Eos;
 
-    /// <summary>Restores the snapshot <c>s</c> with <c>--exact</c>, and returns all output.</summary>
+    /// <summary>Restores with <c>--exact</c>, and returns all output.</summary>
     public Task<string> ExactAsync(uint uid, string path, bool isDryRun = false, bool isConfirmed = true) =>
         RunAsync(uid, session =>
             new ExactRestore(session, this, default) { IsDryRun = isDryRun, IsConfirmed = isConfirmed }.RunAsync(
                 path,
-                "s"
+                Snapshot
             )
         );
 
-    /// <summary>Restores with <c>--force</c>, which cannot copy data here.</summary>
-    public Task<string> ForceAsync(uint uid, string path, string? to = null) =>
-        RunAsync(uid, session => new SnapshotRestore(session, overwrites: true, default).RunAsync(path, "s", to));
+    /// <summary>Restores without <c>--exact</c>, by default with <c>--force</c>.</summary>
+    public Task<string> ForceAsync(uint uid, string path, string? to = null, bool overwrites = true) =>
+        RunAsync(uid, session => new SnapshotRestore(session, this, overwrites, default).RunAsync(path, Snapshot, to));
 
     /// <summary>Describes every entry of a live tree, from the states of its directories.</summary>
     public List<string> Describe(string top)
@@ -85,11 +90,11 @@ internal sealed class RestoreInMemory(SnapshotsInMemory tree) : IGatewayLink, IR
             string.Join(',', attributes.Where(one => !one.Key.StartsWith("sys.eos.")));
     }
 
-    public async Task<FileId> StageAsync(EosClient client, RestoreNode file, string path, CancellationToken cancel)
+    public async Task<FileId> CopyAsync(EosClient client, RestoreNode file, string path, PutOptions options, CancellationToken cancel)
     {
         await client.OpenReadAsync(file.Source, null, null, cancel);
         var size = tree.Read(file.Source);
-        var opened = await client.OpenWriteAsync(path, RestoreCopier.OptionsFor(file, size), null, cancel);
+        var opened = await client.OpenWriteAsync(path, options with { Size = size }, null, cancel);
         Assert.IsType<FstProtocol.Committed>(Eos.Commit(opened, size));
         return opened.File;
     }
@@ -101,7 +106,7 @@ internal sealed class RestoreInMemory(SnapshotsInMemory tree) : IGatewayLink, IR
         lock (Eos.Parts)
         {
             var limit = BeforeRequest(request);
-            answer = Eos.DoUntil(request, limit ?? int.MaxValue);
+            answer = Eos.DoUntil(Rewrite(request), limit ?? int.MaxValue);
             if (limit is not null)
                 throw new EosException(Errno.NoNetwork, "interrupted");
         }
@@ -110,7 +115,8 @@ internal sealed class RestoreInMemory(SnapshotsInMemory tree) : IGatewayLink, IR
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    private async Task<string> RunAsync(uint uid, Func<Session, Task<int>> run)
+    /// <summary>Runs a command, and returns its output and its error.</summary>
+    public async Task<string> RunAsync(uint uid, Func<Session, Task<int>> run)
     {
         Eos.ClearPathCache();
         using var output = new StringWriter { NewLine = "\n" };

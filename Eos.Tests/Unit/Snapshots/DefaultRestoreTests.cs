@@ -1,0 +1,86 @@
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Tests.Support;
+using static Eos.Gateway.GatewayProtocol;
+using static Eos.Tests.Support.LabInMemory;
+
+namespace Eos.Tests.Unit.Snapshots;
+
+public sealed class DefaultRestoreTests
+{
+    private const string Top = $"{Homes}/ann/top";
+
+    private readonly LabInMemory _lab = new();
+    private readonly SnapshotsInMemory _tree;
+    private readonly RestoreInMemory _restore;
+
+    public DefaultRestoreTests()
+    {
+        _tree = new SnapshotsInMemory(Eos, "/eos/dev").Enable();
+        _restore = new(_tree);
+        Eos.HasRoster = false;
+        _lab.Mkdir(Ann, Top);
+        _lab.Mkdir(Ann, $"{Top}/d");
+        foreach (var name in (string[])["changed", "d/f", "same"])
+            _lab.Put(Ann, $"{Top}/{name}");
+        Eos.Must(head => new ChangeAttributes(head, $"{Top}/d/f", NoOptions.Add("user.color", "red"), "", false), Ann);
+        _tree.Create("s");
+        Eos.Now += TimeSpan.FromSeconds(2);
+        _lab.Remove(Ann, $"{Top}/d");
+        Eos.Put($"{Top}/changed", Ann, size: 7);
+        _lab.Put(Ann, $"{Top}/newer");
+    }
+
+    private NamespaceInMemory Eos => _lab.Eos;
+
+    [Fact]
+    public async Task A_changed_file_needs_force_and_a_repeated_run_skips_what_is_done()
+    {
+        var output = await _restore.ForceAsync(Ann, Top, overwrites: false);
+        Assert.Contains($"error: {Top}/changed: has changed since; --force overwrites it", output);
+        Assert.Contains($"Exists: {Top}: 2 entries restored, 2 unchanged, 1 failed", output);
+
+        Assert.Contains("1 entries restored, 4 unchanged", await _restore.ForceAsync(Ann, Top));
+        Assert.Contains("0 entries restored, 5 unchanged", await _restore.ForceAsync(Ann, Top));
+        Assert.Equal(["changed", "d", "newer", "same"], Eos.Ls(Top));
+    }
+
+    [Theory]
+    [InlineData(false, 7ul)]
+    [InlineData(true, 3ul)]
+    public async Task The_exact_plan_of_an_earlier_gateway_removes_and_opens_nothing(bool overwrites, ulong size)
+    {
+        _lab.Chmod($"{Top}/same", "600");
+        _restore.Rewrite = request =>
+            request is Administer command ? command with { Options = command.Options.Remove("default") } : request;
+
+        await _restore.ForceAsync(Ann, Top, overwrites: overwrites);
+
+        Assert.Equal(["changed", "d", "newer", "same"], Eos.Ls(Top));
+        Assert.Equal((size, 3ul), (_tree.Read($"{Top}/changed"), _tree.Read($"{Top}/d/f")));
+        Assert.Equal(Modes.Parse("600"), RecordOf("same").Mode);
+    }
+
+    [Fact]
+    public async Task A_token_of_root_restores_attributes()
+    {
+        _lab.Run(Root, "space config default space.token.generation=1");
+        var command = $"token  --path=/eos/dev/ --tree --owner=root --permission=rwx --expires={Eos.Now.Seconds + 100}";
+        var token = _lab.Run(Root, command).Lines[0];
+        _restore.Rewrite = request =>
+            request switch
+            {
+                Administer step => step with { Head = WithToken(step.Head) },
+                OpenWrite open => open with { Head = WithToken(open.Head) },
+                _ => request,
+            };
+
+        Assert.Contains("2 entries restored", await _restore.ForceAsync(Root, $"{Top}/d"));
+        Assert.Equal("red", RecordOf("d/f").Attributes["user.color"]);
+
+        Head WithToken(Head head) => head with { Claim = head.Claim with { Token = token } };
+    }
+
+    private FileRecord RecordOf(string name) =>
+        Assert.IsType<FileInformation>(Eos.Do(head => new Inform(head, $"{Top}/{name}"))).File;
+}
