@@ -86,6 +86,8 @@ public sealed class MakeDirectoryOperation(MakeDirectory request, VirtualIdentit
             Context.TellDirectory(
                 new DirectoryProtocol.Begin(made.Seed.Id, new(Facts.NewOp(), 0, Caller), made.Seed) { MayDefer = true }
             );
+        if (await Saves.FinishFolderAsync(made.Directory, new(path.Name, made.Seed), path) is { } unfinished)
+            return unfinished;
         var isClosed = !request.IsPosix && PrivateEntries.IsPrivate(made.Seed) && TeamDirectory.Is(made.Seed);
         return new Done(Op) { Warning = isClosed ? PrivateEntries.TeamWarning : "" };
     }

@@ -24,6 +24,7 @@ public static class LookupRules
             Writer = q.Writer,
             IsBeingWritten = WriterRules.IsBeingWritten(s, q.Name),
             Private = q.Saver is { } uid ? SaveRules.FindPrivate(s, q.Name, uid, q.SavesAt) : null,
+            PrivateBelow = q.Saver is { } saver ? PrivatePaths.Find(s, q.Name, saver, q.SavesAt) : "",
         };
     }
 

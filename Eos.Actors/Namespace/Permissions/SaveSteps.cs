@@ -45,11 +45,12 @@ internal sealed record SaveSteps(ImmutableArray<NameVacated> Vacated, ImmutableA
     /// <summary>The same for privacy, which must outlast a failover.</summary>
     private static readonly TimeSpan PrivacyWindow = Outcomes.Keep;
 
-    public NameVacated? Find(string name, uint uid, Instant now) =>
-        Vacated.FirstOrDefault(one => one.Name == name && one.Uid == uid && !HasExpired(one, now));
+    public IEnumerable<NameVacated> Of(uint uid, Instant now) =>
+        Vacated.Where(one => one.Uid == uid && !HasExpired(one, now));
 
-    public bool IsFullFor(uint uid, Instant now) =>
-        Vacated.Count(one => one.Uid == uid && !HasExpired(one, now)) >= MaxNamesPerUser;
+    public NameVacated? Find(string name, uint uid, Instant now) => Of(uid, now).FirstOrDefault(one => one.Name == name);
+
+    public bool IsFullFor(uint uid, Instant now) => Of(uid, now).Count() >= MaxNamesPerUser;
 
     /// <summary>Checks whether a file has just been created in this directory.</summary>
     public bool IsNewHere(FileRecord file, Instant now) =>
@@ -75,8 +76,11 @@ internal sealed record SaveSteps(ImmutableArray<NameVacated> Vacated, ImmutableA
             : new(steps.Vacated, [.. steps.Arrivals.Append(arrived.Times.Born).Order().TakeLast(MaxArrivals)]);
     }
 
-    private static bool HasExpired(NameVacated step, Instant now) =>
-        now - step.Stamp.At > (PrivateEntries.IsPrivate(step.File.Mode) ? PrivacyWindow : ShareWindow);
+    private static bool HasExpired(NameVacated step, Instant now)
+    {
+        var hasPrivacy = PrivateEntries.IsPrivate(step.File.Mode) || step.File.Attributes.ContainsKey(PrivatePaths.Key);
+        return now - step.Stamp.At > (hasPrivacy ? PrivacyWindow : ShareWindow);
+    }
 
     private SaveSteps WithoutExpired(Instant now) =>
         new(Vacated.RemoveAll(one => HasExpired(one, now)), Arrivals.RemoveAll(born => now - born > ShareWindow));

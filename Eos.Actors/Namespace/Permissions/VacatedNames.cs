@@ -50,7 +50,8 @@ internal static class VacatedNames
             return decision;
 
         var caller = c.Call.Caller;
-        var passesPrivacy = caller.HasNoModes && successor == 0 && SaveRules.IsPrivate(s, old.File);
+        var hasPrivacy = SaveRules.IsPrivate(s, old.File) || old.File.Attributes.ContainsKey(PrivatePaths.Key);
+        var passesPrivacy = caller.HasNoModes && successor == 0 && hasPrivacy;
         var passesShares =
             old.File.ShareId >= SaveRules.SurvivesSaves && (newName.Length > 0 || successor != 0 || movedTo != default);
         var isKnown = s.Saves.Find(old.Name, caller.Uid, facts.Now) is not null;
@@ -58,7 +59,7 @@ internal static class VacatedNames
             return decision;
 
         var attributes = RestoredProperties.Merge(old.File.Attributes.Clear(), old.File.Attributes, key =>
-            RestoredProperties.IsPermission(key) || key == AttributeKeys.ShareId
+            RestoredProperties.IsPermission(key) || key is AttributeKeys.ShareId or PrivatePaths.Key
         );
         var file = EntryRules.EmptyFile(s, c.Call, old.File.Id, old.File.Mode, default, facts);
         file = file with { Owner = old.File.Owner, Attributes = attributes };

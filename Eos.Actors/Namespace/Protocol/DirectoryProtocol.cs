@@ -274,6 +274,10 @@ public static partial class DirectoryProtocol
         /// <summary>The permissions of the private entry that the saver has taken the name from, or null.</summary>
         [Field(11)]
         internal FileRecord? Private { get; init; }
+
+        /// <summary>The saver's <see cref="PrivatePaths"/> below the name, or in the directory without one.</summary>
+        [Field(12)]
+        internal string PrivateBelow { get; init; } = "";
     }
 
     [Message("dir.page")]

@@ -16,6 +16,8 @@ internal sealed class SaveRequests(DirectorySession session)
 {
     private OperationFacts Facts => session.Facts;
 
+    private FolderSaves Folders => new(session);
+
     /// <summary>Precedes a request that takes a file's name away.</summary>
     public async Task<IFinal?> AnnounceFileAsync(DirectoryId directory, EosPath path) =>
         await FindAsync(directory, path.Name) is FileEntry file ? await AnnounceAsync(directory, path, file) : null;
@@ -25,6 +27,8 @@ internal sealed class SaveRequests(DirectorySession session)
     {
         if (!session.Caller.HasNoModes || await ReadPermissionsAsync(directory, entry) is not { } old)
             return null;
+        if (entry is ChildEntry tree && Facts.Format >= Levels.FolderSavesFormat)
+            old = PrivatePaths.AddTo(old, await Folders.ListAsync(tree, ReadPermissionsAsync));
 
         var reply = await session.ChangeWithOwnIdAsync(call => new VacateLink(directory, call, path.Name, old));
         return reply is DirectoryProtocol.Done ? null : session.OutcomeOf(reply, path);
@@ -40,9 +44,24 @@ internal sealed class SaveRequests(DirectorySession session)
             : null;
     }
 
+    /// <summary>Follows the creation of a directory, which may replace a document or be its temporary folder.</summary>
+    public async Task<IFinal?> FinishFolderAsync(DirectoryId parent, ChildEntry folder, EosPath path)
+    {
+        if (!session.Caller.HasNoModes || Facts.Format < Levels.FolderSavesFormat)
+            return null;
+
+        // A temporary folder is the new document, or contains it under its name.
+        var document = TemporaryNames.DocumentOf(folder.Name);
+        var paths = PrivatePaths.Parse((await Folders.FindAsync(parent, document ?? folder.Name))?.PrivateBelow);
+        var nested = paths
+            .Where(one => document is not null && !one.StartsWith($"/{document}/", StringComparison.Ordinal))
+            .Select(one => $"/{document}{one}");
+        return await Folders.CloseAsync(folder, [.. paths, .. nested], path, isNew: true);
+    }
+
     /// <summary>
-    /// Precedes the move of a directory. If it takes the name of a private entry, it becomes private first, so that it
-    /// is never open under that name.
+    /// Precedes the move of a directory. What was private under its new name becomes private first, so that it is never
+    /// open under that name.
     /// </summary>
     public async Task<IFinal?> PrepareTreeMoveAsync(MoveOrder order, ChildEntry tree)
     {
@@ -51,25 +70,17 @@ internal sealed class SaveRequests(DirectorySession session)
         if (await AnnounceAsync(order.Source, order.Path, tree) is { } failed)
             return failed;
 
-        var query = session.Lookup(order.Target, order.NewName) with
-        {
-            Saver = session.Caller.Uid,
-            SavesAt = Facts.Now,
-        };
-        if (await session.AskAsync(query) is not DirectoryProtocol.Found { Entry: null, Private: { } old } target)
+        if (await Folders.FindAsync(order.Target, order.NewName) is not { Entry: null } target)
+            return null;
+        if (await Folders.CloseAsync(tree, PrivatePaths.Parse(target.PrivateBelow), order.Path, isNew: false) is { } open)
+            return open;
+        if (target.Private is not { } old)
             return null;
         if (await ReadRecordAsync(tree) is not { } moved || PrivateEntries.IsPrivate(moved))
             return null;
         if (moved.Owner.Uid != OwnershipRules.OwnerOfNew(session.Caller, target.Self).Uid)
             return null; // Another user's directory is not the result of a save.
-
-        var inheritance = (moved.Mode & Permission.Inherit) == 0 ? OwnershipRules.NoInheritance : 0;
-        var mode = SaveRules.Close(moved, old).Mode | inheritance;
-        var reply = await Facts.OwnIds.UseAsync(Caller.Root, call =>
-            session.AskAsync(new DirectoryProtocol.ChangeMode(tree.Id, call, "", mode))
-        );
-        Facts.Cache.Forget(tree.Id);
-        return reply is DirectoryProtocol.Done ? null : session.OutcomeOf(reply, order.Path);
+        return await Folders.SetModeAsync(moved, SaveRules.Close(moved, old).Mode, order.Path);
     }
 
     /// <summary>Marks the move of a new file out of a temporary folder as the last step of a save.</summary>
