@@ -53,7 +53,7 @@ internal sealed class NewReaders(Head head, Caller user, OperationFacts facts, I
     /// <summary>Returns the warning for an entry that has come back from the bin, or an empty string.</summary>
     public async Task<string> WarnOfRestoreAsync(EosPath path, string trace)
     {
-        if (ShareTable.Of(Facts.Instance()).IsEmpty)
+        if (ShareTable.Of(Facts.Instance()).IsEmpty && PastParents.Read(trace).Length == 0)
             return "";
         var (site, _) = await ReadSiteAsync(path, path);
         return DescribeRestored(site, trace) is { } readers ? WarningOf(path, readers) : "";
@@ -89,7 +89,7 @@ internal sealed class NewReaders(Head head, Caller user, OperationFacts facts, I
         var recorded = OpenParents.SharesIn(trace);
         var own = site.File is null ? new SharedEntry(IsFile: false, site.Directory.Id.Value) : default;
         var earlier = site.Shares.Where(one => one.Entry.IsFile || one.Entry == own || recorded.Contains(one.Id));
-        return Describe(site, site with { Shares = [.. earlier] });
+        return Describe(site, PastParents.Apply(trace, site) with { Shares = [.. earlier] });
     }
 
     /// <returns>Null if nobody gains access.</returns>

@@ -10,7 +10,7 @@ namespace Eos.Operations;
 
 /// <summary>
 /// Records how many of a recycled entry's nearest ancestors were open to the shares and the team above them, so that a
-/// restore can create them like that again. It also records those shares, so that a restore can name new readers.
+/// restore can create them like that again. It also records those shares and the <see cref="PastParents"/>.
 /// </summary>
 internal sealed class OpenParents(OperationFacts facts, IOperationContext context)
     : DirectoryClient(new Head(facts.NewOp(), 0, Claim.Nobody), RecycleBin.Keeper, facts, context)
@@ -37,7 +37,7 @@ internal sealed class OpenParents(OperationFacts facts, IOperationContext contex
     /// <summary>Returns the ids of the shares that opened the entry's directory when the entry was deleted.</summary>
     public static string[] SharesIn(string trace) => RecycleBin.Read<string>(trace, SharesField)?.Split(',') ?? [];
 
-    /// <summary>Adds both records to the trace in the attributes that an entry gets in the bin.</summary>
+    /// <summary>Adds the records to the trace in the attributes that an entry gets in the bin.</summary>
     public async Task<ImmutableSortedDictionary<string, string>> AddAsync(
         EosPath path,
         ImmutableSortedDictionary<string, string> marks
@@ -58,13 +58,16 @@ internal sealed class OpenParents(OperationFacts facts, IOperationContext contex
                 ancestors.Add(directory);
         }
 
-        var shares = Facts.Format >= Levels.RecycledSharesFormat ? AccessSite.SharesOf(ancestors, null, Facts) : [];
-        if (count == 0 && shares.IsEmpty)
+        var recordsAccess = Facts.Format >= Levels.RecycledSharesFormat;
+        var shares = recordsAccess ? AccessSite.SharesOf(ancestors, null, Facts) : [];
+        if (count == 0 && !recordsAccess)
             return marks;
         var trace = JsonNode.Parse(marks[RecycleNames.TraceKey])!;
         trace[Field] = count;
         if (!shares.IsEmpty)
             trace[SharesField] = string.Join(',', shares.Take(MaxShares).Select(share => share.Id));
+        if (recordsAccess && ancestors.Count == path.Names.Length - 1)
+            trace[PastParents.Field] = PastParents.Format(ancestors);
         return marks.SetItem(RecycleNames.TraceKey, trace.ToJsonString());
     }
 

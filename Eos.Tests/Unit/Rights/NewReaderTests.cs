@@ -89,6 +89,23 @@ public sealed class NewReaderTests
         Assert.Equal($"{Top}/f can now also be read by cem", _lab.Run(Ann, $"recycle restore {key}").Warning);
     }
 
+    [Theory]
+    [InlineData("700", "755", true)]
+    [InlineData("755", "755", false)]
+    [InlineData("755", "700", false)]
+    public void A_restore_names_the_readers_of_a_parent_that_was_opened_since(string then, string today, bool warns)
+    {
+        _lab.Chmod(Top, "755");
+        _lab.Chmod(Home, then);
+        _lab.Put(Ann, $"{Top}/f", "644");
+        var key = _lab.Remove(Ann, $"{Top}/f");
+        _lab.Chmod(Home, today);
+
+        var warning = _lab.Run(Ann, $"recycle restore {key}").Warning;
+
+        Assert.Equal(warns ? $"{Top}/f can now also be read by all users" : "", warning);
+    }
+
     private IFinal Move(string from, string to, NewReaderPolicy policy, uint uid = Ann) =>
         Eos.Do(head => new Rename(head, from, to, false) { NewReaders = policy }, uid);
 }

@@ -1,0 +1,59 @@
+using System.Security.Cryptography;
+using System.Text;
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Namespace;
+
+namespace Eos.Operations;
+
+/// <summary>
+/// Records the permissions of a recycled entry's ancestors, so that a restore can name new readers. Users can list the
+/// record, so it has the mode of each directory, but only a digest of its owner and ACLs.
+/// </summary>
+internal static class PastParents
+{
+    public const string Field = "parents";
+
+    private static readonly string[] AclKeys =
+    [
+        EntryAcl.SysKey,
+        EntryAcl.UserKey,
+        EntryAcl.OwnerKey,
+        EntryAcl.EvaluateKey,
+        PosixAcl.AccessKey,
+        AttributeRules.LinkKey,
+    ];
+
+    /// <param name="ancestors">The directories below the root, from the top down.</param>
+    public static string Format(IEnumerable<DirectoryRecord> ancestors) =>
+        string.Join(',', ancestors.Select(one => $"{Convert.ToString(one.Mode & Modes.Permissions, 8)}:{DigestOf(one)}"));
+
+    public static string[] Read(string trace) => RecycleBin.Read<string>(trace, Field)?.Split(',') ?? [];
+
+    /// <summary>Returns an entry with its ancestors as they were. One with another digest counts as closed.</summary>
+    public static AccessSite Apply(string trace, AccessSite site)
+    {
+        var records = Read(trace);
+        return site with
+        {
+            Way = [.. site.Way.Select((step, depth) => (AsRecorded(step.Directory, depth), step.Entry))],
+            Directory = site.File is null ? site.Directory : AsRecorded(site.Directory, site.Way.Length),
+        };
+
+        DirectoryRecord AsRecorded(DirectoryRecord today, int depth)
+        {
+            if (records.ElementAtOrDefault(depth - 1)?.Split(':') is not [var mode, var digest])
+                return today;
+            return digest == DigestOf(today)
+                ? today with { Mode = (today.Mode & ~Modes.Permissions) | (Modes.TryParse(mode) ?? 0) }
+                : today with { Owner = new(0, 0), Mode = 0, Attributes = today.Attributes.RemoveRange(AclKeys) };
+        }
+    }
+
+    private static string DigestOf(DirectoryRecord directory)
+    {
+        var acls = string.Join('\n', AclKeys.Select(key => directory.Attributes.GetValueOrDefault(key)));
+        var text = $"{directory.Owner.Uid}:{directory.Owner.Gid}\n{acls}";
+        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 4);
+    }
+}
