@@ -6,7 +6,10 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
-/// <summary>Searches a tree for names that contain a text or match a pattern, and skips closed directories.</summary>
+/// <summary>
+/// Searches a tree for names that contain a text or match a pattern. It skips closed directories, and auxiliary files
+/// unless the text is such a name.
+/// </summary>
 internal static class ConsoleSearch
 {
     private const int MaxResults = 200;
@@ -27,6 +30,8 @@ internal static class ConsoleSearch
     {
         var top = NamespaceCall.TrimTrailingSlash(call["path"]);
         var query = new FindQuery { Name = PatternOf(call["text"]), SkipVersions = true };
+        var showsAuxiliary = TemporaryNames.IsAuxiliary(call["text"]);
+        var depth = top.TrimEnd('/').Split('/').Length;
         var found = new List<object>();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(call.Cancel);
         stop.CancelAfter(MaxDuration);
@@ -53,6 +58,7 @@ internal static class ConsoleSearch
                 from row in part.Rows
                 let path = NamespaceCall.TrimTrailingSlash(row.Path)
                 where path != top && path.Split('/').All(name => EntryRoles.OfName(name).IsListed())
+                where showsAuxiliary || !path.Split('/').Skip(depth).Any(TemporaryNames.IsAuxiliary)
                 select new { Path = path, Type = row.Kind.ToString().ToLowerInvariant() }
             );
             isComplete &= part.Faults.All(fault =>

@@ -109,9 +109,11 @@ public sealed class ConsoleFileTests(ConsoleInstance eos)
         await eos.EosAsync("mkdir", "-p", $"{top}/open/Run (1).d");
         await eos.EosAsync("mkdir", "-p", $"{top}/open/run 1xd");
         await eos.EosAsync("mkdir", "-p", $"{top}/closed/run (1).d");
+        await eos.EosAsync("mkdir", "-p", $"{top}/open/._run (1).d/run (1).d");
         await eos.EosAsync("chmod", "700", $"{top}/closed");
         using var user = await eos.ClientAsync(ConsoleInstance.User);
 
+        Assert.Single((await user.GetAsync($"files/search?path={top}&text=._*")).Records);
         var found = await user.GetAsync($"files/search?path={top}&text=RUN (1).");
         Assert.Equal([$"{top}/open/Run (1).d"], found.Records.Select(record => (string?)record!["path"]));
         Assert.True((bool)found.Body["complete"]!);

@@ -132,6 +132,8 @@ function listing(entries, view, none) {
     const isReadable = (item) => isRoot() || view.access.get(item.name)?.readable !== false;
     const items = selected.sorted(entries).map(view.itemOf);
     const openable = items.filter((item) => item.type === "file" && isReadable(item));
+    const documents = openable.filter((item) => !item.auxiliary);
+    const neighborsOf = (item) => (item.auxiliary ? openable : documents);
 
     function rename(item) {
         view.renamed = item;
@@ -149,7 +151,7 @@ function listing(entries, view, none) {
         const isClosed = item.isDirectory && !isReadable(item);
         const page = link(text, item.isDirectory ? "files" : "entry", { path: item.path });
         return [
-            isClosed ? h("span.quiet", text) : openable.includes(item) ? fileLink(item, openable) : page,
+            isClosed ? h("span.quiet", text) : openable.includes(item) ? fileLink(item, neighborsOf(item)) : page,
             marksOf(sharesCovering(item.path, false), view.access.get(item.name)),
             item.target && h("small.quiet", "→ ", name(item.target)),
         ];
@@ -161,7 +163,7 @@ function listing(entries, view, none) {
                 readable: isReadable(item),
                 movable: view.rights.writable,
                 rename: () => rename(item),
-                listed: openable.includes(item) ? openable : undefined,
+                listed: openable.includes(item) ? neighborsOf(item) : undefined,
             });
         const details = () => h("a.choice", { href: hashOf("entry", { path: item.path }) }, "Details");
         return [
