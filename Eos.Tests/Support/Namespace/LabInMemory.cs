@@ -118,6 +118,13 @@ internal sealed class LabInMemory
 
     public bool Reads(uint uid, string path) => Eos.Do(head => new OpenRead(head, path), uid) is not Refused;
 
+    /// <param name="token">The result of <see cref="TokenOfLink"/>.</param>
+    public bool Reads(string token, string path)
+    {
+        var bearer = Eos.Head() with { Claim = Claim.Nobody with { Door = "https", Token = token } };
+        return Eos.Do(new OpenRead(bearer, path)) is not Refused;
+    }
+
     /// <summary>Returns the token with which a link's page reads, or an invalid one if the link has ended.</summary>
     public string TokenOfLink(string urlOrCode)
     {

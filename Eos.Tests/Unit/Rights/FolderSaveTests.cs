@@ -40,7 +40,8 @@ public sealed class FolderSaveTests : SaveScenario
     {
         string[] files = ["f", "d/f", "d/open", "e/f", "open"];
         Play(Ann, Expand("fill pack"));
-        World.Run(Ann, $"share add {Top} --with=cem");
+        World.Run(Root, "space config default space.token.generation=1");
+        var token = World.TokenOfLink(World.Run(Ann, $"share add {Top} --link").Records[0]["url"]!);
         foreach (var name in (string[])["f", "d/f", "e"])
             World.Run(Ann, $"share close {Top}/pack/{name}");
 
@@ -51,11 +52,11 @@ public sealed class FolderSaveTests : SaveScenario
 
             Eos.ClearPathCache();
             foreach (var folder in (string[])["pack", "pack.sb-1", "pack.sb-1/pack"])
-                Assert.All(["f", "d/f", "e/f"], name => Assert.False(World.Reads(Cem, $"{Top}/{folder}/{name}"), step));
+                Assert.All(["f", "d/f", "e/f"], name => Assert.False(World.Reads(token, $"{Top}/{folder}/{name}"), step));
         }
 
         Assert.All(files, name => Assert.True(World.Reads(Ann, $"{Top}/pack/{name}")));
-        Assert.Equal(["d/open", "open"], files.Where(name => World.Reads(Cem, $"{Top}/pack/{name}")));
+        Assert.Equal(["d/open", "open"], files.Where(name => World.Reads(token, $"{Top}/pack/{name}")));
 
         string Expand(string text) =>
             Regex.Replace(

@@ -17,6 +17,7 @@ public sealed class NewReaderTests
 
     public NewReaderTests()
     {
+        _lab.Run(Root, "space config default space.token.generation=1");
         _lab.Mkdir(Ann, Top);
         _lab.Put(Ann, Doc);
     }

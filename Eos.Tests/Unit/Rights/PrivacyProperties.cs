@@ -1,7 +1,5 @@
 using Eos.Api;
 using Eos.Cli;
-using Eos.Cli.Sync;
-using Eos.Client;
 using Eos.Kernel;
 using Eos.Tests.Support;
 using static Eos.Gateway.GatewayProtocol;
@@ -9,7 +7,7 @@ using static Eos.Tests.Support.LabInMemory;
 
 namespace Eos.Tests.Unit.Rights;
 
-/// <summary>Runs random sequences of shares, moves, copies, syncs, deletions and restores.</summary>
+/// <summary>Runs random sequences of shares, moves, copies, syncs, WebDAV saves, deletions and restores.</summary>
 public sealed class PrivacyProperties
 {
     private const string Home = $"{Homes}/ann",
@@ -53,6 +51,7 @@ public sealed class PrivacyProperties
             _random = random;
             _tree = new SnapshotsInMemory(Eos, "/eos/dev").Enable();
             Eos.HasRoster = false;
+            _lab.Run(Root, "space config default space.token.generation=1");
             foreach (var folder in Folders.Except([Home]))
                 _lab.Mkdir(Ann, folder);
         }
@@ -63,12 +62,14 @@ public sealed class PrivacyProperties
         {
             var fresh = $"{Pick(Folders)}/n{step}";
             var path = _files.Count > 0 ? Pick([.. _files.Keys]) : "";
-            var choice = step < 6 || path == "" ? 0 : _random.Next(15);
+            var choice = step < 6 || path == "" ? 0 : _random.Next(19);
             _log.Add($"{step}: choice {choice}, {path}, {fresh}");
             if (step % 12 == 7)
                 TakeSnapshot($"s{step}");
-            else if (choice == 14)
-                await SyncAsync(_random.Next(4) == 0 ? Inner : path);
+            else if (choice is 12 or 13 or 14 && _inSnapshots.Count > 0)
+                await (choice == 14 ? RestoreExactlyAsync(Pick(_inSnapshots)) : RestoreAsync(Pick(_inSnapshots)));
+            else if (choice == 15)
+                await SyncAsync(path, $"{Home}/source{step}");
             else
                 Change(choice, path, fresh);
 
@@ -100,14 +101,16 @@ public sealed class PrivacyProperties
                     _lab.Run(Ann, $"share add {Pick(Shareable)} --with=cem");
                     break;
                 case 5:
-                    var url = _lab.Run(Ann, $"share add {Pick(Shareable)} --link").Records[0]["url"]!;
-                    _links.Add(_lab.TokenOfLink(url));
+                    var folder = Pick(Shareable);
+                    _links.Add(_lab.TokenOfLink(_lab.Run(Ann, $"share add {folder} --link").Records[0]["url"]!));
+                    _lab.Put(Ann, $"{folder}/open");
+                    Require(_lab.Reads(_links[^1], $"{folder}/open"), "a new link reads nothing");
                     break;
                 case 6 or 7:
                     Move(path, fresh);
                     break;
                 case 8:
-                    Upload(fresh, CopyOptions.Source, path);
+                    Copy(path, fresh);
                     _files[fresh] = new() { IsPrivate = _files[path].IsPrivate };
                     break;
                 case 9 or 10:
@@ -118,8 +121,11 @@ public sealed class PrivacyProperties
                 case 11 when _inBin.FindAll(one => !_files.ContainsKey(one.Path)) is [_, ..] restorable:
                     RestoreFromBin(Pick(restorable));
                     break;
-                case 12 or 13 when _inSnapshots.Count > 0:
-                    RestoreFromSnapshot(Pick(_inSnapshots));
+                case 16 or 17:
+                    SaveFile(path, fresh, isRenamed: choice == 16);
+                    break;
+                case 18:
+                    SaveInner($"{Inner}.sb-{_log.Count}");
                     break;
             }
         }
@@ -150,12 +156,22 @@ public sealed class PrivacyProperties
             RequireWarning(kept.Path, kept.Readers, warning);
         }
 
-        private void RestoreFromSnapshot(Kept kept)
+        private RestoreInMemory RestoreOf(Kept kept)
         {
             _log.Add($"restore {kept.Source}");
+            return new(_tree) { Snapshot = kept.Source.Split('/')[4] };
+        }
+
+        private async Task RestoreAsync(Kept kept)
+        {
             var replaced = _files.GetValueOrDefault(kept.Path);
             string[] allowed = [.. kept.Readers, .. replaced is null ? [] : ReadersOf(kept.Path)];
-            Upload(kept.Path, CopyOptions.Restores, kept.Source);
+            var output = await RestoreOf(kept).ForceAsync(Ann, kept.Path);
+            _log.Add(output);
+            if (output.Contains("0 entries restored, 1 unchanged"))
+                return;
+
+            Require(output.Contains("1 entries restored"), "the restore has failed");
             _files[kept.Path] = new() { IsPrivate = kept.Document.IsPrivate || replaced is { IsPrivate: true } };
 
             // The new file takes the place of the replaced one, so opening it opens that one's history too.
@@ -163,30 +179,78 @@ public sealed class PrivacyProperties
             Require(!ReadersOf(kept.Path).Except(allowed).Any(), $"{kept.Path} has new readers");
         }
 
-        /// <summary>Gives an entry the properties that a sync chooses for a source that everybody can read.</summary>
-        private async Task SyncAsync(string path)
+        /// <summary>Confirms every second plan. Only one that says so may open a private file.</summary>
+        private async Task RestoreExactlyAsync(Kept kept)
         {
-            var tree = new EosTree(new EosClient(new RestoreInMemory(_tree), Eos.Head(Ann).Claim));
-            var folder = RemotePath.Parent(path);
-            var above = new EosDirectory(tree, RemotePath.Parent(folder));
-            var target = above.OpenFolder((await above.DescribeAsync(RemotePath.Name(folder), default))!);
-            var existing = (await target.DescribeAsync(RemotePath.Name(path), default))!;
-            var source = existing.WithMode(Modes.Parse(existing.IsDirectory ? "755" : "644"));
-            var pair = new SyncPair(
-                new(1, OwnerMap.Parse([]), new([])),
-                target,
-                source,
-                target,
-                existing,
-                existing.Name
-            );
-            await pair.SetAsync(pair.FindWanted(existing), existing, default);
+            var replaced = _files.GetValueOrDefault(kept.Path);
+            var output = await RestoreOf(kept).ExactAsync(Ann, kept.Path, isConfirmed: _random.Next(2) == 0);
+            _log.Add(output);
+            if (output.Contains("requires --yes") || output.Contains(": 0 entries restored"))
+                return;
+
+            Require(output.Contains(": 1 entries restored"), "the exact restore has failed");
+            var staysPrivate = !output.Contains("widen ") && (replaced ?? kept.Document).IsPrivate;
+            _files[kept.Path] = new() { IsPrivate = staysPrivate };
+            kept.Document.IsPrivate = false;
+            replaced?.IsPrivate = false;
         }
 
-        private void Upload(string path, string option, string source)
+        /// <summary>Syncs a file's directory from a source that is open to everybody, as is its newer file.</summary>
+        private async Task SyncAsync(string path, string source)
         {
-            var options = NoOptions.Add(option, source);
-            var opened = Eos.Do(head => new OpenWrite(head, path, 3, true, null) { Options = options }, Ann);
+            var (folder, name) = (RemotePath.Parent(path), RemotePath.Name(path));
+            _lab.Mkdir(Ann, source, "755");
+            _lab.Put(Ann, $"{source}/{name}", "644");
+            var output = await SyncInMemory.RunAsync(_tree, Ann, source, folder);
+            _log.Add(output);
+            Require(output.Contains(path), "the sync has not come to the file");
+            Replace(path);
+        }
+
+        /// <summary>Saves as Office does by WebDAV, or else deletes the file and uploads it again.</summary>
+        private void SaveFile(string path, string temporary, bool isRenamed)
+        {
+            if (isRenamed)
+                ByWebDav(head => new OpenWrite(head, temporary, 3, true, null));
+            ByWebDav(head => new RemoveFile(head, path));
+            ByWebDav(head => isRenamed ? new Rename(head, temporary, path, false) : new OpenWrite(head, path, 3, true, null));
+            Replace(path);
+        }
+
+        /// <summary>Saves a directory as macOS does by WebDAV.</summary>
+        private void SaveInner(string temporary)
+        {
+            var paths = _files.Keys.Where(path => RemotePath.Parent(path) == Inner).ToList();
+            ByWebDav(head => new MakeDirectory(head, temporary, false, null));
+            foreach (var path in paths)
+                ByWebDav(head => new OpenWrite(head, $"{temporary}/{RemotePath.Name(path)}", 3, true, null));
+            ByWebDav(head => new RemoveTree(head, Inner));
+            ByWebDav(head => new Rename(head, temporary, Inner, false));
+            foreach (var path in paths)
+                Replace(path);
+        }
+
+        /// <summary>Records that a new file has taken a path, and with it the history of the earlier one.</summary>
+        private void Replace(string path)
+        {
+            var earlier = _files[path];
+            _files[path] = new() { IsPrivate = earlier.IsPrivate };
+            earlier.IsPrivate = false;
+        }
+
+        private void ByWebDav(Func<Head, IRequest> request)
+        {
+            var head = Eos.Head(Ann);
+            var answer = Eos.Do(request(head with { Claim = head.Claim with { HasNoModes = true } }));
+            Require(answer is not (Refused or Unknown), $"a save has failed: {answer}");
+            if (answer is Redirect upload)
+                Eos.Commit(upload, 3);
+        }
+
+        private void Copy(string from, string to)
+        {
+            var options = NoOptions.Add(CopyOptions.Source, from);
+            var opened = Eos.Do(head => new OpenWrite(head, to, 3, true, null) { Options = options }, Ann);
             Eos.Commit(Assert.IsType<Redirect>(opened), 3);
         }
 
@@ -196,14 +260,8 @@ public sealed class PrivacyProperties
             return
             [
                 .. ((uint[])[Bob, Cem]).Where(uid => _lab.Reads(uid, path)).Select(uid => $"{uid}"),
-                .. _links.Where(token => Eos.Do(new OpenRead(Bearing(token), path)) is not Refused),
+                .. _links.Where(token => _lab.Reads(token, path)),
             ];
-
-            Head Bearing(string token) =>
-                Eos.Head() with
-                {
-                    Claim = Claim.Nobody with { Door = "https", Token = token },
-                };
         }
 
         private void RequireWarning(string path, string[] before, string warning) =>

@@ -19,6 +19,7 @@ public sealed class RestoredPrivacyTests
     {
         _tree = new SnapshotsInMemory(Eos, "/eos/dev").Enable();
         Eos.HasRoster = false;
+        _lab.Run(Root, "space config default space.token.generation=1");
         _lab.Mkdir(Ann, Top);
         _lab.Mkdir(Ann, Sub);
         _lab.Put(Ann, Doc);
@@ -107,6 +108,19 @@ public sealed class RestoredPrivacyTests
 
         Assert.Contains($"widen   {Sub}/", await restore.ExactAsync(Ann, Sub, isDryRun: true));
         Assert.Contains($"warning: {Sub}: came back private", await restore.ForceAsync(Ann, Sub));
+    }
+
+    [Fact]
+    public async Task A_newer_link_reads_a_restored_file_only_once_it_is_opened()
+    {
+        _tree.Create("s");
+        _lab.Remove(Ann, Doc);
+        var token = _lab.TokenOfLink(_lab.Run(Ann, $"share add {Top} --link").Records[0]["url"]!);
+
+        Assert.Contains("1 came back private", await new RestoreInMemory(_tree).ForceAsync(Ann, Top));
+        Assert.False(_lab.Reads(token, Doc));
+        _lab.Run(Ann, $"share open {Doc}");
+        Assert.True(_lab.Reads(token, Doc));
     }
 
     [Theory]
