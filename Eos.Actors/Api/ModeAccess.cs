@@ -51,9 +51,7 @@ internal sealed class ModeAccess
     /// <summary>Checks that this entry gives nobody any of the permissions that another withholds.</summary>
     public bool IsWithin(ModeAccess outer, uint permissions = All) =>
         (_others == outer._others && _named.SequenceEqual(outer._named))
-        || !new ModeComparison()
-            .FindGains(this, [outer], [permissions & 4, permissions & 2, permissions & 1])
-            .Any();
+        || !new ModeComparison().FindGains(this, [outer], [permissions & 4, permissions & 2, permissions & 1]).Any();
 
     public IEnumerable<uint> IdsOf(char tag) => _named.Keys.Where(who => who.Tag == tag).Select(who => who.Id);
 

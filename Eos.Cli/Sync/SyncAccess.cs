@@ -36,7 +36,9 @@ internal static class SyncAccess
             (existing.Mode & ~Modes.OwnerBits & (wanted.Mode | ~Modes.GroupAndOthers))
             | (wanted.Mode & Modes.OwnerBits);
         var narrowed = (wanted with { Owner = existing.Owner, Attributes = attributes }).WithMode(mode);
-        return narrowed.Access.IsWithin(wanted.Access, ModeAccess.ReadAndEnter) ? narrowed : narrowed.WithMode(mode & ~Modes.GroupAndOthers);
+        return narrowed.Access.IsWithin(wanted.Access, ModeAccess.ReadAndEnter)
+            ? narrowed
+            : narrowed.WithMode(mode & ~Modes.GroupAndOthers);
     }
 
     /// <summary>

@@ -48,7 +48,8 @@ internal sealed record SaveSteps(ImmutableArray<NameVacated> Vacated, ImmutableA
     public IEnumerable<NameVacated> Of(uint uid, Instant now) =>
         Vacated.Where(one => one.Uid == uid && !HasExpired(one, now));
 
-    public NameVacated? Find(string name, uint uid, Instant now) => Of(uid, now).FirstOrDefault(one => one.Name == name);
+    public NameVacated? Find(string name, uint uid, Instant now) =>
+        Of(uid, now).FirstOrDefault(one => one.Name == name);
 
     public bool IsFullFor(uint uid, Instant now) => Of(uid, now).Count() >= MaxNamesPerUser;
 

@@ -41,7 +41,10 @@ internal sealed class CopiedPermissions(Head head, VirtualIdentity who, Operatio
         return plan with
         {
             Mode = mode,
-            Headers = isInherited && PrivateEntries.IsPrivate(mode) ? headers.SetItem(PrivateEntries.InheritedKey, "1") : headers,
+            Headers =
+                isInherited && PrivateEntries.IsPrivate(mode)
+                    ? headers.SetItem(PrivateEntries.InheritedKey, "1")
+                    : headers,
         };
     }
 }

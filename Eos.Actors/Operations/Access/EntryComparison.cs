@@ -117,7 +117,8 @@ internal sealed class EntryComparison(Caller caller, OperationFacts facts) : Acc
             select (entry.Tag == 'u' ? AclSubject.User : AclSubject.Group, entry.Id.GetValueOrDefault(), ""),
         ];
 
-    protected override Subjects FindSubjects(AccessSite[] sites) => FindSubjects(sites, [.. sites.SelectMany(LimitsOf)]);
+    protected override Subjects FindSubjects(AccessSite[] sites) =>
+        FindSubjects(sites, [.. sites.SelectMany(LimitsOf)]);
 
     protected override IEnumerable<AccessProbe> WithGroups(uint uid, ImmutableArray<uint> gids)
     {

@@ -26,7 +26,10 @@ internal static class PastParents
 
     /// <param name="ancestors">The directories below the root, from the top down.</param>
     public static string Format(IEnumerable<DirectoryRecord> ancestors) =>
-        string.Join(',', ancestors.Select(one => $"{Convert.ToString(one.Mode & Modes.Permissions, 8)}:{DigestOf(one)}"));
+        string.Join(
+            ',',
+            ancestors.Select(one => $"{Convert.ToString(one.Mode & Modes.Permissions, 8)}:{DigestOf(one)}")
+        );
 
     public static string[] Read(string trace) => RecycleBin.Read<string>(trace, Field)?.Split(',') ?? [];
 
@@ -45,8 +48,16 @@ internal static class PastParents
             if (records.ElementAtOrDefault(depth - 1)?.Split(':') is not [var mode, var digest])
                 return today;
             return digest == DigestOf(today)
-                ? today with { Mode = (today.Mode & ~Modes.Permissions) | (Modes.TryParse(mode) ?? 0) }
-                : today with { Owner = new(0, 0), Mode = 0, Attributes = today.Attributes.RemoveRange(AclKeys) };
+                ? today with
+                {
+                    Mode = (today.Mode & ~Modes.Permissions) | (Modes.TryParse(mode) ?? 0),
+                }
+                : today with
+                {
+                    Owner = new(0, 0),
+                    Mode = 0,
+                    Attributes = today.Attributes.RemoveRange(AclKeys),
+                };
         }
     }
 

@@ -35,7 +35,13 @@ internal sealed record DefaultRestorePolicy(Caller Caller, ExactProperties Prope
             Size = past.File?.Content.Size ?? 0,
         };
 
-        RestoreItem Skip(Errno why, string text) => item with { Action = RestoreAction.Skip, Why = why, Warning = text };
+        RestoreItem Skip(Errno why, string text) =>
+            item with
+            {
+                Action = RestoreAction.Skip,
+                Why = why,
+                Warning = text,
+            };
     }
 
     /// <summary>Names the permissions that differ.</summary>

@@ -47,7 +47,10 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
             return await ComparePageAsync(target, source, after);
 
         var items = await CompareAsync(target!.Name, target, source);
-        if (Policy is null && await new RestorePlanner(request.Head, Who, Facts, Context).HasWiderPathAsync(sourceText, target))
+        if (
+            Policy is null
+            && await new RestorePlanner(request.Head, Who, Facts, Context).HasWiderPathAsync(sourceText, target)
+        )
             items[^1] = items[^1] with { Widens = true };
         return new Report(Op, [.. items.Select(item => item.ToRecord())], []);
     }

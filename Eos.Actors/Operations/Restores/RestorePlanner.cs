@@ -164,7 +164,13 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
         if (user.IsRoot == Caller.IsRoot)
             return wanted;
         var setIds = past.IsDirectory ? parent.SetIds & SetIds.Group : 0;
-        return wanted.With(OwnershipRules.OwnerOfNew(Caller, parent), wanted.Mode, setIds, wanted.Modified, wanted.Attributes);
+        return wanted.With(
+            OwnershipRules.OwnerOfNew(Caller, parent),
+            wanted.Mode,
+            setIds,
+            wanted.Modified,
+            wanted.Attributes
+        );
     }
 
     /// <param name="earlier">The original, and the replaced file. That stays private if it has the same owner.</param>

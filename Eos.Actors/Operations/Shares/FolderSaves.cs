@@ -48,7 +48,8 @@ internal sealed class FolderSaves(DirectorySession session)
             paths.AddRange(PrivatePaths.Parse(found.PrivateBelow).Select(vacated => path + vacated));
             await foreach (var (page, _) in session.ReadPagesAsync(directory.Id))
             {
-                left -= page?.Entries.Sum(entry => entry is FileEntry { File.IsHardLink: false } ? 1 : DirectoryCost) ?? 0;
+                left -= page?.Entries.Sum(entry => entry is FileEntry { File.IsHardLink: false } ? 1 : DirectoryCost)
+                    ?? 0;
                 if (page is null || left < 0)
                     return PrivatePaths.Whole;
                 foreach (var entry in page.Entries.Where(entry => EntryRoles.OfName(entry.Name).IsListed()))
@@ -134,7 +135,10 @@ internal sealed class FolderSaves(DirectorySession session)
         return reply is DirectoryProtocol.Done ? null : session.OutcomeOf(reply, shown);
     }
 
-    private async Task<IFinal?> ChangeAsync(Func<DirectoryProtocol.Call, DirectoryProtocol.ICommand> change, EosPath shown)
+    private async Task<IFinal?> ChangeAsync(
+        Func<DirectoryProtocol.Call, DirectoryProtocol.ICommand> change,
+        EosPath shown
+    )
     {
         var reply = await session.Facts.OwnIds.UseAsync(Caller.Root, call => session.AskAsync(change(call)));
         return reply is DirectoryProtocol.Done ? null : session.OutcomeOf(reply, shown);

@@ -72,7 +72,10 @@ internal sealed class SaveRequests(DirectorySession session)
 
         if (await Folders.FindAsync(order.Target, order.NewName) is not { Entry: null } target)
             return null;
-        if (await Folders.CloseAsync(tree, PrivatePaths.Parse(target.PrivateBelow), order.Path, isNew: false) is { } open)
+        if (
+            await Folders.CloseAsync(tree, PrivatePaths.Parse(target.PrivateBelow), order.Path, isNew: false) is
+            { } open
+        )
             return open;
         if (target.Private is not { } old)
             return null;

@@ -40,11 +40,12 @@ internal static class SnapshotRestoreCommand
                 if (!parsed.GetValue(exact))
                     return parsed.GetValue(dryRun) || parsed.GetValue(yes)
                         ? throw new EosException(Errno.Invalid, "--dry-run and --yes need --exact")
-                        : await new SnapshotRestore(session, new RestoreCopier(), parsed.GetValue(force), cancel).RunAsync(
-                            original,
-                            snapshot,
-                            copy
-                        );
+                        : await new SnapshotRestore(
+                            session,
+                            new RestoreCopier(),
+                            parsed.GetValue(force),
+                            cancel
+                        ).RunAsync(original, snapshot, copy);
                 if (copy is not null)
                     throw new EosException(Errno.Invalid, "--exact restores in place, so it cannot be used with --to");
 

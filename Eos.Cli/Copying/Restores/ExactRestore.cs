@@ -113,8 +113,8 @@ internal sealed class ExactRestore(Session session, IRestoreCopier copier, Cance
     private async Task ApplyAsync(RestoreNode node, RestoreAction action, params KeyValuePair<string, string>[] options)
     {
         string[] arguments = [node.Target, node.Source, $"{action}", $"{node.Item.Past}", $"{node.Item.Live}"];
-        var report = await session.Client
-            .At(node.Parent!.Anchors)
+        var report = await session
+            .Client.At(node.Parent!.Anchors)
             .AdministerAsync("snapshot", "apply", arguments, options, cancel);
         node.Item = node.Item with { Live = ulong.Parse(report.Records[0]["inode"]!, CultureInfo.InvariantCulture) };
     }
@@ -136,8 +136,8 @@ internal sealed class ExactRestore(Session session, IRestoreCopier copier, Cance
     {
         if (node.Item.Live != 0)
             await ApplyAsync(node, RestoreAction.Remove);
-        await session.Client
-            .At([.. node.Parent!.Anchors, new(original.Target, original.Item.Live, IsFile: true)])
+        await session
+            .Client.At([.. node.Parent!.Anchors, new(original.Target, original.Item.Live, IsFile: true)])
             .AskAsync<Done>(head => new MountProtocol.MakeHardLink(head, original.Target, node.Target), cancel);
     }
 

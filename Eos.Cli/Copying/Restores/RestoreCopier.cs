@@ -9,14 +9,26 @@ internal interface IRestoreCopier
     int MaxConcurrency { get; }
 
     /// <summary>Copies a file from the snapshot to a path, and returns the id of the copy.</summary>
-    Task<FileId> CopyAsync(EosClient client, RestoreNode file, string path, PutOptions options, CancellationToken cancel);
+    Task<FileId> CopyAsync(
+        EosClient client,
+        RestoreNode file,
+        string path,
+        PutOptions options,
+        CancellationToken cancel
+    );
 }
 
 internal sealed class RestoreCopier : IRestoreCopier
 {
     public int MaxConcurrency => 8;
 
-    public async Task<FileId> CopyAsync(EosClient client, RestoreNode file, string path, PutOptions options, CancellationToken cancel)
+    public async Task<FileId> CopyAsync(
+        EosClient client,
+        RestoreNode file,
+        string path,
+        PutOptions options,
+        CancellationToken cancel
+    )
     {
         await using var data = await client.OpenReadAsync(file.Source, cancel);
         if (file.Item.Holes.Length == 0 || options.Import is null)

@@ -120,7 +120,12 @@ internal sealed class RestorePlan(
             catch (EosException error) when (error.Why != Errno.NoNetwork)
             {
                 node.Children.Clear();
-                node.Item = node.Item with { Action = RestoreAction.Skip, Why = error.Why, Warning = $"is skipped: {error.Message}" };
+                node.Item = node.Item with
+                {
+                    Action = RestoreAction.Skip,
+                    Why = error.Why,
+                    Warning = $"is skipped: {error.Message}",
+                };
             }
             if (node.Item.Action == RestoreAction.Remove)
                 PlanRemoval(node);

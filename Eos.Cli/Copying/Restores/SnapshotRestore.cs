@@ -110,7 +110,12 @@ internal sealed class SnapshotRestore(Session session, IRestoreCopier copier, bo
     /// <summary>Restores the directories above an entry that were deleted with it.</summary>
     private async Task RestoreParentsAsync(string source, string target, string top)
     {
-        var parent = new RestoreNode(RestoreNode.Above(), new("", RestoreAction.Create), RemotePath.Parent(target), RemotePath.Parent(source));
+        var parent = new RestoreNode(
+            RestoreNode.Above(),
+            new("", RestoreAction.Create),
+            RemotePath.Parent(target),
+            RemotePath.Parent(source)
+        );
         if (
             source.EndsWith(top, StringComparison.Ordinal)
             || await LookAsync(session.Client, parent.Target, cancel) is not null

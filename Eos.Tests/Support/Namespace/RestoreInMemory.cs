@@ -90,7 +90,13 @@ internal sealed class RestoreInMemory(SnapshotsInMemory tree) : IGatewayLink, IR
             string.Join(',', attributes.Where(one => !one.Key.StartsWith("sys.eos.")));
     }
 
-    public async Task<FileId> CopyAsync(EosClient client, RestoreNode file, string path, PutOptions options, CancellationToken cancel)
+    public async Task<FileId> CopyAsync(
+        EosClient client,
+        RestoreNode file,
+        string path,
+        PutOptions options,
+        CancellationToken cancel
+    )
     {
         await client.OpenReadAsync(file.Source, null, null, cancel);
         var size = tree.Read(file.Source);

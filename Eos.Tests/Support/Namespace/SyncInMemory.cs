@@ -38,7 +38,12 @@ internal sealed class SyncInMemory(ISyncDirectory real, EosClient client, Namesp
 
     public async Task WriteAsync(SyncEntry file, Stream bytes, CancellationToken cancel)
     {
-        var opened = await client.OpenWriteAsync(PathOf(file.Name), ((EosDirectory)real).OptionsFor(file), null, cancel);
+        var opened = await client.OpenWriteAsync(
+            PathOf(file.Name),
+            ((EosDirectory)real).OptionsFor(file),
+            null,
+            cancel
+        );
         lock (eos.Parts)
             Assert.IsType<FstProtocol.Committed>(eos.Commit(opened, file.Size));
     }

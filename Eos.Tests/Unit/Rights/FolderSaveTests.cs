@@ -25,7 +25,10 @@ public sealed class FolderSaveTests : SaveScenario
 
             Play(Ann, steps, hasNoModes: true);
 
-            Assert.Equal((true, verb == "open"), (World.Reads(Ann, $"{Top}/pack/f"), World.Reads(Cem, $"{Top}/pack/f")));
+            Assert.Equal(
+                (true, verb == "open"),
+                (World.Reads(Ann, $"{Top}/pack/f"), World.Reads(Cem, $"{Top}/pack/f"))
+            );
         }
     }
 
@@ -46,14 +49,16 @@ public sealed class FolderSaveTests : SaveScenario
             World.Run(Ann, $"share close {Top}/pack/{name}");
 
         for (var save = 0; save < 3; save++)
-        foreach (var step in Expand(steps).Split("; "))
-        {
-            Play(Ann, step, hasNoModes: true);
+            foreach (var step in Expand(steps).Split("; "))
+            {
+                Play(Ann, step, hasNoModes: true);
 
-            Eos.ClearPathCache();
-            foreach (var folder in (string[])["pack", "pack.sb-1", "pack.sb-1/pack"])
-                Assert.All(["f", "d/f", "e/f"], name => Assert.False(World.Reads(token, $"{Top}/{folder}/{name}"), step));
-        }
+                Eos.ClearPathCache();
+                foreach (var folder in (string[])["pack", "pack.sb-1", "pack.sb-1/pack"])
+                    Assert.All(["f", "d/f", "e/f"], name =>
+                        Assert.False(World.Reads(token, $"{Top}/{folder}/{name}"), step)
+                    );
+            }
 
         Assert.All(files, name => Assert.True(World.Reads(Ann, $"{Top}/pack/{name}")));
         Assert.Equal(["d/open", "open"], files.Where(name => World.Reads(token, $"{Top}/pack/{name}")));

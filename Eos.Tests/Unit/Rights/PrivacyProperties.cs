@@ -213,7 +213,9 @@ public sealed class PrivacyProperties
             if (isRenamed)
                 ByWebDav(head => new OpenWrite(head, temporary, 3, true, null));
             ByWebDav(head => new RemoveFile(head, path));
-            ByWebDav(head => isRenamed ? new Rename(head, temporary, path, false) : new OpenWrite(head, path, 3, true, null));
+            ByWebDav(head =>
+                isRenamed ? new Rename(head, temporary, path, false) : new OpenWrite(head, path, 3, true, null)
+            );
             Replace(path);
         }
 
