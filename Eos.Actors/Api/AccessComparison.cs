@@ -5,12 +5,12 @@ namespace Eos.Api;
 /// <summary>A user, or with <see cref="Stranger"/> as its uid, everybody who has its groups and key.</summary>
 /// <param name="Gids">The groups, of which the first is a user's primary one.</param>
 /// <param name="Groups">The group names for <c>egroup:</c> rules.</param>
-internal sealed record AccessProbe(uint Uid, ImmutableArray<uint> Gids, ImmutableArray<string> Groups, string Key = "")
+internal sealed record TrialUser(uint Uid, ImmutableArray<uint> Gids, ImmutableArray<string> Groups, string Key = "")
 {
     /// <summary>An id that no permission names.</summary>
     public const uint Stranger = uint.MaxValue - 1;
 
-    public bool Includes(AccessProbe other) =>
+    public bool Includes(TrialUser other) =>
         Uid == Stranger
         && Gids.All(other.Gids.Contains)
         && Groups.All(other.Groups.Contains)
@@ -29,9 +29,9 @@ internal abstract class AccessComparison<TSite, TAction>
     /// Returns those who may use the changed entry in a way in which they could use none of the earlier ones. The
     /// members of a group that is returned are left out.
     /// </summary>
-    public IEnumerable<AccessProbe> FindGains(TSite changed, IReadOnlyList<TSite> earlier, TAction[] actions)
+    public IEnumerable<TrialUser> FindGains(TSite changed, IReadOnlyList<TSite> earlier, TAction[] actions)
     {
-        var found = new List<AccessProbe>();
+        var found = new List<TrialUser>();
         foreach (var probe in ProbesOf(FindSubjects([changed, .. earlier])))
         {
             if (found.Exists(one => one.Includes(probe)) || !actions.Any(action => Gains(probe, action)))
@@ -40,15 +40,15 @@ internal abstract class AccessComparison<TSite, TAction>
             yield return probe;
         }
 
-        bool Gains(AccessProbe probe, TAction action) =>
+        bool Gains(TrialUser probe, TAction action) =>
             Allows(changed, probe, action, withChmod: false)
             && !earlier.Any(site => Allows(site, probe, action, withChmod: true));
     }
 
     /// <summary>Returns the wider classes of users before their members.</summary>
-    protected IEnumerable<AccessProbe> ProbesOf(Subjects subjects)
+    protected IEnumerable<TrialUser> ProbesOf(Subjects subjects)
     {
-        var stranger = new AccessProbe(AccessProbe.Stranger, [], []);
+        var stranger = new TrialUser(TrialUser.Stranger, [], []);
         return
         [
             stranger,
@@ -68,8 +68,8 @@ internal abstract class AccessComparison<TSite, TAction>
 
     /// <summary>Returns a user once for each set of groups that the user may be in.</summary>
     /// <param name="gids">The groups that the permissions name.</param>
-    protected abstract IEnumerable<AccessProbe> WithGroups(uint uid, ImmutableArray<uint> gids);
+    protected abstract IEnumerable<TrialUser> WithGroups(uint uid, ImmutableArray<uint> gids);
 
     /// <param name="withChmod">Whether to count what an owner can get by changing the mode.</param>
-    protected abstract bool Allows(TSite site, AccessProbe probe, TAction action, bool withChmod);
+    protected abstract bool Allows(TSite site, TrialUser probe, TAction action, bool withChmod);
 }

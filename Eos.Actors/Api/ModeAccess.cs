@@ -55,7 +55,7 @@ internal sealed class ModeAccess
 
     public IEnumerable<uint> IdsOf(char tag) => _named.Keys.Where(who => who.Tag == tag).Select(who => who.Id);
 
-    public uint BitsOf(AccessProbe probe)
+    public uint BitsOf(TrialUser probe)
     {
         if (_named.TryGetValue(('u', probe.Uid), out var own))
             return own;
@@ -67,7 +67,7 @@ internal sealed class ModeAccess
 /// <summary>Compares modes and POSIX ACLs without knowing who is in which group. An action is a mode's bit.</summary>
 internal sealed class ModeComparison : AccessComparison<ModeAccess, uint>
 {
-    private const uint UnnamedUser = AccessProbe.Stranger - 1;
+    private const uint UnnamedUser = TrialUser.Stranger - 1;
 
     protected override Subjects FindSubjects(ModeAccess[] sites) =>
         new(
@@ -78,14 +78,14 @@ internal sealed class ModeComparison : AccessComparison<ModeAccess, uint>
         );
 
     /// <summary>Two groups show every gain: one that admits the user now, and one that excluded the user.</summary>
-    protected override IEnumerable<AccessProbe> WithGroups(uint uid, ImmutableArray<uint> gids) =>
+    protected override IEnumerable<TrialUser> WithGroups(uint uid, ImmutableArray<uint> gids) =>
         (
             from first in gids
             from second in gids
             where first <= second
-            select new AccessProbe(uid, [first, second], [])
+            select new TrialUser(uid, [first, second], [])
         ).Append(new(uid, [], []));
 
-    protected override bool Allows(ModeAccess site, AccessProbe probe, uint action, bool withChmod) =>
+    protected override bool Allows(ModeAccess site, TrialUser probe, uint action, bool withChmod) =>
         (site.BitsOf(probe) & action) != 0;
 }

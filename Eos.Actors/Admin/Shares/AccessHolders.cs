@@ -81,7 +81,7 @@ internal sealed class AccessHolders(
     OperationFacts facts
 )
 {
-    private const uint Stranger = AccessProbe.Stranger;
+    private const uint Stranger = TrialUser.Stranger;
 
     private readonly List<AccessHolder> _rows = [];
 

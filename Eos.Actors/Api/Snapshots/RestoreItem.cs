@@ -62,7 +62,7 @@ internal sealed record RestoreItem(string Name, RestoreAction Action)
     /// <summary>Whether the entry is in a bucket with S3 versions.</summary>
     public bool IsVersioned { get; init; }
 
-    /// <summary>Whether the caller must unlock this directory before it changes, or cannot overwrite this file.</summary>
+    /// <summary>Whether the mode keeps the owner from changing this directory, or overwriting this file.</summary>
     public bool IsReadOnly { get; init; }
 
     /// <summary>Whether the action gives somebody more access than today.</summary>

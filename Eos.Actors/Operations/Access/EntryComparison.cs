@@ -120,13 +120,13 @@ internal sealed class EntryComparison(Caller caller, OperationFacts facts) : Acc
     protected override Subjects FindSubjects(AccessSite[] sites) =>
         FindSubjects(sites, [.. sites.SelectMany(LimitsOf)]);
 
-    protected override IEnumerable<AccessProbe> WithGroups(uint uid, ImmutableArray<uint> gids)
+    protected override IEnumerable<TrialUser> WithGroups(uint uid, ImmutableArray<uint> gids)
     {
         var user = Mapping.WithGroups(uid, VirtualIdentity.NobodyId, facts.Users());
         return uid == caller.Uid ? [] : [new(uid, [user.Gid, .. user.Gids], user.Groups)];
     }
 
-    protected override bool Allows(AccessSite site, AccessProbe probe, EntryAction action, bool withChmod) =>
+    protected override bool Allows(AccessSite site, TrialUser probe, EntryAction action, bool withChmod) =>
         IsShared(site, CallerOf(probe), action) || Allows(site, CallerOf(probe), action, withChmod);
 
     private bool Allows(AccessSite site, Caller probe, EntryAction action, bool withChmod)
@@ -174,9 +174,9 @@ internal sealed class EntryComparison(Caller caller, OperationFacts facts) : Acc
     private bool May(Caller probe, EntryAction action, DirectoryRecord directory, DirectoryEntry? entry) =>
         facts.AuthorizeWithoutPath(probe, action, directory, entry) is null;
 
-    private Caller CallerOf(AccessProbe probe)
+    private Caller CallerOf(TrialUser probe)
     {
-        var gid = probe.Uid == AccessProbe.Stranger ? AccessProbe.Stranger : probe.Gids[0];
+        var gid = probe.Uid == TrialUser.Stranger ? TrialUser.Stranger : probe.Gids[0];
         return caller.As(new(probe.Uid, gid, probe.Gids, probe.Groups)) with { Key = probe.Key };
     }
 
@@ -213,12 +213,12 @@ internal sealed class EntryComparison(Caller caller, OperationFacts facts) : Acc
         );
     }
 
-    private string NameOf(AccessProbe probe)
+    private string NameOf(TrialUser probe)
     {
         var users = facts.Users();
         return probe switch
         {
-            { Uid: not AccessProbe.Stranger } => users.User(probe.Uid),
+            { Uid: not TrialUser.Stranger } => users.User(probe.Uid),
             { Key.Length: > 0 } => "anyone with a key",
             { Gids: [], Groups: [] } => "all users",
             { Gids: [var gid], Groups: [] } => NameOfGroup(gid),

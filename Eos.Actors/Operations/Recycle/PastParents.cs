@@ -36,7 +36,7 @@ internal static class PastParents
     /// <summary>Returns an entry with its ancestors as they were. One with another digest counts as closed.</summary>
     public static AccessSite Apply(string trace, AccessSite site)
     {
-        var records = Read(trace);
+        var (records, owner) = (Read(trace), site.File?.Owner ?? site.Directory.Owner);
         return site with
         {
             Way = [.. site.Way.Select((step, depth) => (AsRecorded(step.Directory, depth), step.Entry))],
@@ -54,7 +54,7 @@ internal static class PastParents
                 }
                 : today with
                 {
-                    Owner = new(0, 0),
+                    Owner = today.Owner.Uid == owner.Uid ? owner : new(0, 0),
                     Mode = 0,
                     Attributes = today.Attributes.RemoveRange(AclKeys),
                 };

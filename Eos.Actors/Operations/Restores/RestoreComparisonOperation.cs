@@ -25,7 +25,7 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
     private ILookup<SharedEntry, Share> EndedShares => field ??= Shares.Ended.ToLookup(share => share.Entry);
 
     /// <summary>The policy of a default restore, or null for an exact one.</summary>
-    private DefaultRestorePolicy? Policy =>
+    private DefaultRestorePolicy? DefaultPolicy =>
         (request.Options.GetValueOrDefault("default") ?? request.Options.GetValueOrDefault("access")) is { } place
             ? new(Caller, Properties, place == "copy", request.Options.ContainsKey("force"))
             : null;
@@ -41,14 +41,14 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
         if (after is null && request.Options.ContainsKey("access"))
             return await CompareAccessAsync(target!, source!);
 
-        if (Policy is null || Who.Link is not null)
+        if (DefaultPolicy is null || Who.Link is not null)
             RequireExactRestores();
         if (after is not null)
             return await ComparePageAsync(target, source, after);
 
         var items = await CompareAsync(target!.Name, target, source);
         if (
-            Policy is null
+            DefaultPolicy is null
             && await new RestorePlanner(request.Head, Who, Facts, Context).HasWiderPathAsync(sourceText, target)
         )
             items[^1] = items[^1] with { Widens = true };
@@ -59,7 +59,7 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
     private async Task<Report> CompareAccessAsync(EosPath target, EosPath source)
     {
         var live = await ReadLiveAsync(target, (await LookUpAsync(target)).Found) ?? throw StaleError(target);
-        return new(Op, [], [Policy!.DescribeAccess(await ReadPastAsync(source), live)]);
+        return new(Op, [], [DefaultPolicy!.DescribeAccess(await ReadPastAsync(source), live)]);
     }
 
     private async Task<Report> ComparePageAsync(EosPath? target, EosPath? source, string after)
@@ -91,7 +91,7 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
         async Task<RestoreItem[]> CompareNameAsync(string name)
         {
             var entry = today.GetValueOrDefault(name);
-            if (Policy is not null && !then.ContainsKey(name))
+            if (DefaultPolicy is not null && !then.ContainsKey(name))
                 return [];
             if (entry is not null && !TreeRules.IsMember(live!.Self, name))
                 return CompareHidden(entry, isInNewer: past is null);
@@ -100,7 +100,7 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
                 && entry is FileEntry file
                 && IsUnchanged(live!.Self, old.File, file.File)
             )
-                return Policy is null ? [] : [new(name, RestoreAction.None)];
+                return DefaultPolicy is null ? [] : [new(name, RestoreAction.None)];
 
             Context.NoteProgress();
             if (reader is not null && !then.ContainsKey(name) && await IsPurgedAsync(reader, past?.Self, entry!))
@@ -172,7 +172,7 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
             Live = isOtherKind ? 0 : live?.Inode ?? 0,
             IsDirectory = past is { IsDirectory: true },
         };
-        if (Policy is { } policy)
+        if (DefaultPolicy is { } policy)
             return [policy.Plan(item, past!, live)];
 
         var directory = live is { IsDirectory: true } ? live.Directory : parent?.Record;

@@ -73,8 +73,11 @@ internal sealed class FolderSaves(DirectorySession session)
     public async Task<IFinal?> CloseAsync(ChildEntry directory, string[] paths, EosPath shown, bool isNew)
     {
         session.LearnSeed(directory);
-        if (paths.Length == 0 || await FindAsync(directory.Id, "") is not { Self: var self })
+        if (paths.Length == 0)
             return null;
+        var unreadable = session.Refuse(Errno.TryAgain, $"{shown}: a directory cannot be read");
+        if (await FindAsync(directory.Id, "") is not { Self: var self })
+            return unreadable;
 
         var creator = OwnershipRules.OwnerOfNew(session.Caller, self).Uid;
         var byName = paths
@@ -82,7 +85,8 @@ internal sealed class FolderSaves(DirectorySession session)
             .ToLookup(names => names[0], names => $"/{names.ElementAtOrDefault(1)}");
         foreach (var below in byName)
         {
-            var entry = below.Key.Length == 0 ? null : (await FindAsync(self.Id, below.Key))?.Entry;
+            if (await FindAsync(self.Id, below.Key) is not { Entry: var entry })
+                return unreadable;
             var failed = entry switch
             {
                 ChildEntry child => await CloseAsync(child, [.. below], shown, isNew),

@@ -1,3 +1,4 @@
+using Eos.Api;
 using Eos.Cli;
 using Eos.Cli.Sync;
 using Eos.Client;
