@@ -20,7 +20,7 @@ internal sealed record DefaultRestorePolicy(Caller Caller, ExactProperties Prope
             {
                 Warning = DescribeAccess(past, live) is [_, ..] differences ? $"not restored: {differences}" : "",
                 Why = !IsCopy && LocksOwnerOut(past, live) ? Errno.NotPermitted : Errno.None,
-                IsClosed = IsPrivate(live) && !IsPrivate(past),
+                IsClosed = live.IsPrivate && !past.IsPrivate,
             };
         if (live is not null && (past.IsDirectory || IsIntact(past.File!, live.File!)))
             return item;
@@ -55,11 +55,9 @@ internal sealed record DefaultRestorePolicy(Caller Caller, ExactProperties Prope
             PosixAcl.IsKey(key)
             || key is EntryAcl.UserKey or EntryAcl.OwnerKey
             || (key == EntryAcl.SysKey && !isOwnCopy)
-            || (key == PrivateEntries.InheritedKey && !IsCopy && IsPrivate(live))
+            || (key == PrivateEntries.InheritedKey && !IsCopy && live.IsPrivate)
         );
     }
-
-    private static bool IsPrivate(EntryState state) => PrivateEntries.IsPrivate(state.Mode, state.Attributes);
 
     /// <summary>Checks whether today's mode keeps the owner of that time from reading the entry.</summary>
     private static bool LocksOwnerOut(EntryState past, EntryState live)

@@ -136,16 +136,15 @@ internal sealed class ExactProperties(Caller caller, OperationFacts facts)
             return false;
         if (!wanted.IsDirectory && (wanted.SetIds & ~other.SetIds) != 0)
             return true;
-        if (IsPrivate(other) && !IsPrivate(wanted))
+        if (other.IsPrivate && !wanted.IsPrivate)
             return true;
 
         var keys = wanted.ChangedKeys(other).Where(IsRestored).ToList();
         if (keys.Exists(MayOpen))
             return true;
+        var enterable = wanted.Directory with { Mode = wanted.Directory.Mode | Modes.AllExecute };
         var isSame = keys.Count == 0 && (wanted.Owner, wanted.Mode) == (other.Owner, other.Mode);
         return !isSame && !new EntryComparison(caller, facts).IsNoWider(SiteOf(wanted), [SiteOf(other)]);
-
-        static bool IsPrivate(EntryState state) => PrivateEntries.IsPrivate(state.Mode, state.Attributes);
 
         // These attributes are not evaluated here, so every change counts.
         static bool MayOpen(string key) =>
@@ -159,17 +158,7 @@ internal sealed class ExactProperties(Caller caller, OperationFacts facts)
 
         AccessSite SiteOf(EntryState state) =>
             state.File is { } file
-                ? new(
-                    [],
-                    wanted.Directory with
-                    {
-                        Mode = wanted.Directory.Mode | Modes.AllExecute,
-                    },
-                    file with
-                    {
-                        InSnapshot = null,
-                    }
-                )
+                ? new([], enterable, file with { InSnapshot = null })
                 : new([], state.Directory with { InSnapshot = null }, null);
     }
 

@@ -19,6 +19,8 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
         "the ACL of its directory would give more users access than the snapshot does; restore it elsewhere, or copy it"
     );
 
+    private EntryComparison Comparison => new(Caller, Facts);
+
     /// <summary>Adds the properties of the snapshot's file to the plan of the upload that restores it.</summary>
     public async Task<(DirectoryProtocol.OpenPlan? Plan, Refusal? Error)> PlanFileAsync(
         DirectoryProtocol.OpenPlan plan,
@@ -52,53 +54,35 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
             Mode = file.Mode & ~Modes.GroupAndOthers,
             Attributes = WithoutAcls(file.Attributes, NoOptions).SetItem(PosixRules.Key, PosixRules.Posix),
         };
-        var comparison = new EntryComparison(Caller, Facts);
-        FileRecord?[] candidates =
+        List<FileRecord> candidates =
         [
             file,
-            existing is null
-                ? null
-                : file with
-                {
-                    Owner = ForNew(new(found.Self, existing), found.Self, name).Owner,
-                    Mode = existing.Mode,
-                    Attributes = RestoredProperties.Merge(
-                        file.Attributes,
-                        existing.Attributes,
-                        RestoredProperties.IsPermission
-                    ),
-                },
             closed,
-            // The original has been given to another user. Its copy gets the old owner, but no permissions.
-            existing is null
-            && comparison.IsNoWider(new(way, found.Self, closed), [source with { File = file }])
-                ? closed with
-                {
-                    Mode = 0,
-                }
-                : null,
             closed with
             {
                 Owner = OwnershipRules.OwnerOfNew(Caller, found.Self),
             },
         ];
+        if (existing is not null)
+        {
+            var kept = RestoredProperties.Merge(file.Attributes, existing.Attributes, RestoredProperties.IsPermission);
+            var owner = ForNew(new(found.Self, existing), found.Self, name).Owner;
+            candidates.Insert(1, file with { Owner = owner, Mode = existing.Mode, Attributes = kept });
+        }
+        // If the original has been given to another user, its copy gets the old owner, but no permissions.
+        else if (Comparison.IsNoWider(new(way, found.Self, closed), [source with { File = file }]))
+            candidates.Insert(2, closed with { Mode = 0 });
         AccessSite[] earlier = existing is null
             ? [source]
             : [source, new AccessSite(way, found.Self, existing).WithShares(Facts)];
-        var chosen = candidates.FirstOrDefault(one => one is not null && IsSafe(new(way, found.Self, one), earlier));
+        var chosen = candidates.Find(one => IsSafe(new(way, found.Self, one), earlier));
         if (chosen is null)
             return (null, WideningError);
 
         var setIds = ReferenceEquals(chosen, file) ? file.SetIds : 0;
         var attributes = RestoredProperties.Merge(NoOptions, chosen.Attributes, RestoredProperties.IsRestored);
-        return (
-            plan with
-            {
-                Restored = new(chosen.Owner, chosen.Mode | setIds, file.Times.Modified, attributes),
-                Replaces = existing?.Id,
-            },
-            null
-        );
+        var restored = new FileImport(chosen.Owner, chosen.Mode | setIds, file.Times.Modified, attributes);
+        return (plan with { Restored = restored, Replaces = existing?.Id }, null);
     }
 
     /// <summary>Returns the record for a directory that the caller restores.</summary>
@@ -122,15 +106,8 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
             Attributes = WithoutAcls(directory.Attributes, inherited),
         };
         var way = (await ReadWayAsync(target.Parent)).Add((parent, null));
-        DirectoryRecord[] candidates =
-        [
-            directory,
-            closed,
-            closed with
-            {
-                Owner = OwnershipRules.OwnerOfNew(Caller, parent),
-            },
-        ];
+        var own = closed with { Owner = OwnershipRules.OwnerOfNew(Caller, parent) };
+        DirectoryRecord[] candidates = [directory, closed, own];
         await LearnLinkAsync(directory);
         return candidates.FirstOrDefault(one => IsSafe(new(way, one, null), [source])) is { } chosen
             ? chosen
@@ -153,7 +130,7 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
         var shares = AccessSite.SharesOf([.. way.Select(step => step.Directory)], null, Facts);
         var isPrivate = PrivateEntries.IsPrivate(source.Directory, source.File);
         var restored = source with { Way = way, Shares = isPrivate ? [] : shares };
-        return !new EntryComparison(Caller, Facts).IsNoWider(restored, [source]);
+        return !Comparison.IsNoWider(restored, [source]);
     }
 
     /// <summary>A token may set the properties that its user could, but root's gives no owner or set-ID bit.</summary>
@@ -178,7 +155,7 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
         earlier
             .Where(site => site.File?.Owner.Uid == earlier[0].File?.Owner.Uid)
             .All(site => EntryComparison.KeepsPrivacy(restored, site))
-        && new EntryComparison(Caller, Facts).IsNoWider(restored.WithShares(Facts), earlier);
+        && Comparison.IsNoWider(restored.WithShares(Facts), earlier);
 
     private static bool IsSetByAdministrator(string key) => key is EntryAcl.SysKey or EntryAcl.EvaluateKey;
 

@@ -120,12 +120,8 @@ internal sealed class RestorePlan(
             catch (EosException error) when (error.Why != Errno.NoNetwork)
             {
                 node.Children.Clear();
-                node.Item = node.Item with
-                {
-                    Action = RestoreAction.Skip,
-                    Why = error.Why,
-                    Warning = $"is skipped: {error.Message}",
-                };
+                var warning = $"is skipped: {error.Message}";
+                node.Item = node.Item with { Action = RestoreAction.Skip, Why = error.Why, Warning = warning };
             }
             if (node.Item.Action == RestoreAction.Remove)
                 PlanRemoval(node);

@@ -13,6 +13,9 @@ namespace Eos.Cli.Copying;
 /// </summary>
 internal sealed class SnapshotRestore(Session session, IRestoreCopier copier, bool overwrites, CancellationToken cancel)
 {
+    private const string ClosedWarning =
+        "came back private, because a share, link or team could give it new readers; 'eos share open' opens it";
+
     private readonly Lock _lock = new();
 
     /// <summary>The new directories, each with the mode that it gets once it is filled.</summary>
@@ -67,12 +70,14 @@ internal sealed class SnapshotRestore(Session session, IRestoreCopier copier, bo
         await run.RunAsync(plan);
 
         var (restored, unchanged) = (0, planner.Unchanged);
-        foreach (var node in plan.Where(node => !node.HasFailed))
+        foreach (var node in plan.Where(node => !node.HasFailed && node.Item.Past != 0))
         {
             if (IsCopied(node.Item.Action))
                 restored++;
             else if (node.Item.Action == RestoreAction.Skip)
                 run.Errors.Add(new(node.Item.Why, $"{node.Target}: {node.Item.Warning}"));
+            else if (node.Item.Action == RestoreAction.Unlock)
+                run.Errors.Add(new(Errno.AccessDenied, $"{node.Target}: is skipped, because you cannot read it"));
             else
             {
                 unchanged++;
@@ -110,18 +115,11 @@ internal sealed class SnapshotRestore(Session session, IRestoreCopier copier, bo
     /// <summary>Restores the directories above an entry that were deleted with it.</summary>
     private async Task RestoreParentsAsync(string source, string target, string top)
     {
-        var parent = new RestoreNode(
-            RestoreNode.Above(),
-            new("", RestoreAction.Create),
-            RemotePath.Parent(target),
-            RemotePath.Parent(source)
-        );
-        if (
-            source.EndsWith(top, StringComparison.Ordinal)
-            || await LookAsync(session.Client, parent.Target, cancel) is not null
-        )
+        var (from, to) = (RemotePath.Parent(source), RemotePath.Parent(target));
+        if (source.EndsWith(top, StringComparison.Ordinal) || await LookAsync(session.Client, to, cancel) is not null)
             return;
-        await RestoreParentsAsync(parent.Source, parent.Target, top);
+        await RestoreParentsAsync(from, to, top);
+        var parent = new RestoreNode(RestoreNode.Above(), new("", RestoreAction.Create), to, from);
         await MakeDirectoryAsync(session.Client, parent);
         await CheckAsync(parent);
     }
@@ -155,11 +153,7 @@ internal sealed class SnapshotRestore(Session session, IRestoreCopier copier, bo
         lock (_lock)
         {
             if (isNew && node.Item.IsClosed)
-                Print(
-                    ref _closed,
-                    "came back private, because a share, link or team could give it new readers; "
-                        + "'eos share open' opens it"
-                );
+                Print(ref _closed, ClosedWarning);
             if (node.Item.Warning.Length == 0 || node.Item.Action == RestoreAction.Skip)
                 return;
             Print(ref _different, node.Item.Warning);
