@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 namespace Eos.Instance;
 
 /// <summary>Maps each key to the ids of its rows, both in ordinal order. Immutable.</summary>
+/// <typeparam name="TKey">What rows are found by.</typeparam>
 /// <typeparam name="TId">An unsigned number or a string, so that its default sorts first.</typeparam>
 internal sealed class RowLookup<TKey, TId>
 {
