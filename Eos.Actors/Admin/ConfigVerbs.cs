@@ -93,7 +93,7 @@ internal static class ConfigVerbs
                             Note = $"saved config {name}",
                         },
                         now.Name,
-                        SavedConfiguration.Write(now),
+                        SavedConfiguration.Write(now, f.Format),
                         date
                     );
                     if (f.Has("comment"))
@@ -102,10 +102,10 @@ internal static class ConfigVerbs
                             f.Now.Seconds.ToString(CultureInfo.InvariantCulture),
                             $"{date} {f.Who.Name} {f.Option("comment")}"
                         );
-                    revision = SaveAs(revision, name, SavedConfiguration.Write(now), date);
+                    revision = SaveAs(revision, name, SavedConfiguration.Write(now, f.Format), date);
                     return old is null ? revision : AddBackup(revision, name, old, f.Now);
                 },
-                [$"success: saved the configuration as '{name}'", .. NoteOn(f.Instance)]
+                [$"success: saved the configuration as '{name}'", .. NoteOn(f)]
             );
         });
     }
@@ -117,16 +117,16 @@ internal static class ConfigVerbs
         return WithSavedConfig(name, values => Change(
                 now =>
                 {
-                    var revision = SavedConfiguration.Replace(now, values) with
+                    var revision = SavedConfiguration.Replace(now, values, f.Format) with
                     {
                         Name = name,
                         Note = $"loaded config {name}",
                     };
                     return now.Name == name
-                        ? AddBackup(revision, name, SavedConfiguration.Write(now), f.Now)
-                        : SaveAs(revision, now.Name, SavedConfiguration.Write(now), date);
+                        ? AddBackup(revision, name, SavedConfiguration.Write(now, f.Format), f.Now)
+                        : SaveAs(revision, now.Name, SavedConfiguration.Write(now, f.Format), date);
                 },
-                [$"success: loaded the configuration '{name}'", .. NoteOn(f.Instance)]
+                [$"success: loaded the configuration '{name}'", .. NoteOn(f)]
             ));
     }
 
@@ -162,15 +162,15 @@ internal static class ConfigVerbs
         Change(
             now =>
                 AddBackup(
-                    SavedConfiguration.Replace(now, ImmutableSortedDictionary<string, string>.Empty) with
+                    SavedConfiguration.Replace(now, ImmutableSortedDictionary<string, string>.Empty, f.Format) with
                     {
                         Note = $"reset config {now.Name}",
                     },
                     now.Name,
-                    SavedConfiguration.Write(now),
+                    SavedConfiguration.Write(now, f.Format),
                     f.Now
                 ),
-            ["success: the configuration has been reset; the previous one was saved as a backup", .. NoteOn(f.Instance)]
+            ["success: the configuration has been reset; the previous one was saved as a backup", .. NoteOn(f)]
         );
 
     private static AdminVerdict ChangeLog(AdminFacts f)
@@ -207,8 +207,8 @@ internal static class ConfigVerbs
             );
     }
 
-    private static string[] NoteOn(InstanceState instance) =>
-        SavedConfiguration.FitsCredentials(instance)
+    private static string[] NoteOn(AdminFacts f) =>
+        SavedConfiguration.IncludesCredentials(f.Instance, f.Format)
             ? []
             : ["note: there are too many passwords and console sessions to save, so they stay as they are"];
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using Eos.Kernel;
 
 namespace Eos.Instance;
 
@@ -20,8 +21,12 @@ internal static class SavedConfiguration
 
     private static readonly string[] CredentialSections = [AccountSections.Password, AccountSections.Console];
 
-    public static bool FitsCredentials(InstanceState state)
+    public static bool IncludesCredentials(InstanceState state, int format)
     {
+        // An older node would remove all credentials when it loads a copy without them.
+        if (format < Levels.ConfigurationDeltasFormat)
+            return true;
+
         var length = 0;
         foreach (var (key, value) in CredentialSections.SelectMany(state.Section))
         {
@@ -33,9 +38,9 @@ internal static class SavedConfiguration
         return true;
     }
 
-    public static string Write(InstanceState state) =>
+    public static string Write(InstanceState state, int format) =>
         ConfigText.Write(
-            FitsCredentials(state)
+            IncludesCredentials(state, format)
                 ? state.All.ToImmutableSortedDictionary(StringComparer.Ordinal)
                 : WithoutCredentials(state)
                     .All.ToImmutableSortedDictionary(StringComparer.Ordinal)
@@ -43,9 +48,9 @@ internal static class SavedConfiguration
         );
 
     /// <summary>Returns the change that replaces the configuration with saved values.</summary>
-    public static Revision Replace(InstanceState now, ImmutableSortedDictionary<string, string> values)
+    public static Revision Replace(InstanceState now, ImmutableSortedDictionary<string, string> values, int format)
     {
-        var keepsCredentials = values.ContainsKey(OmittedKey) || !FitsCredentials(now);
+        var keepsCredentials = values.ContainsKey(OmittedKey) || !IncludesCredentials(now, format);
         var gone = (keepsCredentials ? WithoutCredentials(now) : now)
             .All.Where(value => !values.ContainsKey(value.Key))
             .Select(value => KeyValuePair.Create(value.Key, (string?)null));
