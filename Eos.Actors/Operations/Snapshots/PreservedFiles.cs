@@ -61,7 +61,7 @@ internal sealed class PreservedFiles(DirectoryId mark, OperationFacts facts, IOp
             if (await _session.ReadSpotAsync(NamespaceIndex.Files, NamespaceIndex.Key(file)) is not { } spot)
                 return new(default, null);
             if (spot.Name.Length == 0)
-                break;
+                return new(spot.Directory, null, IsInTransit: true);
 
             var reply = await _session.AskAsync(_session.Lookup(spot.Directory, spot.Name));
             if (reply is Found { Entry: FileEntry entry } && entry.File.Id == file)

@@ -213,7 +213,7 @@ internal sealed class TreeSnapshotStore(DirectoryId mark, OperationFacts facts, 
         var live = await new PreservedFiles(mark, Facts, Context).LocateAsync(name.File);
         var isUnchanged =
             live.File is { } file && PreservedName.Of(file) == name && file.Content.Size <= copy.Content.Size;
-        return live.IsInTransit || (isUnchanged && !TreeSnapshotIds.IsStore(mark, live.Directory));
+        return (live.IsInTransit || isUnchanged) && !TreeSnapshotIds.IsStore(mark, live.Directory);
     }
 
     private async Task<Refusal?> MakeAsync(DirectoryId parent, string name, DirectoryId id)

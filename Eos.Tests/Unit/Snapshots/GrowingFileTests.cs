@@ -51,6 +51,20 @@ public class GrowingFileTests
     }
 
     [Fact]
+    public void A_copy_is_freed_while_the_replicas_of_its_original_await_deletion()
+    {
+        _tree.Create("s");
+        Assert.True(Write(Open(Log, 0), 0, "x"));
+        _eos.Must(head => new RemoveFile(head, Log));
+        _tree.Clean();
+
+        _tree.Remove("s");
+        _tree.Clean();
+
+        Assert.Empty(_tree.StoredFiles);
+    }
+
+    [Fact]
     public void An_append_commits_although_a_snapshot_was_created_since_its_open()
     {
         var opened = Open(Log, 1);
