@@ -127,6 +127,8 @@ public sealed class AdminOperation(Administer request, AdminVerdict verdict, Vir
                     var warning = SetsKeys ? Views.IneffectiveSettings.WarnOf(alter.Revise(Facts.Instance())) : "";
                     return await ChangeInstanceAsync(alter.Revise)
                         ?? new Report(Op, [], alter.Lines) { Warning = warning };
+                case AdminVerdict.AlterInParts parts:
+                    return await ChangeUntilDoneAsync(parts.Revise) ?? new Report(Op, [], [parts.Line]);
                 case AdminVerdict.Tell tell:
                     return Part(request, new HeldReport(Who.Uid, tell.Records, tell.Lines), Facts);
                 case AdminVerdict.Finished finished:

@@ -124,6 +124,9 @@ public abstract record AdminVerdict
 
     public sealed record Start(Func<OperationFacts, Operation> Operation) : AdminVerdict;
 
+    /// <summary>Repeats a change that does a part of the work, until none is left. Then prints the line.</summary>
+    internal sealed record AlterInParts(Func<InstanceState, Revision> Revise, string Line) : AdminVerdict;
+
     /// <summary>Replies with a part of a listing; see <see cref="ReportPage"/>.</summary>
     internal sealed record Finished(Report Part) : AdminVerdict;
 

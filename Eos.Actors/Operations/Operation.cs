@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Identity;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Views;
@@ -35,6 +36,22 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
     /// Returns the path that a request argument resolved to, for the audit log, or null to log it unchanged.
     /// </summary>
     internal virtual string? RealNameOf(string text) => PathsOfIds.GetValueOrDefault(text);
+
+    /// <summary>Makes a change again and again, until it has no values. Returns any error.</summary>
+    internal async Task<IFinal?> ChangeUntilDoneAsync(Func<InstanceState, Revision> revise)
+    {
+        while (true)
+        {
+            var reply = await Context.AskInstanceAsync(new InstanceProtocol.Change(Facts.NewOp(), revise));
+            if (reply is InstanceProtocol.NotChanged not)
+                return Refuse(not.Refusal);
+            if (reply is not InstanceProtocol.Changed changed)
+                return new Unknown(Op, "the metadata store does not respond");
+            if (revise(changed.State).Values.IsEmpty)
+                return null;
+            Context.NoteProgress();
+        }
+    }
 
     /// <summary>Chooses an entry's fate. A version that a share's recipient adds displaces no earlier one.</summary>
     private protected EntryFate PlanRemoval(Removal removal)

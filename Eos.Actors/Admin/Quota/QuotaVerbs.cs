@@ -12,6 +12,9 @@ namespace Eos.Admin;
 /// </summary>
 internal static class QuotaVerbs
 {
+    /// <summary>The max number of accounts in one change, so that it fits into a log entry.</summary>
+    public const int MaxUsersPerChange = 2_000;
+
     public static readonly AdminVerb[] All =
     [
         new("quota", "", AdminRight.Everybody, f => Run(facts => new QuotaListOperation(f, isPersonal: true, facts))),
@@ -61,11 +64,12 @@ internal static class QuotaVerbs
         var counts = f.Word(0) == "on";
         var whose = names.IsEmpty ? "all existing users" : string.Join(", ", names);
         var note = $"the buckets of {whose} {(counts ? "count" : "do not count")} against the quota of the home";
-        return Change(
+        return new AlterInParts(
             now =>
                 AccountTable
                     .Of(now)
                     .Users.Where(user => user.CountsBuckets != counts && (names.IsEmpty || names.Contains(user.Name)))
+                    .Take(MaxUsersPerChange)
                     .Aggregate(Revision.None with { Note = note }, (all, user) =>
                         AccountTable.Store(all, user with { CountsBuckets = counts })
                     ),

@@ -93,22 +93,6 @@ internal sealed class TreeOperation(AdminFacts admin, Func<TreeOperation, Task<I
         ) ?? new Report(Op, [], [success ?? $"success: {note}"]);
     }
 
-    /// <summary>Makes a change again and again, until it has no values. Returns any error.</summary>
-    public async Task<IFinal?> ChangeUntilDoneAsync(Func<InstanceState, Revision> revise)
-    {
-        while (true)
-        {
-            var reply = await Context.AskInstanceAsync(new InstanceProtocol.Change(Facts.NewOp(), revise));
-            if (reply is InstanceProtocol.NotChanged not)
-                return Refuse(not.Refusal);
-            if (reply is not InstanceProtocol.Changed changed)
-                return new Unknown(Op, "the metadata store does not respond");
-            if (revise(changed.State).Values.IsEmpty)
-                return null;
-            Context.NoteProgress();
-        }
-    }
-
     /// <summary>Returns the specified tree, or all trees if none is specified.</summary>
     public async Task<List<(DirectoryId Id, string Path, TreeSettings Tree)>> ListAsync()
     {

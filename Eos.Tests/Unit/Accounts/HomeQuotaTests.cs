@@ -112,6 +112,23 @@ public sealed class HomeQuotaTests
     }
 
     [Fact]
+    public void Buckets_are_counted_for_more_users_than_fit_into_one_change()
+    {
+        var instance = _lab.Eos.Instance;
+        var revision = Enumerable
+            .Range(80_000, Admin.QuotaVerbs.MaxUsersPerChange + 1)
+            .Select(id => new Account($"user{id}", (uint)id, (uint)id))
+            .Aggregate(Instance.Revision.None, AccountTable.Store);
+        instance.Answer(new Instance.InstanceProtocol.Change(_lab.Eos.HeadOfAnother().Op, _ => revision), _lab.Eos.Now);
+        var version = instance.State.Version;
+
+        _lab.Must(0, "quota buckets on");
+
+        Assert.All(AccountTable.Of(instance.State).Users, user => Assert.True(user.CountsBuckets));
+        Assert.Equal(version + 2, instance.State.Version);
+    }
+
+    [Fact]
     public async Task Quota_left_prints_two_lines_and_lists_teams_on_request()
     {
         Assert.Null(Put($"{Home}/f", 20));
