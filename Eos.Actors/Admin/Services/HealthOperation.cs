@@ -61,7 +61,7 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
         if (report.Level == HealthLevel.Ok && !services.IsEmpty)
             report = await ConfirmAsync(report, places.View);
 
-        // A large site nearly always has a full home, which must not prevent the confirmation.
+        // A large bin can be named for months, which must not prevent the confirmation.
         var quotas = await QuotaHealth.ReadAsync(Context, Facts);
         report = report with { Problems = [.. report.Problems.Concat(quotas).OrderByDescending(one => one.Level)] };
         return report with { Tolerance = await ReadToleranceAsync(report) };

@@ -3,7 +3,10 @@ using Eos.Operations;
 
 namespace Eos.Admin;
 
-/// <summary>Turns the names that the <see cref="QuotaCensus"/> has stored into warnings.</summary>
+/// <summary>
+/// Reports the names that the <see cref="QuotaCensus"/> has stored. What a quota already limits leaves the status OK,
+/// because any user can cause it, and administrators wait for OK between the steps of their maintenance.
+/// </summary>
 internal static class QuotaHealth
 {
     private const string AllowanceCommand = "'eos recycle config --allowance 100%'";
@@ -17,12 +20,14 @@ internal static class QuotaHealth
 
         var hasAllowance = RecycleBin.PolicyOf(facts.Instance()).Allowance is not null;
         Add(
+            HealthLevel.Ok,
             QuotaCensus.FullRow,
             "homes or team directories are full or nearly full",
             "See 'eos quota ls --charged'. Have files deleted, or raise the limit with 'eos quota set'."
         );
         if (hasAllowance)
             Add(
+                HealthLevel.Ok,
                 QuotaCensus.OversizedRow,
                 "recycle bins exceed their allowance, and the excess counts against the quota",
                 "Entries are purged once they are a day old. Purge them now with 'eos recycle purge', "
@@ -30,11 +35,13 @@ internal static class QuotaHealth
             );
         else
             Add(
+                HealthLevel.Warning,
                 QuotaCensus.OversizedRow,
                 "recycle bins hold more than the quota",
                 $"Limit them with {AllowanceCommand}."
             );
         Add(
+            HealthLevel.Warning,
             QuotaCensus.UnlimitedRow,
             $"recycle bins without a limit hold more than {QuotaCensus.MaxDiskPercent}% of the disks each",
             (hasAllowance ? "" : $"Limit those of homes and teams with {AllowanceCommand}. ")
@@ -42,10 +49,10 @@ internal static class QuotaHealth
         );
         return problems;
 
-        void Add(string row, string text, string advice)
+        void Add(HealthLevel level, string row, string text, string advice)
         {
             if (rows.Values.TryGetValue(row, out var names))
-                problems.Add(new(HealthLevel.Warning, "quota", $"{text}: {names}", advice));
+                problems.Add(new(level, "quota", $"{text}: {names}", advice));
         }
     }
 }

@@ -44,8 +44,11 @@ internal static class HealthCommand
 
     /// <summary>Checks whether there are problems and all are transient, ignoring summary and group records.</summary>
     private static bool HasOnlyTransientProblems(Report report) =>
-        report.Records.Skip(1).Where(record => record.ValueOf("contention").Length == 0).ToList() is [_, ..] problems
+        report.Records.Skip(1).Where(IsProblem).ToList() is [_, ..] problems
         && problems.TrueForAll(problem => problem.ValueOf("transient") == "1");
+
+    private static bool IsProblem(AdminRecord record) =>
+        record.ValueOf("contention").Length == 0 && record.ValueOf("status") != "OK";
 
     private static Option<bool> WithGroups() =>
         new("-a") { Description = "With -m or -j, also print a record for each scheduling group." };

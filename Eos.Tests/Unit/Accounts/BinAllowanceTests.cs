@@ -108,6 +108,7 @@ public sealed class BinAllowanceTests
         Assert.Equal(("50", "60", "0"), Left());
         var problem = Assert.Single(Problems());
         Assert.EndsWith("hold more than the quota: dora", problem.Text);
+        Assert.Equal(HealthLevel.Warning, problem.Level);
         Assert.Contains("eos recycle config --allowance", problem.Advice);
     }
 
@@ -131,6 +132,7 @@ public sealed class BinAllowanceTests
         Memory.Put($"{Home}/f", Dora, size: 49);
         Measure();
         Assert.EndsWith("full: dora", Assert.Single(Warnings()));
+        Assert.Equal(HealthLevel.Ok, Assert.Single(Problems()).Level);
         var key = Assert.Single(_lab.Run(Dora, "recycle ls").Records)["restore-key"];
 
         Assert.Equal(Errno.QuotaExceeded, _lab.Fails(Dora, $"recycle restore {key}"));

@@ -20,6 +20,7 @@ export function overview(query) {
 function health([summary, ...findings], atRisk) {
     const offline = session.nodes.filter((node) => node.state === "away");
     const problems = findings.filter((finding) => finding.status !== "OK");
+    const listed = findings.filter((finding) => finding.status !== "OK" || finding.type === "quota");
     const endangered = ["lost", "offline", "degraded", "crowded"].some((state) => summary[`files.${state}`] > 0);
     const level = summary.status.toLowerCase();
 
@@ -39,7 +40,7 @@ function health([summary, ...findings], atRisk) {
 
     return [
         h(`p.verdict.${level}`, sentenceOf(summary, problems)),
-        problems.length > 0 && h("ul.problems", problems.map(lineOf)),
+        listed.length > 0 && h("ul.problems", listed.map(lineOf)),
         h(
             "div.figures",
             figure(
