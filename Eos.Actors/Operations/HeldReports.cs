@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Security.Cryptography;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -45,7 +46,7 @@ internal sealed class HeldReports(IClock clock)
         {
             // A cursor is random, so that a user's token cannot read what a login of the same user has listed.
             if (!Release(cursor, report.Uid))
-                cursor = $"{Guid.NewGuid():N}";
+                cursor = RandomNumberGenerator.GetHexString(32, true);
             _held.Add((cursor, report, clock.Now + Lifetime));
             while (_held.Count > MaxReports || (_held.Count > 1 && _held.Sum(one => one.Report.Rows) > MaxRows))
                 _held.RemoveAt(0);
