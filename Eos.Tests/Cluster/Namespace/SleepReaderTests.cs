@@ -89,8 +89,12 @@ public sealed class SleepReaderTests : IAsyncLifetime, IEventReader, IPageStore
         Compact();
     }
 
-    private void AddChild(string name, ulong id) =>
-        _model.Ask<ChildMade>(new MakeChild(DirectoryModel.Id, _model.Call(), name, new(id), null));
+    private void AddChild(string name, ulong id)
+    {
+        var call = _model.Call();
+        call = call with { AnsweredBelow = call.Op.Number };
+        _model.Ask<ChildMade>(new MakeChild(DirectoryModel.Id, call, name, new(id), null));
+    }
 
     private void Compact() => _manifest = (_model.State, _model.Journal.Count);
 

@@ -68,7 +68,7 @@ public sealed class BinPurgeTests
         _lab.Run(Ann, $"recycle purge --key={key}");
 
         Assert.InRange(Memory.EntriesRead - before, 0, 20);
-        Assert.Equal(count - 1, _lab.Listed(Ann).Length);
+        Assert.Equal(count - 1, CountEntries());
     }
 
     [Theory]
@@ -83,7 +83,7 @@ public sealed class BinPurgeTests
         _lab.Run(Root, "recycle clean");
 
         Assert.InRange(Memory.EntriesRead - before, 0, 20);
-        Assert.Equal(count, _lab.Listed(Ann).Length);
+        Assert.Equal(count, CountEntries());
     }
 
     [Fact]
@@ -123,6 +123,8 @@ public sealed class BinPurgeTests
 
         Assert.Equal(["f"], Memory.Ls($"{Home}/d"));
     }
+
+    private int CountEntries() => Memory.Ls($"{Bin}/2023/11/14/0").Count();
 
     /// <returns>The key of the last file.</returns>
     private string Delete(int count)

@@ -61,7 +61,11 @@ public sealed class LifecycleTests
         _bucket.Configure(ObjectAttributes.Lifecycle, Lifecycle(After30Days));
         _bucket.Put("saved", 1);
         Eos.Must(h => new RemoveFile(h, BucketInMemory.Link));
-        Eos.Must(h => new MakeLink(h, BucketInMemory.Link, B, false), Owner + 1);
+
+        // Another user's link cannot be created among the buckets, but it can be moved there.
+        Eos.Must(h => new MakeDirectory(h, "/eos/dev/tmp", false, 0x1ff));
+        Eos.Must(h => new MakeLink(h, "/eos/dev/tmp/link", B, false), Owner + 1);
+        Eos.Must(h => new Rename(h, "/eos/dev/tmp/link", BucketInMemory.Link, false));
         Assert.Equal("1", SizesAfter(days: 40));
 
         Eos.Must(h => new MakeLink(h, $"{BucketInMemory.Link}-own", B, false), Owner);
