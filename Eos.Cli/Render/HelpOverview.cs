@@ -11,7 +11,7 @@ internal static class HelpOverview
         Everyday commands:
           login URL                      Log in to an instance.
           mount DIR --my                 Show your home, teams and shares in DIR.
-          ls -l PATH                     List a directory, such as home: (your home).
+          ls -l PATH                     List a directory, such as /~ (your home).
           cp -r FROM TO                  Upload or download files.
           sync FROM TO                   Copy only what has changed.
           mkdir, mv, rm, cat, find, du   Work with files, as in a shell.

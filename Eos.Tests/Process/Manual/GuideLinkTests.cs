@@ -88,12 +88,13 @@ public sealed class GuideLinkTests(GuideNode node) : IClassFixture<GuideNode>
     }
 
     [CurlFact]
-    public async Task The_home_has_a_short_name()
+    public async Task The_home_has_a_short_name_that_no_relative_name_has()
     {
-        await node.RunAsync("eos mkdir home:short; eos cp notes.txt home:short/");
+        await node.RunAsync("eos mkdir /~/short; cp notes.txt '~'; eos cp notes.txt '~' /~/short/");
 
         Assert.Equal(GuideNode.Notes, await node.RunAsync($"eos cat {Home}/short/notes.txt"));
-        Assert.Contains("short\n", await node.RunAsync("eos ls home:"));
+        Assert.Contains("short\n", await node.RunAsync("eos ls /~"));
+        Assert.Equal(GuideNode.Notes, await node.RunAsync("eos cat /~/short/~"));
     }
 
     [CurlFact]
