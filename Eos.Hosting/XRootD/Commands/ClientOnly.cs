@@ -150,6 +150,7 @@ internal static class ClientOnly
                 "user ls",
                 "user revoke",
                 "user rm",
+                "user set",
                 "user show",
                 "vid anonymous",
                 "recycle project",
