@@ -73,8 +73,11 @@ internal sealed class RemoteServer : IDisposable
             using (answer)
             {
                 answer.Headers.NonValidated.TryGetValues("Location", out var location);
-                url = RemoteUrl.Resolve(url, location.ToString())
+                var next = RemoteUrl.Resolve(url, location.ToString())
                     ?? throw BadGatewayError("redirected to an invalid or non-HTTP URL");
+                if (url.Scheme == Uri.UriSchemeHttps && next.Scheme != Uri.UriSchemeHttps)
+                    throw BadGatewayError($"redirected from HTTPS to http://{next.Authority}, which has no TLS");
+                url = next;
             }
         }
         throw BadGatewayError($"more than {MaxRedirects} redirects");

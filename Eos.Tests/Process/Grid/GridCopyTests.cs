@@ -138,9 +138,10 @@ public sealed class GridCopyTests(GridSites grid)
     [GridFact]
     public async Task Delegated_headers_go_to_the_named_server_and_are_dropped_on_a_redirect_to_another()
     {
-        grid.Web.Files["/door/file"] = Hello;
+        await using var pool = await WebServer.StartAsync(grid.Files.Server);
+        pool.Files["/door/file"] = Hello;
         grid.SecureWeb.Pages["/door/first"] = http => RedirectAsync(http, "second");
-        grid.SecureWeb.Pages["/door/second"] = http => RedirectAsync(http, $"{grid.Web.Url}/door/file");
+        grid.SecureWeb.Pages["/door/second"] = http => RedirectAsync(http, $"{pool.Url}/door/file");
         grid.Web.Pages["/loop"] = http => RedirectAsync(http, "/loop");
 
         await RunAsync(
@@ -156,7 +157,7 @@ public sealed class GridCopyTests(GridSites grid)
         );
 
         var named = grid.SecureWeb.Requests.Where(IsAtEndpoint).ToList();
-        var other = grid.Web.Requests.Where(IsAtEndpoint).ToList();
+        var other = pool.Requests.Where(IsAtEndpoint).ToList();
         Assert.Equal(["GET", "PUT", "HEAD"], other.Select(request => request.Method));
         Assert.Equal(
             6,
@@ -165,6 +166,23 @@ public sealed class GridCopyTests(GridSites grid)
         Assert.All(other, request => Assert.Empty(request.Headers.Keys.Intersect(["Authorization", "X-Job"])));
 
         static bool IsAtEndpoint(WebRequest request) => request.Path.StartsWith("/door/", StringComparison.Ordinal);
+    }
+
+    [GridFact]
+    public async Task A_copy_follows_no_redirect_from_HTTPS_to_HTTP()
+    {
+        grid.SecureWeb.Pages["/lowered"] = http => RedirectAsync(http, $"{grid.Web.Url}/lowered");
+
+        await RunAsync(
+            """
+            own 201 -T f $HERE/lowered
+            for way in Source Destination; do
+              copy 502 -H "$way: $SECURE_WEB/lowered" $HERE/lowered; has 'which has no TLS'
+            done
+            """
+        );
+
+        Assert.DoesNotContain(grid.Web.Requests, request => request.Path == "/lowered");
     }
 
     [GridFact]
