@@ -29,7 +29,15 @@ internal static class WorkflowNotifier
     )
     {
         var server = new Uri($"smtp://{settings.MailServer}");
-        using var client = new SmtpClient(server.DnsSafeHost, server.Port > 0 ? server.Port : SmtpPort);
+        var (host, port) = (server.DnsSafeHost, server.Port > 0 ? server.Port : SmtpPort);
+        if (server.HostNameType == UriHostNameType.Dns)
+        {
+            // SmtpClient takes no socket, and would wait at the first silent address until the action times out.
+            using var probe = await HostSockets.ConnectAsync(host, port, cancel);
+            host = $"{((IPEndPoint)probe.RemoteEndPoint!).Address}";
+        }
+
+        using var client = new SmtpClient(host, port);
         var subject = $"{job.Instance} ({job.Host}) {job.Event.Name} (fxid={job.Event.File})";
         using var message = new MailMessage(settings.MailSender, mail.To, subject, job.ExpandPlaceholders(mail.Text));
         await client.SendMailAsync(message, cancel);

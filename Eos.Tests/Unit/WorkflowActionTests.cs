@@ -174,10 +174,13 @@ public sealed class WorkflowActionTests : IDisposable
     public async Task A_notification_to_an_unresponsive_receiver_times_out() =>
         Assert.Equal((int)Errno.TimedOut, (await RunAsync($"notify:redis|127.0.0.1|{Port}|c|50")).Code);
 
-    [Fact]
-    public async Task Mail_is_sent_to_the_configured_SMTP_server()
+    [Theory]
+    [InlineData("127.0.0.1")]
+    [InlineData("localhost")]
+    public async Task Mail_is_sent_to_the_configured_SMTP_server(string host)
     {
-        var run = RunAsync("mail:owner@example.org: file <eos::wfe::fxid>");
+        var run = RunAsync("mail:owner@example.org: file <eos::wfe::fxid>", host);
+        using var probe = host == "localhost" ? await _server.AcceptTcpClientAsync() : null;
         using var peer = await _server.AcceptTcpClientAsync();
         var heard = "";
         foreach (
@@ -229,9 +232,9 @@ public sealed class WorkflowActionTests : IDisposable
         return new WorkflowJob("1", action, what, Instant.Epoch);
     }
 
-    private async Task<WorkflowOutcome> RunAsync(string action)
+    private async Task<WorkflowOutcome> RunAsync(string action, string mailHost = "127.0.0.1")
     {
-        var settings = new WorkflowSettings("", "", Eventually.Timeout, 1, $"127.0.0.1:{Port}", "eos@example.org");
+        var settings = new WorkflowSettings("", "", Eventually.Timeout, 1, $"{mailHost}:{Port}", "eos@example.org");
         using var runner = new WorkflowRunner(settings, "here");
         return await runner.RunAsync(Job(action), default);
     }
