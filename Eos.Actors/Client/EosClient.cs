@@ -308,6 +308,9 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
                         return await AskAsync<T>(request, cancel, expected);
                     case Refused refused when refused.Why != expected:
                         throw refused.Refusal.ToException();
+                    case Elsewhere probed
+                        when probed.Why == expected && new Refused(op, probed.Why, probed.Path) is T missing:
+                        return missing;
                     case Elsewhere elsewhere:
                         throw new RoutedException(elsewhere);
                     case T answer:

@@ -71,6 +71,7 @@ public sealed class PathRuleTests(NodeWithCertificate one) : IClassFixture<NodeW
             Assert.Equal("409", await SendAsync("PUT", $"{url}/a/b/f"));
             Assert.Equal("ok", await SendAsync("PUT", $"{url}/a/b/f", ("User-Agent", "python-requests/2.32.3")));
             Assert.Equal("ok", await StatAsync("/eos/dev/mapped/a/b/f", isSecure: false));
+            await MustAsync("-r 2001 2001 sync /eos/dev/mapped/a /eos/dev/mapped/copy");
         }
         finally
         {
