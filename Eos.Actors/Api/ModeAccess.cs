@@ -7,7 +7,8 @@ namespace Eos.Api;
 internal sealed class ModeAccess
 {
     /// <summary>The permissions, as in one digit of a mode.</summary>
-    public const uint ReadAndEnter = 5,
+    public const uint Read = 4,
+        ReadAndEnter = 5,
         All = 7;
 
     private readonly Dictionary<(char Tag, uint Id), uint> _named = [];

@@ -97,7 +97,7 @@ internal sealed class BucketDirectory(
 
     public string? FindWidening(SyncEntry entry)
     {
-        if (!IsPrivate(entry))
+        if (entry.Kind is not (LocalKind.File or LocalKind.Directory) || !entry.GainsReadersBy(Modes.AllRead))
             return null;
         if (IsShared(bucket) || IsShared(self))
             return $"{PathOf("")} lets other users read its objects";

@@ -96,16 +96,10 @@ internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = 
         var isOpenFile = entry.Kind == LocalKind.File && (entry.Mode & Modes.GroupAndOthers) != 0;
         if (self is null || entry.HasDefaultOwnership || !(isOpenFile || entry.IsDirectory))
             return null;
-        if (
-            self.HasOtherReaders
-            && (
-                (entry.Mode & Modes.GroupAndOthersRead) != Modes.GroupAndOthersRead
-                || entry.Attributes.ContainsKey(PosixAcl.AccessKey)
-            )
-        )
+        if (self.HasOtherReaders && entry.GainsReadersBy(Modes.AllRead))
             return $"the ACL of {path} would let other users read it";
         var ignoresMode = isOpenFile && !self.HasPosixRules && !FileImport.NeedsOwnMode(entry.Mode, entry.Attributes);
-        return ignoresMode && (self.Mode & Modes.GroupAndOthersRead & ~entry.Mode) != 0
+        return ignoresMode && entry.GainsReadersBy(self.Mode)
             ? $"the mode of {path} would let other users read it"
             : null;
     }
@@ -343,11 +337,7 @@ internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = 
             return "its bucket policy has deny rules that a copy would lose";
 
         // Any user who can enter a local directory can read its files as their modes allow.
-        var entering = (self?.Mode ?? 0) << 2;
-        return
-            !isPosix
-            && entry.Kind == LocalKind.File
-            && (entry.Mode & entering & ~self?.Mode & Modes.GroupAndOthersRead) > 0
+        return !isPosix && entry.Kind == LocalKind.File && self?.GainsReadersBy(entry.Mode & (self.Mode << 2)) == true
             ? "its mode allows readers that its directory excludes"
             : null;
     }

@@ -96,6 +96,9 @@ internal sealed record SyncEntry(string Name, LocalKind Kind, ulong Size, Instan
             IsEmptyDirectory = true,
         };
 
+    /// <summary>Checks whether another mode would let somebody read the entry who cannot now.</summary>
+    public bool GainsReadersBy(uint mode) => !new ModeAccess(Owner, mode).IsWithin(Access, ModeAccess.Read);
+
     public bool HasAccessOf(SyncEntry other) =>
         (Mode, Owner, Attributes.GetValueOrDefault(PosixAcl.AccessKey))
         == (other.Mode, other.Owner, other.Attributes.GetValueOrDefault(PosixAcl.AccessKey));

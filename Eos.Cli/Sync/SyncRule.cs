@@ -82,7 +82,10 @@ internal static class SyncRule
             }
             : entry;
 
-    /// <summary>Adapts an entry for a user who cannot set owners. A changed group gets no more than "other".</summary>
+    /// <summary>
+    /// Adapts an entry for a user who cannot set owners. A changed group gets no more than "other". If somebody would
+    /// still gain access, such as the excluded group of the mode 604, the entry becomes owner-only.
+    /// </summary>
     /// <param name="owner">The current or future owner in the target.</param>
     public static SyncEntry ForOwner(SyncEntry entry, Owner owner, bool widens)
     {
@@ -91,6 +94,9 @@ internal static class SyncRule
             mode &= ~SetIds.User;
         if (owner.Gid != entry.Owner.Gid)
             mode &= ~(SetIds.Group | (widens ? 0 : Modes.GroupBits & ~((mode & Modes.OthersBits) << 3)));
+        var regrouped = entry.WithMode(mode) with { Owner = entry.Owner with { Gid = owner.Gid } };
+        if (!widens && !regrouped.Access.IsWithin(entry.Access))
+            mode &= ~Modes.GroupAndOthers;
         return entry.WithMode(mode) with { Owner = owner };
     }
 }

@@ -31,6 +31,7 @@ public sealed class SyncRuleProperties
             var copied = SyncRule.ForOwner(entry, new(2, 2), widens: false).Mode;
 
             Assert.Equal((0u, 0u, 0u), (copied & ~mode, copied & SetIds.Both, (copied >> 3) & ~copied & 7));
+            Assert.True((copied & ~(mode >> 3) & 7) == 0, "the old group is now among the others");
             Assert.Equal(mode, SyncRule.ForOwner(entry, entry.Owner, widens: false).Mode);
         }
     }
