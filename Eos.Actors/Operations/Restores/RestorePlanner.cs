@@ -21,6 +21,8 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
 
     private EntryComparison Comparison => new(Caller, Facts);
 
+    private ExactProperties Properties => new(Caller, Facts);
+
     /// <summary>Adds the properties of the snapshot's file to the plan of the upload that restores it.</summary>
     public async Task<(DirectoryProtocol.OpenPlan? Plan, Refusal? Error)> PlanFileAsync(
         DirectoryProtocol.OpenPlan plan,
@@ -47,7 +49,7 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
             return (null, denied);
 
         var way = await ReadWayAsync(directory.Path);
-        var file = ForNew(new(source.Directory, original), found.Self, name).File!;
+        var file = Properties.ForNew(new(source.Directory, original), found.Self, name).File!;
         file = file with { Attributes = Allowed(file.Attributes, existing?.Attributes ?? NoOptions) };
         var closed = file with
         {
@@ -66,7 +68,7 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
         if (existing is not null)
         {
             var kept = RestoredProperties.Merge(file.Attributes, existing.Attributes, RestoredProperties.IsPermission);
-            var owner = ForNew(new(found.Self, existing), found.Self, name).Owner;
+            var owner = Properties.ForNew(new(found.Self, existing), found.Self, name).Owner;
             candidates.Insert(1, file with { Owner = owner, Mode = existing.Mode, Attributes = kept });
         }
         // If the original has been given to another user, its copy gets the old owner, but no permissions.
@@ -97,7 +99,7 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
             return new(end ?? Refuse(Errno.NotADirectory, $"{sourcePath}: is not a directory"));
 
         var inherited = AttributeRules.Inherited(parent, target.Name);
-        var directory = ForNew(new(original, null), parent, target.Name).Directory;
+        var directory = Properties.ForNew(new(original, null), parent, target.Name).Directory;
         var attributes = RestoredProperties.Merge(directory.Attributes, inherited, StaysInherited);
         directory = directory with { Attributes = attributes, Times = original.Times.ChangedAt(Facts.Now) };
         var closed = directory with
@@ -131,23 +133,6 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
         var isPrivate = PrivateEntries.IsPrivate(source.Directory, source.File);
         var restored = source with { Way = way, Shares = isPrivate ? [] : shares };
         return !Comparison.IsNoWider(restored, [source]);
-    }
-
-    /// <summary>A token may set the properties that its user could, but root's gives no owner or set-ID bit.</summary>
-    private EntryState ForNew(EntryState past, DirectoryRecord parent, string name)
-    {
-        var user = Caller.Token is null ? Caller : Caller.As(new(Caller.Uid, Caller.Gid, Caller.Gids, Caller.Groups));
-        var wanted = new ExactProperties(user, Facts).ForNew(past, parent, name);
-        if (user.IsRoot == Caller.IsRoot)
-            return wanted;
-        var setIds = past.IsDirectory ? parent.SetIds & SetIds.Group : 0;
-        return wanted.With(
-            OwnershipRules.OwnerOfNew(Caller, parent),
-            wanted.Mode,
-            setIds,
-            wanted.Modified,
-            wanted.Attributes
-        );
     }
 
     /// <param name="earlier">The original, and the replaced file. That stays private if it has the same owner.</param>

@@ -206,7 +206,7 @@ internal sealed class SnapshotRestore(Session session, IRestoreCopier copier, bo
         }
         catch (EosException error) when (error.Why is Errno.Invalid or Errno.NotSupported or Errno.NotPermitted)
         {
-            // With a token, the link stays the caller's. The comparison reports that.
+            // If the gateway refuses this step, the link stays the caller's. The comparison reports that.
         }
     }
 

@@ -62,7 +62,7 @@ public sealed class DefaultRestoreTests
     }
 
     [Fact]
-    public async Task A_token_of_root_restores_attributes()
+    public async Task Root_restores_attributes_with_a_login_but_nothing_with_a_token()
     {
         _lab.Run(Root, "space config default space.token.generation=1");
         var command = $"token  --path=/eos/dev/ --tree --owner=root --permission=rwx --expires={Eos.Now.Seconds + 100}";
@@ -75,6 +75,10 @@ public sealed class DefaultRestoreTests
                 _ => request,
             };
 
+        Assert.Contains("a token whose path has no .snap", await _restore.ForceAsync(Root, $"{Top}/d"));
+        Assert.DoesNotContain("d", Eos.Ls(Top));
+
+        _restore.Rewrite = request => request;
         Assert.Contains("2 entries restored", await _restore.ForceAsync(Root, $"{Top}/d"));
         Assert.Equal("red", RecordOf("d/f").Attributes["user.color"]);
 
