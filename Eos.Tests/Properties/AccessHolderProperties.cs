@@ -75,8 +75,16 @@ public sealed class AccessHolderProperties
             Assert.All(paths, path => Assert.True(Covers(listed, AttemptAll(lab, uid, path)), name));
         }
 
-        var isPublic = links.Exists(link => paths.Any(path => Reads(lab, link, path)));
-        Assert.Equal(isPublic, AccessOf(rows.FindAll(row => row["kind"] == "link")).Reads);
+        var reading = links
+            .SelectMany(
+                link => paths.Where(path => Reads(lab, link, path)),
+                (link, path) => $"{link["id"]} reads {path}"
+            )
+            .ToList();
+        Assert.True(
+            reading.Count > 0 == AccessOf(rows.FindAll(row => row["kind"] == "link")).Reads,
+            string.Join('\n', reading.Concat(rows.Select(row => string.Join(' ', row.Pairs))))
+        );
 
         static bool Covers((bool Reads, bool Writes) more, (bool Reads, bool Writes) less) =>
             (more.Reads || !less.Reads) && (more.Writes || !less.Writes);

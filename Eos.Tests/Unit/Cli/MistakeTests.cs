@@ -157,7 +157,7 @@ public class MistakeTests
         22,
         "stat: unexpected argument '/eos/dev/d'; usage: stat [options] <path>"
     )]
-    [InlineData("mv /eos/dev/f", 22, "usage: mv <old> <new>")]
+    [InlineData("mv /eos/dev/f", 22, "usage: mv [options] <old> <new>")]
     [InlineData("-r 1", 22, "eos: -r needs <user group>")]
     [InlineData("-r nosuch nosuch ls /eos", 22, "no such user: 'nosuch'")]
     [InlineData("--timeout soon ls /eos", 22, "invalid timeout 'soon': expected a positive number of seconds")]

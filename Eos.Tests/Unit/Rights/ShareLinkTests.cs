@@ -247,7 +247,7 @@ public sealed class ShareLinkTests
     {
         var code = Add($"{Top} --link");
 
-        Assert.Equal(code, Resolve(code)["token"]);
+        Assert.True(Reads(Resolve(code)["token"]!, Old));
         Assert.Equal(9, Assert.Single(Eos.Instance.State.Section(ShareTable.Section)).Value.Split(' ').Length);
     }
 
