@@ -145,6 +145,7 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
         );
         return PageOf(
             from row in page.Rows.Zip(locations, replies)
+            where IsRead(row.Third)
             select row.Third is DirectoryProtocol.Found { Entry: not null }
                 ? new SourceItem(default, row.Second.Directory, null) { Name = row.Second.Name }
                 : Obsolete(UploadIndex.Name, row.First),
@@ -160,7 +161,7 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
             select new DirectoryProtocol.Peek(NamespaceIndex.DirectoryOf(row.Key.Span), Facts.NewOp(), "", 1)
         );
         var items = new List<SourceItem>();
-        foreach (var (row, reply) in page.Rows.Zip(replies))
+        foreach (var (row, reply) in page.Rows.Zip(replies).Where(pair => IsRead(pair.Second)))
         {
             if (
                 reply is not DirectoryProtocol.Page { Self: var record } first
@@ -178,6 +179,9 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
 
         return PageOf(items, page);
     }
+
+    /// <summary>A directory that cannot be read keeps its rows for the next pass.</summary>
+    private static bool IsRead(DirectoryProtocol.IReply? reply) => reply is not (null or DirectoryProtocol.Refused);
 
     private static SourceItem Obsolete(string index, KvRow row) =>
         new(default, default, null) { Correction = new(index, row.Key, SystemProtocol.IndexChange.Delete, default, 0) };

@@ -68,6 +68,15 @@ public sealed class WorkIndexTests
     }
 
     [Fact]
+    public void A_directory_that_cannot_be_read_keeps_its_rows()
+    {
+        Eos.Refuses = message => message is DirectoryProtocol.Lookup or DirectoryProtocol.Peek;
+
+        Assert.Empty(ServicesInMemory.ReadAll(Eos, new FileSource.Unfinished()));
+        Assert.Empty(ServicesInMemory.ReadAll(Eos, new FileSource.Lifecycles()));
+    }
+
+    [Fact]
     public void A_walk_adds_nothing_to_a_complete_index() =>
         Assert.Empty(ServicesInMemory.ReadAll(Eos, new FileSource.Walk(WalkTarget.MissingRows)));
 
