@@ -3,7 +3,7 @@ import { badge, bar, bytes, count, duration, figure, h, hashOf, link, name, numb
 import { graphs } from "./graphs.js";
 import { panel } from "./panels.js";
 
-const PAGE_OF_PROBLEM = { files: "services", deletion: "services", backup: "metadata" };
+const PAGE_OF_PROBLEM = { files: "services", deletion: "services", backup: "metadata", quota: "people" };
 
 export function overview(query) {
     const span = query.get("span") === "day" ? "day" : "hour";
