@@ -179,12 +179,14 @@ internal sealed class BucketImport(ImportContext context, S3Bucket bucket, strin
             found = await FindAsync(path);
         }
 
-        if (found is null || found.Directory.Owner.Uid == owner.Uid)
-            return found?.Directory;
+        if (found is null)
+            return null;
 
-        // Any user can create a bucket, and so could receive another's objects.
-        var (uid, gid) = found.Directory.Owner;
-        if (uid != 0 || found.Files + found.Directories > 0)
+        // Any user can create a bucket, a team's bucket or a link, and so could receive another's objects.
+        var (isLink, (uid, gid)) = (await CheckLinkAsync(found.Directory), found.Directory.Owner);
+        if (uid == owner.Uid && (gid == owner.Gid || !found.Directory.IsOfTeam()))
+            return found.Directory;
+        if (uid != 0 || isLink || found.Files + found.Directories > 0)
             throw new EosException(
                 Errno.NotPermitted,
                 $"{path}: skipped because it belongs to another user; to use it, add 'bucket {bucket.Name} {uid}:{gid}' to --map"
@@ -192,6 +194,17 @@ internal sealed class BucketImport(ImportContext context, S3Bucket bucket, strin
         if (!context.Options.IsDryRun)
             await _client.ChangeOwnerAsync(path, $"{owner.Uid}", $"{owner.Gid}", false, cancel);
         return found.Directory;
+    }
+
+    /// <summary>Returns whether the target is a link. Throws if it is one that S3 does not serve.</summary>
+    private async Task<bool> CheckLinkAsync(DirectoryRecord target)
+    {
+        if (await context.FindAsync(path, cancel) is not FileInformation { File: var link })
+            return false;
+        var real = await EosTree.FindRealPathAsync(_client, $"{path}/", cancel);
+        if (!BucketLinks.IsServed(link.Owner, link.Link, target.Owner, real))
+            throw new EosException(Errno.NotPermitted, $"{path}: skipped because {BucketLinks.Rule}");
+        return true;
     }
 
     /// <summary>Returns the settings to store or mark. Names those that were changed in the copy.</summary>

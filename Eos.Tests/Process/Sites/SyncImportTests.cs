@@ -90,6 +90,30 @@ public sealed class SyncImportTests(OneNode one) : S3Test(one)
     }
 
     [Fact]
+    public async Task A_team_bucket_receives_an_import_only_if_the_team_is_named_as_the_owner()
+    {
+        var team = $"t{B[..8]}";
+        await MustAsync("team", "add", team, "--gid", "2981");
+        await MustAsync("s3", "bucket", "add", Copy, "--team", team);
+        await Ann.PutAsync(B, "f", "text");
+
+        (await SyncAsync([.. All, "--widen"])).MustBe(Errno.NotPermitted, "0:2981' to --map");
+        (await SyncAsync("--all", "--widen")).MustBe(Errno.NotPermitted, "0:2981' to --map");
+        (await SyncAsync("--all", "--widen", "--owner", "0:2981")).MustBe(Errno.None, "1 created");
+    }
+
+    [Fact]
+    public async Task An_import_does_not_follow_a_link_that_is_no_bucket()
+    {
+        await MustAsync("-r", "2002", "2002", "ln", $"{Folder}-copy", $"/eos/dev/{B}");
+        await MustAsync("mkdir", $"/eos/dev/{B}");
+        await Ann.PutAsync(B, "f", "text");
+
+        (await SyncAsync("--all", "--widen")).MustBe(Errno.NotPermitted, "a link is a bucket only if");
+        (await SyncAsync([.. All, "--widen"])).MustBe(Errno.NotPermitted, "a link is a bucket only if");
+    }
+
+    [Fact]
     public async Task Only_root_can_import_a_secret_of_8_characters()
     {
         string[] add = ["s3", "key", "add", "--id", B, "--secret"];
