@@ -17,9 +17,7 @@ internal static class S3Routes
 
     /// <summary>The subresources of other servers that may have a value. Version 2 signatures omit them.</summary>
     private static readonly FrozenSet<string> Extensions =
-        "allow-unordered events lambdaArn replication-metrics replication-reset replication-reset-status"
-            .Split(' ')
-            .ToFrozenSet();
+        "events lambdaArn replication-metrics replication-reset replication-reset-status".Split(' ').ToFrozenSet();
 
     /// <summary>The query parameters that modify a request, and that clients may send empty.</summary>
     private static readonly FrozenSet<string> Options = (
@@ -52,23 +50,26 @@ internal static class S3Routes
     }
 
     /// <summary>Returns the subresource that a request selects, or an empty string.</summary>
-    public static string SubresourceOf(S3Request request) =>
-        string.Join('&', request.QueryParameters.Where(IsSubresource).Select(pair => pair.Name).Distinct());
+    public static string SubresourceOf(S3Request request)
+    {
+        // Links to objects often have additions for browsers and caches, such as "?download".
+        var isDownload = request is { Method: "GET" or "HEAD", Key.Length: > 0 };
+        var selectors = request.QueryParameters.Where(pair =>
+            Subresources.Contains(pair.Name) || Extensions.Contains(pair.Name) || (!isDownload && IsUnknown(pair))
+        );
+        return string.Join('&', selectors.Select(pair => pair.Name).Distinct());
+    }
 
     /// <summary>
-    /// Counts an unknown name without a value as a subresource, so that it is not served as another request. Other
-    /// unknown parameters are ignored, because applications add them to URLs for caches and logs.
+    /// Checks for an unknown name without a value, which is likely a subresource and must not be served as another
+    /// request. Other unknown parameters are ignored, because applications add them to URLs for caches and logs.
     /// </summary>
-    private static bool IsSubresource((string Name, string? Value) pair) =>
-        Subresources.Contains(pair.Name)
-        || Extensions.Contains(pair.Name)
-        || (
-            pair is { Name.Length: > 0, Value: null or "" }
-            && pair.Name.All(c => char.IsAsciiLetter(c) || c == '-')
-            && !Options.Contains(pair.Name)
-            && !pair.Name.StartsWith("x-", StringComparison.OrdinalIgnoreCase)
-            && !pair.Name.StartsWith("response-", StringComparison.Ordinal)
-        );
+    private static bool IsUnknown((string Name, string? Value) pair) =>
+        pair is { Name.Length: > 0, Value: null or "" }
+        && pair.Name.All(c => char.IsAsciiLetter(c) || c == '-')
+        && !Options.Contains(pair.Name)
+        && !pair.Name.StartsWith("x-", StringComparison.OrdinalIgnoreCase)
+        && !pair.Name.StartsWith("response-", StringComparison.Ordinal);
 
     private static Func<S3Call, Task>? OfBucket(string method, string part) =>
         (method, part) switch
