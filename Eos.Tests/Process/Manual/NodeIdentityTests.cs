@@ -28,6 +28,7 @@ public sealed class NodeIdentityTests : IAsyncLifetime
               openssl x509 -req -in host.csr -CA institute.pem -CAkey institute.key -set_serial $serial -days 365 \
                 -extfile <(echo subjectAltName=DNS:host1,DNS:host2,DNS:host3) | cat - host.key >tls$serial.pem
             done
+            admin user add fay >invitation; has ca= "$(cat invitation)"
             mkdir -p /etc/eos
             for host in host1 host2 host3; do on $host mount --bind /mnt/$host /etc/eos; done
             """
@@ -46,6 +47,7 @@ public sealed class NodeIdentityTests : IAsyncLifetime
                 cp institute.pem ca.pem
                 is text "$(dav dan /my/home/after)"
                 enroll eve
+                echo "fay's password" | as fay eos login "$(cat invitation)"
                 """);
         await _site.FollowAsync(Guide.Certificate, "Renew it", lines => $$"""
                 cp tls2.pem tls.pem; on host2 bash -e {{lines}}
