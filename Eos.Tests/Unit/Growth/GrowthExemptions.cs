@@ -100,7 +100,7 @@ internal static class GrowthExemptions
 
     /// <summary>These pages show one of the reports above, or only repeat a measured command.</summary>
     private const string ReportPages = """
-        /backups /bans /busiest /disks /health/files /health/log /load/day /load/hour /mappings /members
+        /backups /bans /busiest /disks /health /health/files /health/log /load/day /load/hour /mappings /members
         /mirrors /services /services/status /session /session/clients /session/methods /spaces /upgrade
         """;
 

@@ -18,7 +18,7 @@ namespace Eos.Tests.Unit.Growth;
 /// <summary>An in-memory instance of a given size, and the ways to put work on it.</summary>
 internal sealed class GrowthSite(int size)
 {
-    /// <summary>A file that Ann has shared with Cem.</summary>
+    /// <summary>A file that Ann has shared with Bob.</summary>
     public const string SharedFile = $"{Homes}/ann/shared";
 
     /// <summary>Two directories of Ann, with one file each.</summary>
@@ -38,14 +38,16 @@ internal sealed class GrowthSite(int size)
     public NamespaceInMemory Eos => Lab.Eos;
 
     /// <summary>
-    /// Creates a site with <paramref name="size"/> more users. Each has a home with a quota, a file, a share, a key
-    /// and a password, and every fifth has a team. Bob has deleted as many files. Ann has the same at every size.
+    /// Creates a site with <paramref name="size"/> more users. Each has a home with a quota, a file shared with
+    /// Cem, a key and a password, and every fifth has a team. Bob has deleted as many files. Ann has the same at every
+    /// size.
     /// </summary>
     public static GrowthSite Filled(int size)
     {
         var site = new GrowthSite(size);
         site.Lab.Run(Root, "recycle config --lifetime=86400");
-        site.AddBelongings(Ann, "ann");
+        site.Lab.Run(Root, "space config default space.inspector=on");
+        site.AddBelongings(Ann, "ann", recipient: "bob");
         site.Lab.Put(Ann, $"{Homes}/ann/deleted");
         site.Lab.Remove(Ann, $"{Homes}/ann/deleted");
         foreach (var directory in new[] { Folder, Scratch })
@@ -64,6 +66,16 @@ internal sealed class GrowthSite(int size)
         site.Eos.Settle();
         site.Eos.HasRoster = true;
         return site;
+    }
+
+    /// <summary>Creates one bucket of Ann, and <see cref="Size"/> of Bob.</summary>
+    public static void AddBuckets(GrowthSite site)
+    {
+        const string Buckets = "/eos/dev/s3";
+        site.Eos.Must(head => new MakeDirectory(head, Buckets, true, 0x1ff));
+        site.Lab.Mkdir(Ann, $"{Buckets}/of-ann");
+        for (var number = 0; number < site.Size; number++)
+            site.Lab.Mkdir(Bob, $"{Buckets}/of-bob-{number}");
     }
 
     /// <summary>Runs a command in the syntax of <see cref="LabInMemory.Request"/>, and fetches all its parts.</summary>
@@ -135,16 +147,16 @@ internal sealed class GrowthSite(int size)
         foreach (var user in users)
         {
             Lab.Run(Root, $"user add {user.Name} --quota=1000000");
-            AddBelongings(user.Uid, user.Name);
+            AddBelongings(user.Uid, user.Name, recipient: "cem");
             if (user.Uid % 5 == 0)
                 Lab.Run(Root, $"team add team-of-{user.Name} {user.Name}");
         }
     }
 
-    private void AddBelongings(uint uid, string name)
+    private void AddBelongings(uint uid, string name, string recipient)
     {
         Lab.Put(uid, $"{Homes}/{name}/shared");
-        Lab.Run(uid, $"share add {Homes}/{name}/shared --with=cem");
+        Lab.Run(uid, $"share add {Homes}/{name}/shared --with={recipient}");
         Lab.Run(uid, $"s3 key add --id=key-{uid} --secret={new string('s', 16)}");
         var id = $"{uid}".PadLeft(Passwords.IdLength, '0');
         Lab.Run(uid, $"password new laptop --id={id} --digest={new string('0', 64)}");

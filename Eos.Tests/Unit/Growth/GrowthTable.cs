@@ -12,7 +12,14 @@ namespace Eos.Tests.Unit.Growth;
 /// </summary>
 internal static class GrowthTable
 {
-    public static readonly GrowthCase[] Rows = [.. Commands(), .. Changes(), .. Pages(), .. Passes()];
+    public static readonly GrowthCase[] Rows =
+    [
+        .. Commands(),
+        .. Changes(),
+        .. Pages(),
+        .. Passes(),
+        .. Buckets().Select(row => row with { Fill = AddBuckets }),
+    ];
 
     private static GrowthCase[] Commands() =>
         [
@@ -25,8 +32,6 @@ internal static class GrowthTable
             Command(Flat, Ann, "whoami", ""),
             Command(Flat, Ann, "password", "ls"),
             Command(Linear, Root, "password", "ls"),
-            Command(Linear, Ann, "s3", "bucket", "ls"),
-            Command(Linear, Root, "s3", "public", "ls"),
             Command(Flat, Ann, "s3", "key", "ls"),
             Command(Linear, Root, "s3", "key", "ls"),
             Command(Flat, Ann, "permissions", "explain", SharedFile),
@@ -78,8 +83,6 @@ internal static class GrowthTable
 
     private static GrowthCase[] Pages() =>
         [
-            Page(Linear, Root, "health"),
-            Page(Linear, Ann, "buckets"),
             Page(Flat, Ann, "files/access", $"path={Homes}/ann"),
             Page(Flat, Ann, "files/history", $"path={SharedFile}"),
             Page(Flat, Ann, "files/rights", $"path={SharedFile}"),
@@ -108,6 +111,15 @@ internal static class GrowthTable
             Page(Flat, Root, "teams", "limit=10"),
             Page(Linear, Root, "users"),
             Page(Flat, Root, "users", "limit=50"),
+        ];
+
+    /// <summary>No index lists a user's own buckets, so these read the names of all.</summary>
+    private static GrowthCase[] Buckets() =>
+        [
+            Command(Linear, Ann, "s3", "bucket", "ls"),
+            Command(Linear, Bob, "s3", "bucket", "ls"),
+            Command(Linear, Root, "s3", "public", "ls"),
+            Page(Linear, Ann, "buckets"),
         ];
 
     private static GrowthCase[] Passes() =>
