@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
@@ -36,7 +37,10 @@ public sealed class RenameWithLinkOperation(RenameWithLink request, VirtualIdent
             return Refuse(denied, path); // The rename checks the rest.
 
         var source = found.Directory;
-        var rename = new Rename(request.Head, $"{real}", $"{moved}", Overwrite: false);
+        var rename = new Rename(request.Head, $"{real}", $"{moved}", Overwrite: false)
+        {
+            NewReaders = NewReaderPolicy.Warn,
+        };
         var done = await new RenameOperation(rename, Who, Facts).RunAsync(Context);
         if (done is not Done)
             return done;
@@ -49,6 +53,7 @@ public sealed class RenameWithLinkOperation(RenameWithLink request, VirtualIdent
             moved.ToString(),
             Replace: false
         ));
-        return made is DirectoryProtocol.Refused { Why: Errno.Exists } ? done : OutcomeOf(made, path);
+        var outcome = OutcomeOf(made, path);
+        return outcome is Done || made is DirectoryProtocol.Refused { Why: Errno.Exists } ? done : outcome;
     }
 }

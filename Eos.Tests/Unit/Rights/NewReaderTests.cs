@@ -42,6 +42,15 @@ public sealed class NewReaderTests
     }
 
     [Fact]
+    public void A_move_that_leaves_a_symbolic_link_names_its_new_readers()
+    {
+        _lab.Run(Ann, $"share add {Top} --with=cem");
+
+        var done = Assert.IsType<Done>(Eos.Do(head => new RenameWithLink(head, Doc, Top), Ann));
+        Assert.EndsWith("read by cem", done.Warning);
+    }
+
+    [Fact]
     public void A_directory_gets_the_readers_above_it()
     {
         _lab.Mkdir(Ann, $"{Home}/d");
