@@ -56,6 +56,19 @@ public sealed class GridCopyTests(GridSites grid)
         );
 
     [GridFact]
+    public async Task Gfal2_downloads_the_resource_report_by_WebDAV()
+    {
+        await GridSites.RunCommandAsync(grid.Here, "space config default space.srr.status=on");
+
+        await RunAsync(
+            """
+            url=${HERE/https/davs}; gfal-copy ${url%/eos/*}/api/v1/srr file://$PWD/report
+            grep -q implementationversion report
+            """
+        );
+    }
+
+    [GridFact]
     public Task No_TLS_port_redirects_to_a_data_port_without_TLS() =>
         RunAsync(
             """
@@ -175,7 +188,7 @@ public sealed class GridCopyTests(GridSites grid)
 
         await RunAsync(
             """
-            own 201 -T f $HERE/lowered
+            head -c 3000000 /dev/urandom > f; own 201 -T f $HERE/lowered
             for way in Source Destination; do
               copy 502 -H "$way: $SECURE_WEB/lowered" $HERE/lowered; has 'which has no TLS'
             done

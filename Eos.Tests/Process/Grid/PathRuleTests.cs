@@ -55,6 +55,7 @@ public sealed class PathRuleTests(NodeWithCertificate one) : IClassFixture<NodeW
     [Fact]
     public async Task A_mapped_path_takes_changes_while_missing_files_are_redirected()
     {
+        using var empty = new TemporaryFolder();
         await MustAsync("mkdir /eos/dev/mapped");
         await MustAsync("chmod 777 /eos/dev/mapped");
         await MustAsync("map link /mapped/ /eos/dev/mapped/");
@@ -71,7 +72,7 @@ public sealed class PathRuleTests(NodeWithCertificate one) : IClassFixture<NodeW
             Assert.Equal("409", await SendAsync("PUT", $"{url}/a/b/f"));
             Assert.Equal("ok", await SendAsync("PUT", $"{url}/a/b/f", ("User-Agent", "python-requests/2.32.3")));
             Assert.Equal("ok", await StatAsync("/eos/dev/mapped/a/b/f", isSecure: false));
-            await MustAsync("-r 2001 2001 sync /eos/dev/mapped/a /eos/dev/mapped/copy");
+            await MustAsync($"-r 2001 2001 sync {empty.Path} /eos/dev/mapped/copy");
         }
         finally
         {
