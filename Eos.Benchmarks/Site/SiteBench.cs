@@ -10,14 +10,15 @@ internal sealed class SiteBench : IBenchmark
 
     public string Name => "site";
 
-    public string Purpose => "requests on an empty and a filled instance: [minutes to fill each kind of data, 3]";
+    public string Purpose => "requests on an empty and a filled instance: [minutes per kind of data, 3] [rounds, 5]";
 
     public async Task Run(string[] args)
     {
-        var limit = TimeSpan.FromMinutes(args is [] ? DefaultMinutes : ParseMinutes(string.Join(' ', args)));
+        var limit = TimeSpan.FromMinutes(args is [] ? DefaultMinutes : ParseMinutes(args[0]));
+        var rounds = args.Length > 1 ? Testbed.ParseRounds(string.Join(' ', args[1..])) : Report.Rounds;
         await using var testbed = new Testbed();
         var nodes = await testbed.GetNodesAsync();
-        using var requests = new SiteRequests(nodes, testbed.Folder);
+        using var requests = new SiteRequests(nodes, testbed.Folder, rounds);
         await requests.PrepareAsync();
         var empty = await requests.MeasureAsync();
 

@@ -10,7 +10,7 @@ namespace Eos.Benchmarks;
 /// <summary>
 /// The requests whose time must not depend on the size of a site. Ann owns the bin. Bob logs in and is disabled.
 /// </summary>
-internal sealed class SiteRequests(FirstDayNodes nodes, string folder) : IDisposable
+internal sealed class SiteRequests(FirstDayNodes nodes, string folder, int rounds) : IDisposable
 {
     /// <summary>Enough directories that every node serves some.</summary>
     private const int FailoverDirectories = 32;
@@ -128,12 +128,12 @@ internal sealed class SiteRequests(FirstDayNodes nodes, string folder) : IDispos
         return new HttpClient(handler);
     }
 
-    private static async Task<double> MedianAsync(Func<Task<double>> measure)
+    private async Task<double> MedianAsync(Func<Task<double>> measure)
     {
-        List<double> rounds = [];
-        while (rounds.Count < Report.Rounds)
-            rounds.Add(await measure());
-        return Report.MedianOf(rounds);
+        List<double> times = [];
+        while (times.Count < rounds)
+            times.Add(await measure());
+        return Report.MedianOf(times);
     }
 
     private static async Task<double> TimeAsync(Func<Task> work)
