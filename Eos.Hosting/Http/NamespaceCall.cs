@@ -19,6 +19,9 @@ internal sealed record NamespaceCall(HttpContext Http, EosClient Client, string 
     /// <summary>Whether the URL has <see cref="BrowsePrefix"/> before <see cref="Path"/>.</summary>
     public bool IsBrowsing { get; init; }
 
+    /// <summary>Whether a denied request may run again in another role, so that its body must stay unread.</summary>
+    public bool MayBeRepeated { get; init; }
+
     /// <summary>The top folder's item through which the URL leads, named by its URL, or null.</summary>
     public TopFolderItem? Alias { get; init; }
 

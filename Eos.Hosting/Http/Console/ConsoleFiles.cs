@@ -44,7 +44,8 @@ internal static class ConsoleFiles
         });
     }
 
-    public static Task UploadAsync(ConsoleCall call) => call.Dependencies.Contents.PutAsync(TransferOf(call));
+    public static Task UploadAsync(ConsoleCall call) =>
+        call.Dependencies.Contents.PutAsync(TransferOf(call) with { MayBeRepeated = true });
 
     public static async Task KeepAsync(ConsoleCall call)
     {

@@ -23,7 +23,7 @@ internal static class RelayedPut
 
             // A client that waits expects errors first. Memory is charged by address, as the uid would cost a request.
             MayBuffer = size =>
-                call.Request.Headers.Expect.Count == 0
+                call is { MayBeRepeated: false, Request.Headers.Expect.Count: 0 }
                 && BufferedBody.TryReserveUpload(call.Http, VirtualIdentity.NobodyId, size),
         };
         try
