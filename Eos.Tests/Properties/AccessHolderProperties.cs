@@ -92,7 +92,10 @@ public sealed class AccessHolderProperties
 
     private static bool Reads(LabInMemory lab, AdminRecord link, string path)
     {
-        var claim = Claim.Nobody with { Door = "https", Token = lab.TokenOfLink(link["url"]!) };
+        // An ended link has no page. Its holder is anonymous, which has a row of its own.
+        if (lab.Try(Root, $"share link --code={link["url"]!.Split('/')[^1]}") is not Report { Records: [var opened] })
+            return false;
+        var claim = Claim.Nobody with { Door = "https", Token = opened["token"]! };
         return lab.Eos.Do(h => Reading(h with { Claim = claim }, path)) is not Refused;
     }
 

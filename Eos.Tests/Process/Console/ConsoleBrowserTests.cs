@@ -56,8 +56,8 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
         var shared = new Uri(await tab.TextOfAsync("dialog textarea"));
         await tab.ClickAsync("Close");
         await tab.SeesAsync("public link");
-        using var stranger = new HttpFiles();
-        Assert.Equal(bytes, await stranger.ReadAsync(shared.Authority, shared.PathAndQuery));
+        using var stranger = new HttpClient();
+        Assert.Equal(bytes, await stranger.GetByteArrayAsync(shared));
 
         await tab.GoAsync(Files(home));
         await UploadAsync(tab, [1, 2, 3]);

@@ -60,7 +60,8 @@ public sealed class ConsoleFileTests(ConsoleInstance eos)
         );
         await tab.ClickAsync("New directory");
         await tab.SubmitAsync(("path", "folder"));
-        await eos.EosAsync("-r", "wary", "wary", "share", "add", $"{home}/folder", "--link");
+        var link = await eos.Nodes[0].ProgramAsync("-r", "wary", "wary", "share", "add", $"{home}/folder", "--link");
+        Assert.True(link.Code == 0, link.Error);
 
         await tab.ChooseAsync("Move", "f.txt");
         await tab.SeesAsync("folder/", "dialog");

@@ -336,8 +336,17 @@ public sealed partial class NamespaceInMemory : IClock
         return Tell(commit);
     }
 
-    public IReadOnlyList<string> Ls(string path, uint uid = 0) =>
-        [.. Assert.IsType<Listing>(Do(h => new List(h, path, "", true), uid)).Entries.Select(e => e.Name)];
+    public IReadOnlyList<string> Ls(string path, uint uid = 0)
+    {
+        var names = new List<string>();
+        while (true)
+        {
+            var page = Assert.IsType<Listing>(Do(h => new List(h, path, names.LastOrDefault(""), true), uid));
+            names.AddRange(page.Entries.Select(entry => entry.Name));
+            if (!page.More)
+                return names;
+        }
+    }
 
     public static CapabilityKey Key { get; } = new(1, [.. new byte[32]]);
 
