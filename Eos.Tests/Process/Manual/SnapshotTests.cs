@@ -122,7 +122,7 @@ public sealed class SnapshotTests(SiteNetwork site) : IClassFixture<SiteNetwork>
             by_root $H/.snap/ | cmp - tree/large; ! by_root $H/ >/dev/null 2>&1 || exit 1
             browse open:https://host1:8443/console/ type:user=max "type:password=max's password" \
               'click:Log in with password' see:max \
-              "open:https://host1:8443/console/#entry?path=$H" see:Snapshots click:then see:tree \
+              "open:https://host1:8443/console/#entry?path=$H" see:Versions click:then see:tree \
               "open:https://host1:8443/console/#entry?path=$H" see:then \
               click:Restore see:overwritten 'click:Restore from the snapshot' see:restored
             as max diff -r /mnt/tree m/tree
