@@ -93,7 +93,7 @@ public sealed class GuideMoveTests(GuideNode node) : IClassFixture<GuideNode>
         Assert.Equal("text\n", await node.RunAsync("eos cat '/eos/dev/lab/a&b'"));
         Assert.Contains("red", await node.RunAsync("eos attr get user.color '/eos/dev/lab/a&b'"));
         Assert.Matches(
-            "(?s)drwx-----[-+].* closed.* link -> closed/f",
+            "(?s)drwx--S--[-+].* closed.* link -> closed/f",
             await node.RunAsync("sudo eos ls -l /eos/dev/lab")
         );
         var attributes = await node.RunAsync("sudo eos attr ls /eos/dev/lab");
