@@ -93,9 +93,10 @@ public sealed class S3RightsTests(OneNode one) : S3Test(one)
         await MustAsync("-r", "2001", "2001", "ln", $"{Folder}-own", Folder);
         await MustAsync("ln", $"{Folder}-root", Folder);
         // These two links are accepted only because their target does not exist yet.
-        await MustAsync("-r", "2002", "2002", "ln", $"{Folder}-other", $"{Folder}/later");
+        await MustAsync("-r", "2002", "2002", "ln", $"{Folder}-other", $"{Folder}-later");
         await MustAsync("ln", $"{Folder}-twice", $"{Folder}-other");
-        await Ann.PutAsync(B, "later/f", "text");
+        await Ann.PutBucketAsync($"{B}-later");
+        await Ann.PutAsync($"{B}-later", "f", "text");
 
         Assert.Equal("text", await Ann.ReadAsync($"{B}-own", "f"));
         Assert.Equal("text", await Ann.ReadAsync($"{B}-root", "f"));
