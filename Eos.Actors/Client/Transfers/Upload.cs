@@ -21,6 +21,7 @@ internal sealed class Upload(UploadTarget target)
     private int _attempts;
     private int _retriesLeft = target.Client.Link.Transfer.Tries - 1;
     private string _path = "";
+    private TransferFault? _diskError;
 
     /// <summary>The upload that the caller must still commit, or null if it is committed.</summary>
     public HeldUpload? Held { get; private set; }
@@ -155,6 +156,10 @@ internal sealed class Upload(UploadTarget target)
             await _pause.WaitAsync(cancel);
             return null;
         }
+        catch (EosException none) when (none.Why is Errno.NoNetwork or Errno.TryAgain && _diskError is not null)
+        {
+            throw _diskError.ToEosException(); // No other disk can take over from the failed one.
+        }
         catch (EosException exists) when (exists.Why == Errno.Exists && _tried.Count > 0)
         {
             if (await FindEarlierSuccessAsync(cancel) is { } stored)
@@ -244,6 +249,7 @@ internal sealed class Upload(UploadTarget target)
             throw fault.ToEosException("; the upload was not retried because its source can't be read again");
 
         _retriesLeft--;
+        _diskError = fault.Why == Errno.InputOutput ? fault : null;
         if (!hasStalled)
             Suspects.Add(fault.Fs);
         await _pause.WaitAsync(cancel);
