@@ -53,7 +53,6 @@ internal static class Reports
     }
 
     /// <summary>Builds a subcommand whose report can exceed the memory, and is printed as it arrives.</summary>
-    /// <remarks>JSON is one document, and is printed at the end.</remarks>
     public static Command LongListing(
         Session session,
         string noun,
@@ -70,6 +69,10 @@ internal static class Reports
             command.Options.Add(flag);
         Printing.SetAction(command, session, async (parsed, form, cancel) =>
         {
+            using var json = form == Form.Json ? new EnvelopeWriter(session.Out) : null;
+            Action<Report> print = json is null
+                ? batch => Print(session, form, batch)
+                : batch => json.Add(RowsOf(batch, isRow: false));
             var reader = new ReportReader(
                 session.Client,
                 noun,
@@ -78,9 +81,14 @@ internal static class Reports
                 OptionsOf(parsed, flags)
             )
             {
-                TakeBatch = form == Form.Json ? null : batch => Print(session, form, batch),
+                TakeBatch = print,
             };
-            Print(session, form, await reader.ReadAsync(cancel));
+            print(await reader.ReadAsync(cancel));
+            if (json is not null)
+            {
+                json.End(0);
+                session.Out.WriteLine();
+            }
             return 0;
         });
         return command;
@@ -163,11 +171,7 @@ internal static class Reports
     {
         if (form != Form.Human && (report.Records.Length > 0 || form == Form.Json))
         {
-            var rows =
-                report.Records.Length > 0
-                    ? report.Records.Select(r => PairsOf(r, isRow))
-                    : report.Lines.Select(l => new Pairs().Add("line", l));
-            Printing.Rows(session, form, rows);
+            Printing.Rows(session, form, RowsOf(report, isRow));
             return;
         }
         WriteLines(session.Out, report.Lines);
@@ -181,6 +185,11 @@ internal static class Reports
                 )
             );
     }
+
+    private static IEnumerable<Pairs> RowsOf(Report report, bool isRow) =>
+        report.Records.Length > 0
+            ? report.Records.Select(record => PairsOf(record, isRow))
+            : report.Lines.Select(line => new Pairs().Add("line", line));
 
     /// <summary>Returns the value for a key, or an empty string if the record does not have the key.</summary>
     public static string ValueOf(this AdminRecord record, string key) =>

@@ -12,7 +12,7 @@ namespace Eos.Cli;
 internal sealed class Pairs
 {
     private const string KeyLengthPrefix = "keylength.";
-    private static readonly JsonWriterOptions Json = new()
+    public static readonly JsonWriterOptions Json = new()
     {
         Indented = true,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
@@ -115,18 +115,14 @@ internal sealed class Pairs
     }
 
     /// <summary>Wraps a result in EOS's JSON envelope: <c>{"errormsg":…,"result":[…],"retc":"n"}</c>.</summary>
-    public static string Envelope(IEnumerable<Pairs> rows, int code = 0, string message = "") =>
-        JsonText(json =>
-        {
-            json.WriteStartObject();
-            json.WriteString("errormsg", message);
-            json.WriteStartArray("result");
-            foreach (var row in rows)
-                row.WriteTo(json);
-            json.WriteEndArray();
-            json.WriteString("retc", code.ToString(CultureInfo.InvariantCulture));
-            json.WriteEndObject();
-        });
+    public static string Envelope(IEnumerable<Pairs> rows, int code = 0, string message = "")
+    {
+        using var text = new StringWriter(CultureInfo.InvariantCulture);
+        using var envelope = new EnvelopeWriter(text, message);
+        envelope.Add(rows);
+        envelope.End(code);
+        return text.ToString();
+    }
 
     private Pairs Put(string key, string text, Kind kind)
     {

@@ -1,3 +1,4 @@
+using Eos.Cli;
 using Eos.Client;
 using Eos.Kernel;
 using Eos.Operations;
@@ -76,6 +77,22 @@ public sealed class ReportPagingTests
 
         Assert.InRange(batches.Count, 2, Count);
         Assert.Equal(ReadAsReleasedClient("recycle ls").Lines, batches.SelectMany(batch => batch.Lines));
+    }
+
+    [Fact]
+    public void Json_is_written_batch_by_batch_as_one_document()
+    {
+        Pairs[] rows = [new Pairs().Add("name", "ä"), new Pairs().Add("name", "b")];
+        using var output = new StringWriter();
+        using var json = new EnvelopeWriter(output);
+        Assert.Empty(output.ToString());
+
+        json.Add(rows[..1]);
+        Assert.Contains("ä", output.ToString());
+        json.Add(rows[1..]);
+        json.End(0);
+
+        Assert.Equal(Pairs.Envelope(rows), output.ToString());
     }
 
     [Fact]
