@@ -39,6 +39,9 @@ internal sealed class QuotaCensus
     private readonly HashSet<HistoryHolder> _full = [];
     private readonly HashSet<HistoryHolder> _oversized = [];
 
+    /// <summary>The holders with a bin to which no allowance can apply, because they have no volume limit.</summary>
+    private readonly HashSet<HistoryHolder> _withoutQuota = [];
+
     /// <summary>The rows of <see cref="QuotaNodeFinder"/> that the checked nodes need and may not have yet.</summary>
     private readonly HashSet<string> _neededRows = [];
 
@@ -192,6 +195,7 @@ internal sealed class QuotaCensus
                 await meter.ChargeAsync(node, HistoryCharge.OfBin(holder.Owner, 0, null));
             _full.Remove(holder);
             _oversized.Remove(holder);
+            Mark(_withoutQuota, holder, isCurrent);
             return;
         }
 
@@ -202,7 +206,9 @@ internal sealed class QuotaCensus
         var charged = await meter.ChargeAsync(node, HistoryCharge.OfBin(holder.Owner, bin.Physical, _allowance));
         var usage = node.Usage.AddRange(await meter.ReadBucketsAsync(holder));
         var limited = HistoryCharge.OfBin(holder.Owner, bin.Physical, _allowance ?? RecyclePolicy.DefaultAllowance);
-        Mark(_oversized, holder, HistoryUse.OfBin(charged.WithHistory(limited)).Excess > 0);
+        var use = HistoryUse.OfBin(charged.WithHistory(limited));
+        Mark(_oversized, holder, use.Excess > 0);
+        Mark(_withoutQuota, holder, use.Held < bin.Physical);
         Mark(_full, holder, charged.Limits.Keys.Any(IsReached));
 
         bool IsReached(QuotaSubject subject)
@@ -227,7 +233,7 @@ internal sealed class QuotaCensus
         return _bins
             .ByName.Where(bin => BinMeter.Sum(bin.Value.Totals.Usage).Physical > capacity / 100 * MaxDiskPercent)
             .Select(bin => bin.Key)
-            .Where(name => policy.Allowance is null || !_holders.ByBin.Contains(name))
+            .Where(name => policy.Allowance is null || _holders.ByBin[name].All(_withoutQuota.Contains))
             .Select(name => _holders.ByBin[name].Select(NameOf).FirstOrDefault(name))
             .Distinct()
             .ToList();

@@ -113,6 +113,21 @@ public sealed class BinAllowanceTests
     }
 
     [Fact]
+    public void A_large_bin_is_named_if_its_home_has_no_quota_for_the_allowance()
+    {
+        _lab.Run(Root, $"quota set --g=99 --v=5000 --p={Home}");
+        Memory.Put($"{Home}/f", Dora, size: 600);
+        _lab.Remove(Dora, $"{Home}/f");
+        Measure();
+        Assert.Empty(Warnings());
+
+        _lab.Run(Root, $"quota set --g=99 --v=0 --p={Home}");
+        Measure();
+
+        Assert.EndsWith("of the disks each: dora", Assert.Single(Warnings()));
+    }
+
+    [Fact]
     public void An_instance_of_format_7_stores_no_allowance_and_no_charge()
     {
         Memory.HasRoster = true;
