@@ -21,19 +21,21 @@ internal sealed class SiteBench : IBenchmark
         using var requests = new SiteRequests(nodes, testbed.Folder, rounds);
         await requests.PrepareAsync();
         var empty = await requests.MeasureAsync();
+        var fullPages = await requests.MeasureFullPagesAsync();
 
         await using var fill = new SiteFill(nodes, testbed.Folder, limit);
         await fill.RunAsync();
         var filled = await requests.MeasureAsync();
 
-        Report.TableHeader("Request", "Empty", "Filled", "Factor");
-        foreach (var (before, after) in empty.Zip(filled))
-            Report.TableRow([
-                before.Name,
-                $"{before.Seconds:f3} s",
-                $"{after.Seconds:f3} s",
-                $"{after.Seconds / before.Seconds:f2}",
-            ]);
+        Compare("Empty", empty, filled.ToDictionary());
+        Compare("One full page", fullPages, filled.ToDictionary());
+    }
+
+    private static void Compare(string title, List<(string, double)> baseline, Dictionary<string, double> filled)
+    {
+        Report.TableHeader("Request", title, "Filled", "Factor");
+        foreach (var (name, before) in baseline)
+            Report.TableRow([name, $"{before:f3} s", $"{filled[name]:f3} s", $"{filled[name] / before:f2}"]);
     }
 
     private static double ParseMinutes(string text) =>

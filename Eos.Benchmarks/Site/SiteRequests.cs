@@ -50,11 +50,20 @@ internal sealed class SiteRequests(FirstDayNodes nodes, string folder, int round
         [
             ("`eos login`", await MedianAsync(() => TimeAsync(() => Bob.RunAsync(login, $"{nodes.Password}\n")))),
             ("`eos quota`", await MedianAsync(() => TimeAsync(() => nodes.User.RunAsync(["quota"])))),
-            ("First page of People", await MedianAsync(() => TimeAsync(() => ReadAsync(_root, PeoplePage)))),
-            ("First page of a bin", await MedianAsync(() => TimeAsync(() => ReadAsync(_ann, BinPage)))),
+            .. await MeasurePagesAsync(),
             ("Revocation on all nodes", await MedianAsync(RevokeAsync)),
             ("Failover", await MedianAsync(FailOverAsync)),
         ];
+    }
+
+    /// <summary>Adds enough users and deleted files to fill the first pages, and times those.</summary>
+    public async Task<List<(string Name, double Seconds)>> MeasureFullPagesAsync()
+    {
+        string[] files = [.. Enumerable.Range(0, 200).Select(number => $"{FirstDayNodes.Home}/page-{number}")];
+        await nodes.Admin.RunAsync(["user", "add", .. Enumerable.Range(0, 100).Select(number => $"page{number}")]);
+        await nodes.User.RunAsync(["touch", .. files]);
+        await nodes.User.RunAsync(["rm", .. files]);
+        return await MeasurePagesAsync();
     }
 
     public void Dispose()
@@ -63,6 +72,12 @@ internal sealed class SiteRequests(FirstDayNodes nodes, string folder, int round
         _ann.Dispose();
         _bob.Dispose();
     }
+
+    private async Task<List<(string Name, double Seconds)>> MeasurePagesAsync() =>
+        [
+            ("First page of People", await MedianAsync(() => TimeAsync(() => ReadAsync(_root, PeoplePage)))),
+            ("First page of a bin", await MedianAsync(() => TimeAsync(() => ReadAsync(_ann, BinPage)))),
+        ];
 
     /// <summary>Returns the seconds from <c>user disable</c> until no node accepts the user's session.</summary>
     private async Task<double> RevokeAsync()
