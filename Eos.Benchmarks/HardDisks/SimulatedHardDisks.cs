@@ -47,6 +47,7 @@ internal sealed class SimulatedHardDisks : IDisposable
         BytesRead,
         BytesWritten,
         FaultedCalls,
+        ReadTime,
         Root,
     }
 
@@ -117,6 +118,9 @@ internal sealed class SimulatedHardDisks : IDisposable
         }
 
         public void Set(DiskCondition condition) => this[Field.Condition] = (long)condition;
+
+        /// <summary>Delays each read. Unlike seeks, these delays overlap.</summary>
+        public void Set(TimeSpan readTime) => this[Field.ReadTime] = (long)readTime.TotalNanoseconds;
 
         public void Set(DiskSpeed speed)
         {

@@ -23,10 +23,11 @@
 enum call { READ, WRITE, SYNC };
 enum condition { WORKING, HANGING, FAILING };
 
-/* A row of the table. Times are in nanoseconds, and a rate of 0 turns all delays off. */
+/* A row of the table. Times are in nanoseconds, and a rate of 0 turns the head's delays off. */
 static struct disk {
     _Atomic int64_t root_length, condition, seek_time, sync_time, rate, bytes_read, bytes_written, faulted_calls;
-    char root[4032];
+    _Atomic int64_t read_time; /* Delays each read without using the head, so that reads overlap as on an SSD. */
+    char root[4024];
 } *disks;
 
 static struct head {
@@ -114,6 +115,7 @@ static long simulate(enum call call, long number, int file, const void *buffer, 
     long result = syscall(number, file, buffer, count, offset, 0L);
     if (!disk || result < 0 || (result == 0 && call != SYNC)) return result;
     use_head(disk, call, file, offset, result);
+    if (call == READ && disk->read_time) usleep(disk->read_time / 1000);
     if (call == READ) disk->bytes_read += result;
     if (call == WRITE) disk->bytes_written += result;
     return result;
