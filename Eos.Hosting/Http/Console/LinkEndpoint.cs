@@ -108,7 +108,7 @@ internal sealed class LinkEndpoint(ConsoleDependencies dependencies, HttpMeter m
         if (names.Any(TemporaryNames.IsAuxiliary))
             throw new EosException(Errno.NoEntry, "the entry is not shared");
         call = call with { Path = names.Aggregate(link.Path, NamespaceCall.Join) };
-        entry = names.Length > 0 ? await StatSharedAsync(call) : entry;
+        entry = names.Length > 0 ? await StatSharedAsync(call, link.Path, names) : entry;
         if (entry.Kind != EntryKind.Directory)
             await SendFileAsync(call, entry);
         else if (http.Request.Query.ContainsKey(ZipParameter))
@@ -118,10 +118,23 @@ internal sealed class LinkEndpoint(ConsoleDependencies dependencies, HttpMeter m
     }
 
     /// <summary>Finds an entry below the shared directory. One that is not shared fails like a missing one.</summary>
-    private static async Task<Entry> StatSharedAsync(NamespaceCall call)
+    private static async Task<Entry> StatSharedAsync(NamespaceCall call, string path, string[] names)
     {
         try
         {
+            // Pages leave out symbolic links, which can also lead through the directories above the share.
+            foreach (var name in names)
+            {
+                path = NamespaceCall.Join(path, name);
+                if (
+                    await call.Client.InfoAsync(path, call.Cancel) is FileInformation
+                    {
+                        File: { IsLink: true, IsHardLink: false }
+                    }
+                )
+                    throw new EosException(Errno.NoEntry, "the entry is not shared");
+            }
+
             var entry = await call.Client.StatStoredAsync(call.Path, call.Cancel);
             if (await IsSharedAsync(call, call.Path, entry))
                 return entry;

@@ -176,7 +176,8 @@ public sealed class GuideSharingTests(GuideNode node) : IClassFixture<GuideNode>
 
         const string describe = "curl -sS -w '%{http_code} %{num_headers}'";
         var missing = await node.RunAsync($"{describe} LINK/missing");
-        foreach (var name in (string[])["private", "private/below"])
+        await node.RunAsync($"eos ln {Home}/project/alias report.txt; eos ln {Home}/project/up ..");
+        foreach (var name in (string[])["private", "private/below", "alias", "up", "up/project/report.txt"])
             Assert.Equal(missing, await node.RunAsync($"{describe} LINK/{name}"));
 
         var ofFile = Regex.Match(await node.RunAsync($"eos share add {Home}/beside --link"), @"https://\S+").Value;
