@@ -41,7 +41,7 @@ internal sealed class ResolveLinkOperation(AdminFacts admin, OperationFacts fact
             return end;
         var tree = (found as FoundDirectory)?.Tree ?? default;
         if (Admin.Option("folder") is { Length: > 0 } folder)
-            directory = folder.Split('/').Aggregate(folders, (above, next) => above.Child(next));
+            directory = await PlaceFolderAsync(folders, folder);
 
         // Otherwise the link could refill all that was removed from the directory, on top of its limit.
         var usage = ShareLink.UsageOf(counts.Files + tree.Files + tree.Directories, counts.Bytes + tree.Bytes);
@@ -49,7 +49,7 @@ internal sealed class ResolveLinkOperation(AdminFacts admin, OperationFacts fact
             return failed;
 
         // An error for a name in use would tell the sender what the directory contains.
-        if ((await StatEntryAsync(directory.Child(name))).End is null)
+        if (name == folders.Name || (await StatEntryAsync(directory.Child(name))).End is null)
         {
             var extension = name.IndexOf('.', StringComparison.Ordinal);
             name = name.Insert(extension < 0 ? name.Length : extension, $"-{Passwords.DigestOf($"{Op}")[..8]}");
@@ -61,6 +61,20 @@ internal sealed class ResolveLinkOperation(AdminFacts admin, OperationFacts fact
             .Add("token", ShareLinks.UploadTokenOf(share, path, Facts))
             .Add("left", share.BytesLeft(usage));
         return new Report(Op, [record], []);
+    }
+
+    /// <summary>Gives a suffix to each name that a file has. It is the same for all files of the folder.</summary>
+    private async Task<EosPath> PlaceFolderAsync(EosPath path, string folder)
+    {
+        foreach (var name in folder.Split('/'))
+        {
+            var (found, _) = await StatEntryAsync(path.Child(name));
+            path = path.Child(
+                found is FoundFile { Record: var file } ? $"{name}-{Passwords.DigestOf($"{file.Id}")[..8]}" : name
+            );
+        }
+
+        return path;
     }
 
     private Revision CountFrom(ulong usage, Share share, InstanceState instance)

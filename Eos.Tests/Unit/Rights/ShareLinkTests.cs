@@ -169,6 +169,21 @@ public sealed class ShareLinkTests
     }
 
     [Fact]
+    public void A_sent_folder_does_not_fail_on_the_name_of_a_file()
+    {
+        var code = Add($"{Top} --upload=1M");
+        var name = $"folders-{ShareLink.IdOf(code)}";
+        Assert.Matches($@"^{Top}/{name}-\w{{8}}$", Resolve($"{code} --name={name}")["path"]);
+        _lab.Mkdir(Ann, $"{Top}/{name}");
+        _lab.Put(Ann, $"{Top}/{name}/cv");
+
+        var path = Resolve($"{code} --name=f --folder=cv/day")["path"];
+
+        Assert.Matches($@"^{Top}/{name}/cv-\w{{8}}/day/f$", path);
+        Assert.Equal(path, Resolve($"{code} --name=f --folder=cv/day")["path"]);
+    }
+
+    [Fact]
     public void A_backup_on_the_data_disks_has_no_link_with_a_password()
     {
         Add($"{Top} --password={Hash}");
