@@ -112,7 +112,10 @@ internal sealed class RestoreInMemory(SnapshotsInMemory tree) : IGatewayLink, IR
         lock (Eos.Parts)
         {
             var limit = BeforeRequest(request);
-            answer = Eos.DoUntil(Rewrite(request), limit ?? int.MaxValue);
+            answer =
+                request is AskVersion
+                    ? new InstanceVersion(request.Head.Op, "eosdev", "", "") { Format = (uint)Eos.Facts.Format }
+                    : Eos.DoUntil(Rewrite(request), limit ?? int.MaxValue);
             if (limit is not null)
                 throw new EosException(Errno.NoNetwork, "interrupted");
         }

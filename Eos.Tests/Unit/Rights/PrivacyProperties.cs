@@ -74,6 +74,7 @@ public sealed class PrivacyProperties
                 Change(choice, path, fresh);
 
             Eos.Now += TimeSpan.FromSeconds(2);
+            Eos.AddFilesystem(1);
             foreach (var (one, document) in _files)
             {
                 var isClosed = document.IsPrivate || (_isInnerPrivate && RemotePath.Parent(one) == Inner);
