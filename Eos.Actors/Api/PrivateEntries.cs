@@ -41,7 +41,18 @@ internal static class PrivateEntries
     }
 
     public static bool IsPrivate(uint mode, ImmutableSortedDictionary<string, string> attributes) =>
-        IsPrivate(mode) && !attributes.ContainsKey(InheritedKey);
+        IsPrivate(WithoutMask(mode, attributes)) && !attributes.ContainsKey(InheritedKey);
+
+    /// <summary>
+    /// Returns a mode whose group bits are what the entry's own group has. With a POSIX ACL they are its mask, which
+    /// <c>setfacl</c> raises for a single user.
+    /// </summary>
+    public static uint WithoutMask(uint mode, IReadOnlyDictionary<string, string> attributes) =>
+        PosixAcl.Of(attributes, mode)?.Find('g') is { } group ? mode & (~Modes.GroupBits | (group << 3)) : mode;
+
+    /// <summary>Checks for a private entry whose mode alone does not show that.</summary>
+    public static bool IsHiddenByMask(uint mode, ImmutableSortedDictionary<string, string> attributes) =>
+        !IsPrivate(mode) && IsPrivate(mode, attributes);
 
     /// <summary>Checks whether a directory outside POSIX trees marks the mode that subdirectories inherit.</summary>
     public static bool MarksChildren(ImmutableSortedDictionary<string, string> attributes) =>

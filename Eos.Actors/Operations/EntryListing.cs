@@ -47,6 +47,7 @@ internal static class EntryListing
             Special = file.Special,
             SetIds = file.SetIds,
             IsModeInherited = file.Attributes.ContainsKey(PrivateEntries.InheritedKey),
+            HasPrivateAcl = PrivateEntries.IsHiddenByMask(file.Mode, file.Attributes),
             Layout = file.Content.Layout is { IsCoded: true } coded ? coded : default,
         };
 
@@ -64,6 +65,7 @@ internal static class EntryListing
             SetIds = directory.SetIds,
             IsOfTeam = TeamDirectory.Is(directory),
             IsModeInherited = directory.Attributes.ContainsKey(PrivateEntries.InheritedKey),
+            HasPrivateAcl = PrivateEntries.IsHiddenByMask(directory.Mode, directory.Attributes),
             Accessed = directory.Accessed,
         };
 }

@@ -236,6 +236,8 @@ internal sealed class CopyPlanner(
     private void AddDirectory(TransferPath to, uint? mode, DirectoryRecord? remote)
     {
         _directories.Add(to);
+        if (remote is not null && PrivateEntries.IsHiddenByMask(remote.Mode, remote.Attributes))
+            mode = Modes.OwnerBits;
         if (mode is { } known && DirectoryCopies.IsPrivate(known))
             _private.Add(
                 new(to, known, remote?.Owner.Gid, remote?.Attributes.ContainsKey(PrivateEntries.InheritedKey) == true)

@@ -15,7 +15,9 @@ internal static class SyncAccess
     {
         // Even a mode that only loses permissions, as from 640 to 440, can open an entry to shares.
         var limited = Narrow(wanted, existing, setsOwner);
-        return existing.IsPrivate && !PrivateEntries.IsPrivate(limited.Mode)
+        return
+            existing.IsPrivate
+            && !PrivateEntries.IsPrivate(PrivateEntries.WithoutMask(limited.Mode, limited.Attributes))
             ? limited.WithMode(limited.Mode & ~Modes.GroupAndOthers)
             : limited;
     }

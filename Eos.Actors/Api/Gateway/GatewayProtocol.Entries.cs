@@ -144,6 +144,10 @@ public static partial class GatewayProtocol
         [Field(45)]
         internal bool IsModeInherited { get; init; }
 
+        /// <summary>Whether the entry is private, although the mask of its POSIX ACL hides that.</summary>
+        [Field(71)]
+        internal bool HasPrivateAcl { get; init; }
+
         /// <summary>Whether this is a directory of a team.</summary>
         [Field(46)]
         internal bool IsOfTeam { get; init; }

@@ -79,7 +79,8 @@ internal sealed record SaveSteps(ImmutableArray<NameVacated> Vacated, ImmutableA
 
     private static bool HasExpired(NameVacated step, Instant now)
     {
-        var hasPrivacy = PrivateEntries.IsPrivate(step.File.Mode) || step.File.Attributes.ContainsKey(PrivatePaths.Key);
+        var mode = PrivateEntries.WithoutMask(step.File.Mode, step.File.Attributes);
+        var hasPrivacy = PrivateEntries.IsPrivate(mode) || step.File.Attributes.ContainsKey(PrivatePaths.Key);
         return now - step.Stamp.At > (hasPrivacy ? PrivacyWindow : ShareWindow);
     }
 

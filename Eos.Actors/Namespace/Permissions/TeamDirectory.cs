@@ -80,7 +80,8 @@ internal static class TeamDirectory
         // The group bits of an entry with an ACL are its mask, which also limits the users that the ACL names.
         var newMode = attributes.ContainsKey(PosixAcl.AccessKey) ? mode : PrivateEntries.ForTeam(mode);
         var newOwner = owner with { Gid = team };
-        if ((newOwner, newMode) == (owner, mode) && (file is not null || Is(self)))
+        var isGiven = (newOwner, newMode) == (owner, mode) && (file is not null || Is(self));
+        if (isGiven && !PrivateEntries.IsPrivate(mode, attributes))
             return Decision.Answer(c.Done());
 
         var set = file is null ? AttributesFor(self, team) : attributes.Clear();
@@ -88,7 +89,7 @@ internal static class TeamDirectory
         [
             new OwnerChanged(stamp, c.Name, newOwner),
             new ModeChanged(stamp, c.Name, newMode) { SetIds = file is null ? setIds | SetIds.Group : 0 },
-            PrivateEntries.IsPrivate(newMode)
+            PrivateEntries.IsPrivate(PrivateEntries.WithoutMask(newMode, attributes))
                 ? new AttributesChanged(stamp, c.Name, set.SetItem(PrivateEntries.InheritedKey, "1"), [])
                 : new AttributesChanged(stamp, c.Name, set, [PrivateEntries.InheritedKey]),
         ];

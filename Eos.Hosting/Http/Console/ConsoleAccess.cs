@@ -16,15 +16,20 @@ internal static class ConsoleAccess
 
     private const int MaxParallelEntries = 8;
 
-    public static async Task DescribeRightsAsync(ConsoleCall call) =>
+    public static async Task DescribeRightsAsync(ConsoleCall call)
+    {
+        var (visibility, closable) = await SummarizeAsync(call, call["path"]);
         await call.SendRecordsAsync([
             new
             {
                 Readable = await MayAsync(call.Client, call["path"], Rights.Read, call.Cancel),
                 Writable = await MayAsync(call.Client, call["path"], Rights.Write, call.Cancel),
                 Acl = await AclOfAsync(call, call["path"]),
+                Visibility = visibility,
+                Closable = closable,
             },
         ]);
+    }
 
     /// <summary>
     /// Responds with a record for the directory, whose name is empty, and one for each entry of a page. An entry is
@@ -76,7 +81,7 @@ internal static class ConsoleAccess
 
     /// <summary>Checks an entry of a listing. Only one that may be private costs a request.</summary>
     public static async Task<bool> MayReadAsync(EosClient client, string path, Entry entry, CancellationToken cancel) =>
-        (entry.Kind == EntryKind.File && !PrivateEntries.IsPrivate(entry.Attributes.Mode))
+        (entry is { Kind: EntryKind.File, HasPrivateAcl: false } && !PrivateEntries.IsPrivate(entry.Attributes.Mode))
         || await MayAsync(client, path, RightsToRead(entry), cancel);
 
     private static async Task<bool> MayAsync(EosClient client, string path, Rights needs, CancellationToken cancel)

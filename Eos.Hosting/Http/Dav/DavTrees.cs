@@ -329,7 +329,7 @@ internal static class DavTrees
         else if (target is null)
             await call.Client.CopyDirectoryAsync(
                 to,
-                source.Attributes.Mode,
+                source.HasPrivateAcl ? Modes.OwnerBits : source.Attributes.Mode,
                 source.Attributes.Owner.Gid,
                 source.IsModeInherited,
                 call.Cancel

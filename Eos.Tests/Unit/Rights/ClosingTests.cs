@@ -51,6 +51,25 @@ public sealed class ClosingTests
     }
 
     [Theory]
+    [InlineData(Paper)]
+    [InlineData($"{Lab}/f")]
+    public void An_ACL_for_one_user_does_not_open_a_private_file_to_a_link_above(string path)
+    {
+        _lab.Put(Ann, $"{Lab}/f");
+        _lab.Run(Ann, $"share close {path}");
+        var link = _lab.Run(Ann, $"share add {path[..path.LastIndexOf('/')]} --link");
+        var token = _lab.TokenOfLink(link.Records[0]["url"]!);
+        var acl = NoOptions.Add(PosixAcl.AccessKey, $"u::rw-,u:{Bob}:rw-,g::---,m::rw-,o::---");
+
+        Eos.Must(head => new ChangeAttributes(head, path, acl, "", false), Ann);
+
+        Assert.False(_lab.Reads(token, path));
+        Assert.True(Assert.IsType<Status>(Eos.Do(head => new Stat(head, path), Ann)).Entry.HasPrivateAcl);
+        _lab.Run(Ann, $"share open {path}");
+        Assert.True(_lab.Reads(token, path));
+    }
+
+    [Theory]
     [InlineData($"share add {Top} --upload=1M")]
     [InlineData($"share add {Paper} --with=bob")]
     public void Closing_is_offered_for_a_private_directory_until_its_shares_have_ended(string command)
