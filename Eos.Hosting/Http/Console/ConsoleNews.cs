@@ -17,6 +17,9 @@ internal static class ConsoleNews
     /// <summary>The max number of entries that one request reads in all upload directories.</summary>
     private const int MaxEntries = 20_000;
 
+    /// <summary>The number of entries that the request for another directory counts as.</summary>
+    private const int DirectoryCost = 100;
+
     public static async Task ListAsync(ConsoleCall call)
     {
         var now = SystemClock.Instance.Now.Seconds;
@@ -58,23 +61,37 @@ internal static class ConsoleNews
     /// <summary>Returns 0 for a field that a gateway of an earlier release does not send.</summary>
     private static long NumberOf(AdminRecord share, string key) => Digits.Parse<long>(share[key] ?? "") ?? 0;
 
-    /// <summary>Returns the times of the entries that were created since the start, or got contents.</summary>
+    /// <summary>Returns the times of the entries that were created since the start, also in sent folders.</summary>
     private static async Task<List<long>> FindArrivalsAsync(ConsoleCall call, string path, long start, int max)
     {
+        List<string> directories = [path];
+        List<long> times = [];
         try
         {
-            return await call
-                .Client.ListAsync(path, cancel: call.Cancel)
-                .Take(max)
-                .Where(entry => EntryRoles.OfName(entry.Name).IsListed())
-                .Select(TimeOf)
-                .Where(time => time >= start)
-                .ToListAsync(call.Cancel);
+            for (var next = 0; next < directories.Count && max > 0; next++)
+            {
+                await foreach (var entry in call.Client.ListAsync(directories[next], cancel: call.Cancel).Take(max))
+                {
+                    max--;
+                    if (!EntryRoles.OfName(entry.Name).IsListed())
+                        continue;
+                    var isSent = next > 0 || entry.Name.StartsWith("folders-", StringComparison.Ordinal);
+                    if (entry.Kind == EntryKind.Directory && isSent && max > DirectoryCost)
+                    {
+                        directories.Add(NamespaceCall.Join(directories[next], entry.Name));
+                        max -= DirectoryCost;
+                    }
+                    else if (TimeOf(entry) >= start)
+                        times.Add(TimeOf(entry));
+                }
+            }
         }
         catch (EosException gone) when (gone.Why is Errno.NoEntry or Errno.AccessDenied)
         {
-            return [];
+            // The directory was removed or closed meanwhile.
         }
+
+        return times;
     }
 
     /// <summary>The sender chooses a file's modification time, but not that of a directory.</summary>

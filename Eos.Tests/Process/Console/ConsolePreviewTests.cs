@@ -77,6 +77,19 @@ public sealed class ConsolePreviewTests(GuideNode node) : IClassFixture<GuideNod
     }
 
     [ChromiumFact]
+    public async Task Details_marks_a_private_file_below_a_link_as_private()
+    {
+        await node.RunAsync($"eos mkdir {Home}/linked; eos cp notes.txt {Home}/linked/a");
+        await node.RunAsync($"eos share close {Home}/linked/a; eos share add {Home}/linked --link");
+        await using var ann = await node.OpenConsoleAsync();
+
+        await ann.GoAsync($"entry?path={Home}/linked/a");
+
+        Assert.Equal("private", await ann.SeesAsync("private", "dd .badge"));
+        Assert.DoesNotContain("Make private", await ann.SeesAsync("Replace", "[data-route='files/info'] .tools"));
+    }
+
+    [ChromiumFact]
     public async Task Versions_lists_the_states_of_a_file_in_snapshots()
     {
         await node.RunAsync($"eos cp notes.txt {Home}/kept");
@@ -103,11 +116,12 @@ public sealed class ConsolePreviewTests(GuideNode node) : IClassFixture<GuideNod
     public async Task Uploads_and_received_shares_are_counted_until_they_are_seen()
     {
         await node.RunAsync($"eos mkdir {Home}/inbox; eos share add {Home}/inbox --with cem");
-        await node.RunAsync($"{Curl} -T notes.txt {await LinkAsync($"{Home}/inbox --link --upload 1M")}/");
+        var link = await LinkAsync($"{Home}/inbox --link --upload 1M");
+        await node.RunAsync($"for name in a trip/day/b trip/day/c; do {Curl} -T notes.txt {link}/$name; done");
         await using var ann = await node.OpenConsoleAsync();
         await using var cem = await node.AcceptInvitationAsync("cem", "blue river stone");
 
-        foreach (var (tab, text) in new[] { (ann, "1 item arrived"), (cem, "ann shared it with you") })
+        foreach (var (tab, text) in new[] { (ann, "3 items arrived"), (cem, "ann shared it with you") })
         {
             await tab.SeesAsync("1", ".places .badge");
             await tab.GoAsync("news");

@@ -19,7 +19,7 @@ const MARKS_PAUSE_MS = 30_000;
 const octal = (mode) => (mode & 0o7777).toString(8).padStart(3, "0");
 const letters = (mode) => [..."rwxrwxrwx"].map((letter, bit) => (mode & (0o400 >> bit) ? letter : "-")).join("");
 
-/** Returns an object that follows an entry's `acl`, and whether it is `readable` and `writable` for the user. */
+/** Returns an object that follows an entry's `acl` and `visibility`, and what the user may do with it. */
 function watchRights(path, onChange) {
     const granted = isRoot() && { readable: true, writable: true };
     const rights = { ...granted };
@@ -226,6 +226,7 @@ export function entry(query) {
     const draw = ([info]) => {
         const isFile = "locations" in info;
         const item = { path, isDirectory: !isFile, size: info.size, user: info.user, type: info.target && "link" };
+        item.closable = own.closable;
         if (!history.firstChild) history.append(versionsPanel(path, isFile, own));
         const attributes = Object.entries(info.xattr ?? {}).filter(
             ([key]) => isAdministrator() || key.startsWith("user."),
@@ -239,7 +240,7 @@ export function entry(query) {
             ),
             summary(info, isFile),
             h("h3", "Permissions"),
-            permissions(path, info, isFile, own.acl),
+            permissions(path, info, isFile, own),
             isFile && isAdministrator() && [h("h3", "Replicas"), replicas(info.locations)],
             attributes.length > 0 && [
                 h("h3", "Attributes"),
@@ -275,17 +276,17 @@ const summary = (info, isFile) =>
         ],
     ]);
 
-function permissions(path, info, isFile, acl) {
+function permissions(path, info, isFile, { acl, visibility }) {
     const options = { about: path, given: { path } };
     const none = isFile ? "same as its directory" : "no rules";
     const change = (isAllowed, route, fields) => isAllowed && [" ", action("Change", route, { ...options, fields })];
     const mode = { value: octal(info.mode) };
-    const shares = sharesCovering(path, true);
+    const marks = visibility === undefined ? [] : shareMarks(sharesCovering(path, true), visibility);
     const posix = info.xattr?.["sys.posix.acl"];
     return properties([
         ["Owner", [name(`${info.user}:${info.group}`), change(isAdministrator(), "files/chown")]],
         ["Mode", [h("code", letters(info.mode)), change(isOwner(info), "files/chmod", { mode })]],
-        shares.length > 0 && ["Shares", shareMarks(shares)],
+        marks.some(Boolean) && ["Shares", marks],
         acl !== undefined && ["ACL", [name(acl || none), change(isOwner(info), "files/acl")]],
         posix && ["POSIX ACL", name(posix)],
     ]);
