@@ -56,6 +56,7 @@ internal static class LinkPage
             request.send(file);
         });
         const enqueue = (file, path) => {
+            if (/\/(\.DS_Store|\._[^/]+)$/.test(path)) return;
             const cell = document.querySelector("table").insertRow().insertCell();
             cell.appendChild(document.createElement("bdi")).textContent = path;
             const status = cell.appendChild(document.createElement("p"));
