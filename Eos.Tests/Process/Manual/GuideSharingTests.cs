@@ -179,6 +179,7 @@ public sealed class GuideSharingTests(GuideNode node) : IClassFixture<GuideNode>
         await node.RunAsync($"eos ln {Home}/project/alias report.txt; eos ln {Home}/project/up ..");
         foreach (var name in (string[])["private", "private/below", "alias", "up", "up/project/report.txt"])
             Assert.Equal(missing, await node.RunAsync($"{describe} LINK/{name}"));
+        await node.RunAsync($"eos rm {Home}/project/alias; eos rm {Home}/project/up");
 
         var ofFile = Regex.Match(await node.RunAsync($"eos share add {Home}/beside --link"), @"https://\S+").Value;
         Assert.Equal(GuideNode.Notes, await node.RunAsync($"curl -fsS {ofFile}"));
