@@ -108,7 +108,7 @@ public sealed class TakeoverTests : IAsyncLifetime
             first=$(store a box/k one -H x-amz-object-lock-legal-hold:ON); second=$(store a box/k two)
             put a $A/box/by-file one; store a box/deleted one; s3 a box/deleted -X DELETE
             a mkdir -p $A/d/e $A/v; a attr set sys.versioning=3 $A/v; put a $A/v/f one; put a $A/v/f two
-            yes MARK | head -c 2000000 > large || true; a cp large $A/lost; a ln $A/link lost
+            yes MARK | head -c 2000000 > large || true; a ln $A/link lost; a cp large $A/lost
             a user add ann --home $A/ann; a team add lab ann --directory $A/lab; put a $A/lab/plan plan
             a -r ann ann mkdir $A/ann/d; put "a -r ann ann" $A/ann/d/thesis text
             a mkdir $A/open $A/opened; put a $A/open/f text; put a $A/opened/f text; a chmod 700 $A/opened
