@@ -119,10 +119,12 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
     {
         var now = LastUsedAt = clock.Now;
         var life = cache - (now - _confirmedAt);
-        var isGood = asked.Caller == caller && asked.Tick > _invalidatedAt && now - asked.SentAt < MaxResponseAge;
+        var isGood = asked.Caller == caller && asked.Tick > _invalidatedAt && !IsTooOld(asked);
         var isCovered = Covers(directory, asked) && asked.Dependencies.All(id => Covers(id, asked));
         return life is { Ticks: > 0 } && isGood && isCovered ? life : null;
     }
+
+    public bool IsTooOld(RequestStamp asked) => clock.Now - asked.SentAt >= MaxResponseAge;
 
     /// <summary>Checks whether a response about a directory's entries reflects all acknowledged changes.</summary>
     /// <param name="isOfNames">True if no file access is granted, so a later request may confirm the path.</param>

@@ -52,11 +52,24 @@ internal sealed class ListingCache(Leases leases)
     }
 
     /// <summary>Returns a cached entry, or null if no valid page has the name. The name may still exist.</summary>
-    public (Entry Entry, RequestStamp Asked, TimeSpan Life)? Find(Node directory, string name, EosClient caller) =>
-        _directories.GetValueOrDefault(directory)?.Names.GetValueOrDefault(name) is ({ } entry, var asked)
-        && (LeaseTtlOf(directory, entry, asked, caller) ?? leases.UnleasedTtlOf(asked, caller)) is { } life
-            ? (entry, asked, life)
-            : null;
+    public (Entry Entry, RequestStamp Asked, TimeSpan Life)? Find(Node directory, string name, EosClient caller)
+    {
+        if (
+            _directories.GetValueOrDefault(directory) is not { } known
+            || known.Names.GetValueOrDefault(name) is not ({ } entry, var asked)
+        )
+            return null;
+        if ((LeaseTtlOf(directory, entry, asked, caller) ?? leases.UnleasedTtlOf(asked, caller)) is { } life)
+        {
+            known.Hits++;
+            return (entry, asked, life);
+        }
+
+        // A listing that was of use until it grew too old is read again at once.
+        if (known.Hits >= LookupsPerPrefetch && leases.IsTooOld(asked))
+            (known.FirstLookup, known.Lookups, known.Hits) = (leases.Stamp(caller), LookupsPerPrefetch, 0);
+        return null;
+    }
 
     /// <summary>Checks whether the name is known not to exist, taking all acknowledged changes into account.</summary>
     public bool IsMissing(Node directory, string name, EosClient caller)
@@ -220,6 +233,9 @@ internal sealed class ListingCache(Leases leases)
 
         /// <summary>The number of lookups since the last prefetch, within one cache lifetime.</summary>
         public int Lookups { get; set; }
+
+        /// <summary>The number of lookups that pages have answered since the last of them grew too old.</summary>
+        public long Hits { get; set; }
 
         public Task Reading { get; set; } = Task.CompletedTask;
     }

@@ -13,7 +13,7 @@ public sealed class BoundTests : IClock, IGatewayLink
 
     private static readonly Entry Sample = (Entry)Samples.Of(typeof(Entry), new Random(1));
 
-    public Instant Now { get; } = new(1);
+    public Instant Now { get; private set; } = new(1);
 
     public TransferSettings Transfer => throw new NotSupportedException("no bytes are moved");
 
@@ -49,6 +49,26 @@ public sealed class BoundTests : IClock, IGatewayLink
         var kept = directories.FindAll(directory => listings.Find(directory, "7", caller) is not null);
         Assert.InRange(kept.Count * Listed, 35_000, 50_000);
         Assert.Equal(directories.TakeLast(kept.Count), kept);
+    }
+
+    [Theory]
+    [InlineData(1, 60, false)]
+    [InlineData(2, 10, false)]
+    [InlineData(2, 60, true)]
+    public async Task A_listing_that_grew_too_old_is_read_again_at_once_if_it_was_used(int hits, int age, bool isRead)
+    {
+        var nodes = new NodeTable(new Status(default, "/eos", EntryOf("", EntryKind.Directory, 1)));
+        var listings = new ListingCache(new Leases(nodes, TimeSpan.FromSeconds(1), this));
+        var caller = new EosClient(this, Claim.Nobody);
+        await listings.ReadAsync(nodes.Root, "", caller);
+        for (var hit = 0; hit < hits; hit++)
+            Assert.NotNull(listings.Find(nodes.Root, $"{hit}", caller));
+
+        Now += TimeSpan.FromSeconds(age);
+        Assert.Null(listings.Find(nodes.Root, "7", caller));
+        await listings.ReadAheadAsync(nodes.Root, caller);
+
+        Assert.Equal(isRead, listings.Find(nodes.Root, "7", caller) is not null);
     }
 
     public async IAsyncEnumerable<IReply> AskAsync(
