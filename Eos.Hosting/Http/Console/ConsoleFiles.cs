@@ -53,6 +53,22 @@ internal static class ConsoleFiles
         await call.SendMessageAsync(report.Lines[0]);
     }
 
+    /// <summary>Restores from a snapshot. A single file is first copied to the bin, if that is possible.</summary>
+    public static async Task RevertAsync(ConsoleCall call)
+    {
+        try
+        {
+            var target = call["to"] is "" ? call["path"] : call["to"];
+            await call.Client.AdministerAsync("recycle", "keep", [target], cancel: call.Cancel);
+        }
+        catch (EosException error) when (error.Why is not (Errno.TryAgain or Errno.TimedOut))
+        {
+            // The user has confirmed that changed files are overwritten.
+        }
+
+        await call.RunAsync();
+    }
+
     /// <summary>Deletes a file and reports its restore key, which the command prints only for a tree.</summary>
     public static async Task RemoveAsync(ConsoleCall call)
     {

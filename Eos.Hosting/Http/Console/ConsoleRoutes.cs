@@ -190,6 +190,7 @@ internal static class ConsoleRoutes
             {
                 Options = "--force --to={to?}",
                 Warning = "Files that have changed since the snapshot are overwritten. Nothing is deleted.",
+                Handler = ConsoleFiles.RevertAsync,
             },
             new(Get, "bin", "List your deleted files", "recycle ls", "{date?}")
             {

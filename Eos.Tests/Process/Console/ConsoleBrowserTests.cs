@@ -56,7 +56,7 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
         var shared = new Uri(await tab.TextOfAsync("dialog textarea"));
         await tab.ClickAsync("Close");
         await tab.SeesAsync("public link");
-        using var stranger = new HttpClient();
+        using var stranger = OwnHttp.Client(eos.Origin());
         Assert.Equal(bytes, await stranger.GetByteArrayAsync(shared));
 
         await tab.GoAsync(Files(home));

@@ -135,7 +135,7 @@ public sealed class SnapshotTests(SiteNetwork site) : IClassFixture<SiteNetwork>
             """
         );
 
-    [SiteFact("curl")]
+    [SiteFact("curl", "chromium", "node")]
     public Task A_forced_restore_replaces_only_the_named_files_and_narrows_their_modes() =>
         site.RunAsync(
             """
@@ -149,6 +149,11 @@ public sealed class SnapshotTests(SiteNetwork site) : IClassFixture<SiteNetwork>
             is 'a b c fixed work' "$(as ida eos cat $H/d/{a,b,c,fixed} $H/kept | xargs)"
             is 'a b c fixed opened pipe' "$(as ida ls -A m/d | xargs)"; is 600 "$(as ida stat -c %a m/d/opened)"
             has ' 0 entries restored' "$(as ida eos snapshot restore $H/d links --force)"
+            as ida sh -ec 'echo newer >m/d/c'
+            browse open:https://host1:8443/console/ type:user=ida "type:password=ida's password" \
+              'click:Log in with password' see:ida "open:https://host1:8443/console/#entry?path=$H/d/c" see:links \
+              click:Restore see:overwritten 'click:Restore from the snapshot' see:restored
+            is c "$(as ida eos cat $H/d/c)"; has /d/c.replaced- "$(as ida eos recycle ls)"
             echo text >text; fails 403 dav ida $H/d/.snap -T text
             admin snapshot rm /eos/dev links
             """
