@@ -105,10 +105,12 @@ internal sealed partial class NameRequests
         {
             try
             {
-                return await caller.AskAsync<GatewayProtocol.Redirect>(
-                    head => new GatewayProtocol.OpenUpdate(head, path.Path) { Opening = opening, MaySync = true },
-                    cancel
-                );
+                return await UpdateAsync(refused);
+            }
+            catch (EosException only)
+                when (only.Message.Contains(GatewayProtocol.OpenUpdate.NoTakeover, StringComparison.Ordinal))
+            {
+                return await UpdateAsync([]); // The failure may have passed.
             }
             catch (EosException missing) when (missing.Why == Errno.NoEntry && path.AnnouncedLength.Length > 0)
             {
@@ -125,6 +127,17 @@ internal sealed partial class NameRequests
             Opening = opening,
         };
         return await OpenWholeAsync(caller, path, whole, refused, cancel);
+
+        Task<GatewayProtocol.Redirect> UpdateAsync(ImmutableArray<FsId> avoided) =>
+            caller.AskAsync<GatewayProtocol.Redirect>(
+                head => new GatewayProtocol.OpenUpdate(head, path.Path)
+                {
+                    Opening = opening,
+                    MaySync = true,
+                    Avoided = avoided,
+                },
+                cancel
+            );
     }
 
     /// <summary>
