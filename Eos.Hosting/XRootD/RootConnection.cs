@@ -269,6 +269,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
             return Reply.Error(RootError.InvalidRequest, "already logged in");
         _session = port.Open(_client, (IPEndPoint)socket.LocalEndPoint!, writer);
         _session.Ending.Register(Abort);
+        _session.IsSecure = _secure is not null;
         var told = RootPath.ParseQuery(Encoding.UTF8.GetString(request.Payload.Span));
         _session.App = told.GetValueOrDefault("xrd.appname", "");
         _session.ReopensFiles = told.ContainsKey("xrd.rn"); // The release of the XRootD library.
@@ -281,7 +282,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
             return Reply.Ok(_session.Id.ToByteArray());
         }
         // Clients use the first method that they support, and try the next one after an error.
-        _login = new ClientLogin(_client, _secure is not null);
+        _login = new ClientLogin(_client, _session.IsSecure);
         var ways = authentications.Offer(_login.IsSecure);
         byte[] answer = [.. _session.Id.ToByteArray(), .. Encoding.ASCII.GetBytes(ways)];
         return ways.Length > 0

@@ -31,6 +31,9 @@ internal sealed class RootSession(Guid id, string host, (string Host, int Port) 
     /// <summary>The certificate authorities that are trusted for the sources of third-party copies.</summary>
     public required SourceAuthorities Authorities { get; init; }
 
+    /// <summary>Whether the first connection uses TLS.</summary>
+    public bool IsSecure { get; set; }
+
     public ClientIdentity Client { get; set; } = ClientIdentity.Nobody;
 
     /// <summary>The user and process id from the login, such as <c>ann.6754</c>.</summary>

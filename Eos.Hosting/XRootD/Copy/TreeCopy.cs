@@ -14,7 +14,7 @@ internal static class TreeCopy
     private const int WholeUrl = -1;
 
     /// <summary>Returns a redirect to the intended URL, or null if the URL needs no correction.</summary>
-    public static Reply? Redirect(Request open, (string Host, int Port) here)
+    public static Reply? Redirect(Request open, RootSession session)
     {
         var value = RootPath.Parse(open.Text).Value("authz");
         var slash = value.IndexOf('/', StringComparison.Ordinal);
@@ -24,7 +24,8 @@ internal static class TreeCopy
         var path = open.Text.Split('?')[0];
         var isUpload = ((OpenOptions)open.UInt16(6) & OpenOptions.Writing) != 0;
         var meant = path.Insert(isUpload ? path.LastIndexOf('/') : path.Length, value[slash..]);
-        return Reply.Redirect($"root://{RootHost.Format(here)}/{meant}", WholeUrl, $"authz={value[..slash]}");
+        var url = $"{(session.IsSecure ? "roots" : "root")}://{RootHost.Format(session.ServerAddress)}/{meant}";
+        return Reply.Redirect(url, WholeUrl, $"authz={value[..slash]}");
     }
 
     private static bool IsToken(string text) =>

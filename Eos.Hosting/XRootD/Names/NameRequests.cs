@@ -47,7 +47,7 @@ internal sealed partial class NameRequests(
                 ? await SendPagesAsync(request, answer.Body)
                 : answer,
             RequestCode.Open when IsCommand(request) => await RunCommandAsync(request, cancel),
-            RequestCode.Open when TreeCopy.Redirect(request, session.ServerAddress) is { } meant => meant,
+            RequestCode.Open when TreeCopy.Redirect(request, session) is { } meant => meant,
             RequestCode.Open => await OpenAsync(request, cancel),
             RequestCode.Truncate when !request.Payload.IsEmpty => await TruncateAsync(request, cancel),
             RequestCode.Stat when !request.Payload.IsEmpty => await StatAsync(request, cancel),

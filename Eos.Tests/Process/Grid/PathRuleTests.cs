@@ -7,7 +7,8 @@ namespace Eos.Tests.Processes;
 /// <summary>Tests each path rule by each protocol that takes paths. No redirect is followed.</summary>
 public sealed class PathRuleTests(NodeWithCertificate one) : IClassFixture<NodeWithCertificate>
 {
-    private const int Stat = 3017;
+    private const int Open = 3010,
+        Stat = 3017;
 
     private EosProcess Node => one.Node;
 
@@ -78,6 +79,19 @@ public sealed class PathRuleTests(NodeWithCertificate one) : IClassFixture<NodeW
         {
             await MustAsync("access rm redirect ENOENT");
         }
+    }
+
+    [Theory]
+    [InlineData(false, "root://")]
+    [InlineData(true, "roots://")]
+    public async Task The_redirect_that_corrects_a_recursive_copy_keeps_TLS(bool isSecure, string scheme)
+    {
+        using var client = await RootClient.OpenedAsync(PortOf("root"), isSecure);
+
+        var answer = await client.AskAsync(Open, "0000 0010", "/eos/dev?authz=zteos64:abc/tree/f");
+
+        Assert.Equal(RootAnswer.Redirect, answer.Status);
+        Assert.StartsWith(scheme, answer.Message, StringComparison.Ordinal);
     }
 
     private int PortOf(string protocol) => new Uri($"tcp://{Node.Status.Values[protocol]}").Port;
