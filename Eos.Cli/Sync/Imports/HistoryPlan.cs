@@ -36,6 +36,12 @@ internal sealed record HistoryPlan(
                 return $"the copy has other contents under the version id {other.Id}";
             if (appended.Count == 0 && copies[0].Id != source[^1].Id)
                 return $"the copy's latest version, {copies[0].Id}, is not the source's; delete it by its id";
+            if (
+                copies is [var latest, ..]
+                && latest.Modified > source[^1].Modified
+                && !source.Exists(one => one.Id == latest.Id)
+            )
+                return $"the copy's latest version, {latest.Id}, is newer than the source's; delete it by its id";
             return
                 appended.Find(one => one.IsNull) is { } replacement
                 && byId.TryGetValue(ObjectAttributes.NullVersion, out var old)

@@ -128,11 +128,15 @@ public sealed class ImportMappingTests
     }
 
     [Theory]
-    [InlineData(1, 2, true)]
-    [InlineData(2, 1, false)]
-    public void An_unversioned_object_never_replaces_a_newer_copy(long source, long copy, bool conflicts)
+    [InlineData("null", 1, "null", 2, true)]
+    [InlineData("null", 2, "null", 1, false)]
+    [InlineData("a", 1, "b", 2, true)]
+    [InlineData("a", 2, "b", 1, false)]
+    [InlineData("null", 1, "b", 2, true)]
+    [InlineData("a", 1, "null", 2, true)]
+    public void An_object_never_replaces_a_newer_copy(string id, long time, string copyId, long copy, bool conflicts)
     {
-        var plan = HistoryPlan.For([new("k", "null", false, 1, new(source))], [new("k", "null", false, 1, new(copy))]);
+        var plan = HistoryPlan.For([new("k", id, false, 1, new(time))], [new("k", copyId, false, 1, new(copy))]);
 
         Assert.Equal(conflicts, plan.Conflict is not null);
     }
