@@ -43,7 +43,7 @@ internal sealed class XRootDDirectory(XRootDDirectory.Server server, string path
 
     public async Task<SyncEntry?> DescribeAsync(string name, CancellationToken cancel)
     {
-        if (name.Contains('?', StringComparison.Ordinal))
+        if (!server.IsEos && name.Contains('?', StringComparison.Ordinal))
             throw new EosException(Errno.Invalid, $"{PathOf(name)}: skipped because its name cannot be used in a URL");
         var (isDirectory, size, modified, _) = await CallAsync(name, Library.Stat, cancel);
         return isDirectory ? server.Entries.Directory(name) : server.Entries.File(name, size, modified);
@@ -165,7 +165,7 @@ internal sealed class XRootDDirectory(XRootDDirectory.Server server, string path
     {
         try
         {
-            return await Task.Run(() => call(PathOf(name) + server.Query), cancel).WaitAsync(cancel);
+            return await Task.Run(() => call(server.RequestOf(Join(name))), cancel).WaitAsync(cancel);
         }
         catch (EosException failure)
         {
@@ -185,6 +185,19 @@ internal sealed class XRootDDirectory(XRootDDirectory.Server server, string path
             new(() =>
                 new XRootDLocator($"{Scheme}//{Host}/{Query}") is var locator && locator.IsRedirector() ? locator : null
             );
+
+        /// <summary>Whether the server decodes paths, so that they can contain a question mark.</summary>
+        public bool IsEos { get; init; }
+
+        /// <summary>Encodes a path for a request to EOS that has <c>eos.encodepath=1</c>.</summary>
+        public static string Encode(string path) =>
+            $"/#curl#{string.Join('/', path.Split('/').Select(Uri.EscapeDataString))}";
+
+        /// <summary>Returns the URL of a path with the query string.</summary>
+        public string RequestOf(string path) =>
+            path.Contains('?', StringComparison.Ordinal)
+                ? $"{UrlOf(Encode(path))}{(Query.Length > 0 ? $"{Query}&" : "?")}eos.encodepath=1"
+                : UrlOf(path) + Query;
 
         public string UrlOf(string path, string? address = null) =>
             $"{Scheme}//{(address is null ? Host : Host[..(Host.LastIndexOf('@') + 1)] + address)}/{path}";

@@ -43,7 +43,7 @@ internal sealed class EosImport(ImportContext context, EosSource source, Cancell
         CancellationToken cancel
     )
     {
-        using var source = new EosSource(top.Origin, cancel);
+        using var source = new EosSource(top.Origin with { IsEos = true }, cancel);
         var isRoot = false;
         const string properties = "owners, modes, links and attributes";
         if (context.Options.CopiesAll)

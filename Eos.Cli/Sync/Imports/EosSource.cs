@@ -100,8 +100,8 @@ internal sealed class EosSource(XRootDDirectory.Server server, CancellationToken
 
     public async Task<SourceEntry> DescribeAsync(string path)
     {
-        var encoded = string.Join('/', path.Split('/').Select(Uri.EscapeDataString));
-        var text = await RunAsync(path, $"mgm.cmd=fileinfo&mgm.format=json&eos.encodepath=1&mgm.path=/#curl#{encoded}");
+        var encoded = XRootDDirectory.Server.Encode(path);
+        var text = await RunAsync(path, $"mgm.cmd=fileinfo&mgm.format=json&eos.encodepath=1&mgm.path={encoded}");
         try
         {
             return

@@ -80,6 +80,9 @@ public sealed class GuideMoveTests(GuideNode node) : IClassFixture<GuideNode>
             "not copied: ACLs: 2\n",
             await node.RunAsync("sudo eos sync OLD_TREE /eos/dev/plain --dry-run")
         );
+
+        // Only a full import can read a name with a question mark.
+        (await old.CliAsync("file", "copy", "/eos/dev/old/closed/f", "/eos/dev/old/why?")).MustBe(Errno.None, "");
         await node.FollowAsync(Guide.MoveFromEos, "Copy the tree");
         Assert.Matches(
             @"(?m)^eos attr set sys.lru.expire.empty=1d /eos/dev/lab\n(.*\n)*eos quota set -u 70000 -v \d+ -p /eos/dev/lab$",
