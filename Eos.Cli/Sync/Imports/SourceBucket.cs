@@ -1,3 +1,4 @@
+using System.Net;
 using System.Xml.Linq;
 using Amazon.S3;
 using Amazon.S3.Model;
@@ -74,10 +75,12 @@ internal sealed class SourceBucket(S3Bucket bucket, Omissions omissions, Cancell
             () => _client.GetPublicAccessBlockAsync(new() { BucketName = _name }, cancel),
             found => FormatBlock(found.PublicAccessBlockConfiguration)
         );
+
+        // For a bucket without a policy, the SDK returns the error document as the policy.
         await AskAsync(
             "policies",
             () => _client.GetBucketPolicyAsync(_name, cancel),
-            found => Policy = found?.Policy ?? ""
+            found => Policy = found is { HttpStatusCode: HttpStatusCode.OK, Policy: { } json } ? json : ""
         );
         await AskAsync(
             "lifecycle rules",
