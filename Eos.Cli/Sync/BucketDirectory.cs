@@ -23,12 +23,17 @@ internal sealed class BucketDirectory(
     SyncEntry self
 ) : ISyncDirectory
 {
-    public static readonly uint OwnerOnly = Modes.Parse("700"),
-        ObjectMode = Modes.Parse("644");
+    public static readonly uint OwnerOnly = Modes.Parse("700");
+
+    private static readonly uint ObjectMode = Modes.Parse("644"),
+        TeamObjectMode = Modes.Parse("664");
 
     public Owner? Creator => tree.Creator;
 
     public bool HoldsKeys => true;
+
+    /// <summary>Returns the mode of a new object. In a team's bucket, every member can replace it.</summary>
+    public static uint ModeOfObject(bool isOfTeam) => isOfTeam ? TeamObjectMode : ObjectMode;
 
     /// <summary>Opens the directory of all buckets, or an existing directory below it.</summary>
     public static async Task<ISyncDirectory> OpenAsync(EosTree tree, string path, CancellationToken cancel)
@@ -89,7 +94,9 @@ internal sealed class BucketDirectory(
         if (existing is not { Kind: LocalKind.File, HasPosixRules: true } || !IsPrivate(existing) || !IsPrivate(wanted))
             wanted = wanted with
             {
-                Mode = ObjectMode | (wanted.Mode & Modes.AllExecute),
+                Owner =
+                    bucket.IsOfTeam && Creator is null ? wanted.Owner with { Gid = bucket.Owner.Gid } : wanted.Owner,
+                Mode = ModeOfObject(bucket.IsOfTeam) | (wanted.Mode & Modes.AllExecute),
                 Attributes = wanted.Attributes.Remove(PosixAcl.AccessKey),
             };
         return folder.Adapt(wanted with { HardLinkId = null }, existing);

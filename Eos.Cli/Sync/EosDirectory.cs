@@ -52,7 +52,8 @@ internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = 
         var real = await EosTree.FindRealPathAsync(_client, PathOf(name), cancel);
         var parent = new EosDirectory(tree, RemotePath.Parent(real));
         var linked = await _client.StatAsync(PathOf(name), cancel);
-        return await parent.DescribeAsync(linked with { Name = RemotePath.Name(real) }, cancel) with { Name = name };
+        var target = await parent.DescribeAsync(linked with { Name = RemotePath.Name(real) }, cancel);
+        return target with { Name = name, KeepsPermissions = target.KeepsPermissions || path == tree.Buckets };
     }
 
     public ISyncDirectory Open(SyncEntry directory) =>

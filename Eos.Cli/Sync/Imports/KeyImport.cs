@@ -85,7 +85,7 @@ internal sealed class KeyImport(
             LocalKind.File,
             version.Size,
             version.Modified,
-            BucketDirectory.ObjectMode,
+            BucketDirectory.ModeOfObject(target.Record!.IsOfTeam()),
             target.Owner
         );
         var options = new PutOptions(file.Size)

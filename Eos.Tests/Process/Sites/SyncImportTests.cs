@@ -62,6 +62,20 @@ public sealed class SyncImportTests(OneNode one) : S3Test(one)
     }
 
     [Fact]
+    public async Task A_bucket_without_a_policy_keeps_its_mapped_grants()
+    {
+        using var bob = await CreateAsync(Node, 2002);
+        using var folder = new TemporaryFolder();
+        await File.WriteAllTextAsync(folder.Of("map"), "user 2002 2002");
+        await Ann.PutAsync(B, "f", "text", put => put.Headers["x-amz-grant-read"] = "id=2002");
+
+        var outcome = (await SyncAsync([.. All, "--map", folder.Of("map")])).MustBe(Errno.None, "");
+
+        Assert.DoesNotContain("not copied", outcome.Output);
+        Assert.Equal("text", await bob.ReadAsync(Copy, "f"));
+    }
+
+    [Fact]
     public async Task A_version_written_after_the_switch_is_kept_and_named()
     {
         await CreateHistoryAsync();
@@ -100,6 +114,25 @@ public sealed class SyncImportTests(OneNode one) : S3Test(one)
         (await SyncAsync([.. All, "--widen"])).MustBe(Errno.NotPermitted, "0:2981' to --map");
         (await SyncAsync("--all", "--widen")).MustBe(Errno.NotPermitted, "0:2981' to --map");
         (await SyncAsync("--all", "--widen", "--owner", "0:2981")).MustBe(Errno.None, "1 created");
+    }
+
+    [Theory]
+    [InlineData(2982, "--widen")]
+    [InlineData(2983, "--widen --all --owner 0:2983")]
+    public async Task A_member_can_replace_what_a_sync_has_stored_in_a_team_bucket(uint gid, string options)
+    {
+        var (team, uid) = ($"t{B[..8]}", gid + 10);
+        await MustAsync("user", "add", $"{team}a", "--uid", $"{uid}");
+        await MustAsync("team", "add", team, $"{team}a", "--gid", $"{gid}");
+        await MustAsync("s3", "bucket", "add", Copy, "--team", team);
+        using var member = await CreateAsync(Node, uid);
+        await Ann.PutAsync(B, "d/f", "text");
+        (await SyncAsync(options.Split(' '))).MustBe(Errno.None, "");
+        (await SyncAsync([.. options.Split(' '), .. Check])).MustBe(Errno.None, "");
+
+        await member.PutAsync(Copy, "d/f", "new");
+
+        Assert.Equal("new", await member.ReadAsync(Copy, "d/f"));
     }
 
     [Fact]
