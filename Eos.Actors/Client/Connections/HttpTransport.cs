@@ -101,7 +101,8 @@ internal sealed class HttpTransport(
     private async Task<List<Exception>> TryNodesAsync(ITransportListener user)
     {
         Dictionary<Uri, Exception> problems = [];
-        foreach (var node in await NodeOrder.ChooseAsync(nodes, _lastNode).ConfigureAwait(false))
+        var order = await NodeOrder.ChooseAsync(nodes, _lastNode, Environment.MachineName).ConfigureAwait(false);
+        foreach (var node in order)
         {
             if (await RunConnectionAsync(node, user).ConfigureAwait(false) is not { } problem)
             {

@@ -1,11 +1,14 @@
 using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Text;
 using Eos.Kernel;
 
 namespace Eos.Client;
 
 /// <summary>
 /// Spreads clients over the nodes of the nearest site. A client does not know the sites before it is connected, so it
-/// takes the nodes that accept a TCP connection about as soon as the fastest.
+/// takes the nodes that accept a TCP connection about as soon as the fastest. The clients of one machine prefer the
+/// same node, whose caches reflect the changes of their earlier commands.
 /// </summary>
 internal static class NodeOrder
 {
@@ -16,9 +19,9 @@ internal static class NodeOrder
 
     /// <summary>Returns the nodes in the order in which to try them.</summary>
     /// <param name="failed">The node of the previous connection, or null. It comes last, as it may be hanging.</param>
-    public static async Task<List<Uri>> ChooseAsync(IReadOnlyList<Uri> nodes, Uri? failed)
+    public static async Task<List<Uri>> ChooseAsync(IReadOnlyList<Uri> nodes, Uri? failed, string machine)
     {
-        List<Uri> others = [.. nodes.Where(node => node != failed).Shuffle()];
+        List<Uri> others = [.. nodes.Where(node => node != failed).OrderBy(node => RankOf(node, machine))];
         if (others.Count > 1)
         {
             using var probing = new CancellationTokenSource(ProbeTimeout);
@@ -47,6 +50,9 @@ internal static class NodeOrder
             (probe.IsCompleted && await probe.ConfigureAwait(false) ? near : far).Add(node);
         return [.. near, .. far];
     }
+
+    private static ulong RankOf(Uri node, string machine) =>
+        BitConverter.ToUInt64(SHA256.HashData(Encoding.UTF8.GetBytes($"{machine} {node.Authority}")));
 
     private static async Task<bool> AcceptsAsync(Uri node, CancellationToken cancel)
     {

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Eos.Client;
+using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.Transfers;
 
@@ -37,7 +38,18 @@ public sealed class NodeOrderTests
         );
 
     [Fact]
-    public async Task Clients_spread_over_the_nodes_but_avoid_the_one_that_has_failed()
+    public async Task The_clients_of_one_machine_try_the_nodes_in_the_same_order()
+    {
+        var nodes = FreePort.Take(6).Select(port => new Uri($"http://127.0.0.1:{port}")).ToList();
+
+        Assert.Equal(
+            await NodeOrder.ChooseAsync(nodes, null, "laptop"),
+            await NodeOrder.ChooseAsync([.. nodes.AsEnumerable().Reverse()], null, "laptop")
+        );
+    }
+
+    [Fact]
+    public async Task Machines_spread_over_the_nodes_but_avoid_the_one_that_has_failed()
     {
         var listeners = Enumerable.Range(0, 3).Select(_ => new TcpListener(IPAddress.Loopback, 0)).ToList();
         listeners.ForEach(listener => listener.Start());
@@ -46,7 +58,7 @@ public sealed class NodeOrderTests
 
         for (var client = 0; client < 100 && chosen.Count < 2; client++)
         {
-            var order = await NodeOrder.ChooseAsync(nodes, failed: nodes[0]);
+            var order = await NodeOrder.ChooseAsync(nodes, failed: nodes[0], $"machine{client}");
             Assert.Equal(nodes[0], order[^1]);
             chosen.Add(order[0]);
         }
