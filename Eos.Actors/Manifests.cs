@@ -61,6 +61,8 @@ public static class Manifests
         TotalsRead.Manifest,
         ReadReport.Manifest,
         ReportRead.Manifest,
+        NameMoved.Manifest,
+        NameForgotten.Manifest,
         .. ClientMessages.All,
         .. FilesystemWire.Manifests,
         .. RaftWire.Manifests,

@@ -87,6 +87,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format with buckets of teams, an index of grantees, and the public bucket switch.</summary>
     public const int BucketAccessFormat = 8;
 
+    /// <summary>The first format in which gateways tell each other of moved directories.</summary>
+    public const int MovedNamesFormat = 8;
+
     /// <summary>
     /// Each range runs from the highest level of the previous release to this build's own. An instance with an older
     /// format is converted to the lowest one before it serves.

@@ -10,7 +10,7 @@ namespace Eos.Operations;
 /// <summary>
 /// A gateway's lock-free cache of subdirectory names and directory records, shared by its workers. Keyed by (directory
 /// id, name), so a directory rename affects one row. Rows expire after the TTL, but may be used for the grace period if
-/// the directory does not respond. The gateway's own changes invalidate rows at once.
+/// the directory does not respond. The gateway's own changes, and all moves, invalidate rows at once.
 /// </summary>
 /// <remarks>
 /// Removing a name always changes the directory's ctime, so one reply with the same ctime renews all its names.
@@ -30,6 +30,12 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
     private int _recordCount;
     private readonly ConcurrentDictionary<(DirectoryId, string), ChildRow> _children = new();
     private readonly ConcurrentDictionary<DirectoryId, RecordRow> _records = new();
+
+    /// <summary>The names that have just moved, each with the time until which it is not cached.</summary>
+    private readonly ConcurrentDictionary<(DirectoryId, string), Instant> _moved = new();
+
+    /// <summary>Tells the other gateways of a move, and waits until they no longer use its names.</summary>
+    internal Func<NameMoved, Task>? AnnounceAsync { get; set; }
 
     internal TreeSnapshotCache Snapshots { get; } = new();
 
@@ -114,6 +120,8 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
         var settled = parentChanged + timeToLive <= now ? parentChanged : null;
         ClearIfFull(_childCount, child.Seed);
         Put(_children, (parent, child.Name), new(child, now, now + timeToLive, settled), ref _childCount);
+        if (_moved.TryGetValue((parent, child.Name), out var until) && now < until)
+            Forget(parent, child.Name);
     }
 
     public void Remember(DirectoryRecord record, Instant now) => Remember(record, now, epoch: 0);
@@ -158,6 +166,16 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
             return null;
         Interlocked.Decrement(ref _childCount);
         return row.Value;
+    }
+
+    /// <summary>Removes a name for one TTL, because a reply from before its move may still arrive.</summary>
+    internal void ForgetMoved(DirectoryId parent, string name, Instant now)
+    {
+        foreach (var expired in _moved.Where(one => one.Value <= now))
+            _moved.TryRemove(expired);
+        _moved[(parent, name)] = now + timeToLive;
+        if (Forget(parent, name) is { } child)
+            Forget(child.Id);
     }
 
     public void Forget(DirectoryId directory)

@@ -26,7 +26,7 @@ public sealed class FuseFactAttribute : FactAttribute
     } = "";
 }
 
-/// <summary>Three nodes with two mounts of /eos/dev: $A through the first node, and $B over HTTP.</summary>
+/// <summary>Three nodes with two mounts of /eos/dev: $A through the first node, $B by HTTP through another.</summary>
 public sealed class MountedInstance : IAsyncLifetime
 {
     private const string Start = """
@@ -34,7 +34,7 @@ public sealed class MountedInstance : IAsyncLifetime
         eos up --nodes 3 --fs $DISKS_PER_NODE > up.log
         eos mount a --path /eos/dev --allow-other --spool spool
         token=$(eos token --path /eos/dev/ --tree --permission rwxm --owner root --group root --expires $((EPOCHSECONDS + 9000)))
-        EOSAUTHZ=$token eos mount b --spool spool --path /eos/dev --mgm "$(eos status | grep -o ' http=[^ ]*' | sed 's, http=,http://,' | paste -sd,)"
+        EOSAUTHZ=$token eos mount b --spool spool --path /eos/dev --mgm "$(eos status | grep -o ' http=[^ ]*' | tail -n +2 | sed 's, http=,http://,' | paste -sd,)"
         """;
 
     private StartScript? _script;

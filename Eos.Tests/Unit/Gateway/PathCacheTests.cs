@@ -1,3 +1,4 @@
+using Eos.Api;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Operations;
@@ -20,6 +21,26 @@ public class PathCacheTests
             _eos.Put($"/eos/dev/{name}/f");
         }
         _eos.ClearPathCache();
+    }
+
+    [Fact]
+    public void A_late_reply_does_not_bring_back_the_name_of_a_moved_directory()
+    {
+        var cache = new PathCache(CacheTime, 10 * CacheTime, 100);
+        var parent = (DirectoryRecord)Samples.Of(typeof(DirectoryRecord), new Random(1));
+        var child = (ChildEntry)Samples.Of(typeof(ChildEntry), new Random(1));
+        var now = _eos.Now;
+        cache.Remember(parent, now);
+        cache.Remember(parent.Id, child, now);
+        Assert.NotNull(cache.Last(parent.Id, child.Name, now));
+
+        cache.ForgetMoved(parent.Id, child.Name, now);
+        Assert.Null(cache.Last(parent.Id, child.Name, now));
+        cache.Remember(parent.Id, child, now);
+        Assert.Null(cache.Last(parent.Id, child.Name, now));
+
+        cache.Remember(parent.Id, child, now + CacheTime);
+        Assert.NotNull(cache.Last(parent.Id, child.Name, now + CacheTime));
     }
 
     [Fact]
