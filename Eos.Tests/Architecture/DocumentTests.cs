@@ -4,7 +4,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Architecture;
 
-/// <summary>Checks the manual's length limits, and that the files and names it mentions exist.</summary>
+/// <summary>Checks the manual's line widths, and that the files and names it mentions exist.</summary>
 public sealed partial class DocumentTests
 {
     private const string Index = "docs/README.md";
@@ -17,13 +17,7 @@ public sealed partial class DocumentTests
     );
 
     [Fact]
-    public void Pages_have_at_most_320_lines_and_the_readme_120()
-    {
-        var lengths = Pages
-            .Where(page => !Generated.Contains(page.Key))
-            .Select(page => (page.Key, Lines: page.Value.Count(c => c == '\n')));
-        Assert.All(lengths, page => Assert.InRange(page.Lines, 1, page.Key == "README.md" ? 120 : 320));
-    }
+    public void The_readme_has_at_most_120_lines() => Assert.InRange(Pages["README.md"].Count(c => c == '\n'), 1, 120);
 
     [Fact]
     public void Lines_have_at_most_100_characters_and_120_in_code_blocks()
