@@ -17,7 +17,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     : IAsyncDisposable,
         IDisposable
 {
-    private readonly Lazy<Transfer> _transfer = new(() => new(link.Transfer, link as GatewayLink));
+    private readonly Lazy<Transfer> _transfer = new(() => new(link));
     private readonly Lazy<SuspectFilesystems> _suspects = new(() =>
         new SuspectFilesystems(link.Transfer.Avoid, SystemClock.Instance)
     );

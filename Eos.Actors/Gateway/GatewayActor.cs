@@ -75,6 +75,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         _missingTopDirectories = new Queue<string>(["/eos", $"/eos/{settings.Instance}"]);
 
         Receive<LeaseProtocol.AwaitRecall>(parts.Mounts.LeaseManager.Forward); // Must not occupy a worker.
+        Receive<AskVersion>(ask => ask.LivenessOf != default, ask => Sender.Tell(ViewQueries.LivenessOf(ask, _view)));
         var relay = parts.Roster is null ? ActorRefs.Nobody : Context.ActorOf(HomeRelay.Props(parts), HomeRelay.Name);
         Receive<IRequest>(request => HomeRelay.ShouldRelay(request, Sender, parts.Roster), relay.Forward);
         Receive<IRequest>(_ => IsServing, request => HandleRequest(request, Sender));
@@ -255,7 +256,11 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             Run(new GatewaySignals.Run(operation, request.Head.Op, Routes.NameOf(request), client, facts));
             return;
         }
-        client.Tell(AnswerLocally(request, who));
+        client.Tell(
+            request is AskStatistics
+                ? Statistics(request.Head.Op, _parts.Clock.Now)
+                : ViewQueries.Answer(request, who, facts)
+        );
         Finished(new GatewaySignals.Finished(request.Head.Op, Routes.NameOf(request), _parts.Clock.Now - begun, true));
     }
 
@@ -340,32 +345,6 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         _audit.End(done);
         _accountLog.End(done);
         _admission.Leave(done.Op);
-    }
-
-    private IFinal AnswerLocally(IRequest request, VirtualIdentity who)
-    {
-        var op = request.Head.Op;
-        var now = _parts.Clock.Now;
-        var silence = _parts.Settings.OfflineAfter;
-        return request switch
-        {
-            ListFilesystems when who.Uid == VirtualIdentity.NobodyId => Refused.For(op, ClaimRules.LoginRequired),
-            ListFilesystems => new Filesystems(op, ViewRules.Filesystems(_view, now, silence)),
-            ListNodes => new Nodes(op, ViewRules.Nodes(_view, now, silence)),
-            ListGroups => new Groups(op, ViewRules.Groups(_view, now, silence)),
-            ListSpaces => new Spaces(op, ViewRules.Spaces(_view, now, silence)),
-            AskStatistics => Statistics(op, now),
-            AskVersion => new InstanceVersion(
-                op,
-                $"eos{_parts.Settings.Instance}",
-                NodeVersion.Server,
-                NodeVersion.Engine
-            )
-            {
-                Format = (uint)_operationContext.Format,
-            },
-            _ => new Refused(op, Errno.NotSupported, $"this gateway does not support {request.GetType().Name}"),
-        };
     }
 
     /// <summary>Creates the next top-level directory. The gateway starts serving once all of them exist.</summary>

@@ -56,7 +56,11 @@ internal sealed class DataPorts(
             listen => tls?.AddTo(listen)
         );
         var server = servers.Build([port]);
-        _peers = new PeerPort(settings.PeerTimeout) { Ring = data.Ring, Local = (data.Find, settings.Transfers) };
+        _peers = new PeerPort(settings.PeerTimeout, () => data.Gateway().Link)
+        {
+            Ring = data.Ring,
+            Local = (data.Find, settings.Transfers),
+        };
         var parts = data.With(_peers, server.Logger);
         var files = new DataServer(parts, settings.Transfers);
         var handleParts = data.ForHandles(parts, settings.Transfers);

@@ -160,7 +160,7 @@ public sealed class HttpDoors : IAsyncDisposable
         var ports = new NamespacePorts(settings, Certificate, logins.Certificates);
         var server = _servers.Build(ports.All);
         var tape = new TapeEndpoint(client, callers, forHttp, _meter);
-        _relay = new ContentsRelay(settings.PeerTimeout + settings.CommitTimeout, () => _data.Local);
+        _relay = new ContentsRelay(settings, client, () => _data.Local);
         var report = new ResourceReport(client, commands, SystemClock.Instance);
         var contents = new ContentsRequests(_relay, report, settings.EncryptsContents, settings.ClientTimeout);
         var copies = new ThirdPartyCopies(settings, () => FstPort, SystemClock.Instance);

@@ -25,7 +25,7 @@ internal sealed class Incarnation
 {
     private const string Down = "down",
         Trouble = "trouble",
-        WaitingForGroup = "waiting-for-group";
+        WaitingForGroup = Client.LivenessSource.WaitingForGroup;
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500),
         Timeout = TimeSpan.FromSeconds(5);
     private readonly ActorSystem _system;

@@ -13,9 +13,6 @@ namespace Eos.Mount;
 /// </summary>
 internal sealed class StoredReader(Node node, EosClient client) : IDisposable
 {
-    /// <summary>The time after which the reader fails over from an unresponsive server.</summary>
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
-
     /// <summary>The max number of idle streams with a download, and of those without one.</summary>
     private const int MaxStreams = 16;
 
@@ -167,10 +164,11 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
     private async Task<RangeDownload> RequestAsync(Source source, long start, long end)
     {
         var redirect = source.Redirect;
+        var ports = client.DataPorts;
         HttpResponseMessage response;
         try
         {
-            response = await client.DataPorts.OpenAsync(redirect, new ByteRange(start, end - 1), default);
+            response = await ports.OpenAsync(redirect, new ByteRange(start, end - 1), default);
         }
         catch (TransferFault fault)
         {
@@ -188,7 +186,7 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
             throw NodeTable.StaleError();
         }
 
-        var body = new ResponseBody(redirect, response, await response.Content.ReadAsStreamAsync(), Timeout);
+        var body = await ports.ReadBodyAsync(redirect, response);
         return new RangeDownload(body, redirect.Locations.FirstOrDefault(), start, end);
     }
 

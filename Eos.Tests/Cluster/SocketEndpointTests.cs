@@ -66,6 +66,15 @@ public sealed class SocketEndpointTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_gateway_tells_any_client_that_a_filesystem_without_a_report_is_offline()
+    {
+        await using var link = SocketLink.To(_endpoint.Path);
+        using var http = DirectHttp.Client(Eventually.Timeout);
+
+        Assert.True(await new LivenessSource(http, () => link).IsOfflineAsync(new FsId(4711), default));
+    }
+
+    [Fact]
     public async Task Mkdir_list_and_find_work_through_the_socket_also_after_the_endpoint_restarts()
     {
         await _eos.Client.MakeDirectoryAsync("/eos/dev/all", mode: 0x1ff);

@@ -86,8 +86,18 @@ public static partial class GatewayProtocol
     [Message("gw.version")]
     public sealed partial record AskVersion(Head Head) : ILook, IInstanceRequest
     {
+        /// <summary>
+        /// If set, asks for the <see cref="Liveness"/> of this filesystem's node instead. This is not a request of its
+        /// own, because a node of 0.7.0 closes a connection that carries an unknown one.
+        /// </summary>
+        [Field(2)]
+        internal FsId LivenessOf { get; init; }
+
         string IRequest.Command => "Version";
     }
+
+    [Message("gw.r.liveness")]
+    internal sealed partial record Liveness(OpId Op, [Field(2)] bool IsOffline) : IFinal;
 
     [Message("gw.r.fs")]
     public sealed partial record Filesystems(OpId Op, [Field(2)] ImmutableArray<FsView> Rows) : IFinal;

@@ -11,7 +11,7 @@ namespace Eos.Client;
 
 /// <summary>Implements <see cref="IPeers"/> over HTTP, to reach the data ports of other nodes.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PeerPort(TimeSpan patience) : IPeers
+public sealed class PeerPort : IPeers
 {
     /// <summary>The query key without which servers up to 0.5.0 verify a whole small file for a range.</summary>
     internal const string PartQuery = "part";
@@ -40,9 +40,21 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
     /// <summary>The header with the location index and the capability of an earlier replica to keep.</summary>
     internal const string KeepHeader = "X-Eos-Keep";
 
-    private readonly HttpClient _http = DirectHttp.Client(patience);
+    private readonly HttpClient _http;
+    private readonly DataPortWatchdog _watchdog;
 
-    public TimeSpan Patience => patience;
+    public PeerPort(TimeSpan patience)
+        : this(patience, () => throw new EosException(Errno.NotSupported, "this data server has no gateway")) { }
+
+    /// <param name="gateway">Returns the link to the gateway that knows which nodes are offline.</param>
+    internal PeerPort(TimeSpan timeout, Func<IGatewayLink> gateway)
+    {
+        Patience = timeout;
+        _http = DirectHttp.Client(timeout);
+        _watchdog = new DataPortWatchdog(new LivenessSource(_http, gateway), timeout, TimeProvider.System);
+    }
+
+    public TimeSpan Patience { get; }
 
     internal WaitingKeeps Keeps { get; init; } = new();
 
@@ -142,13 +154,17 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
             );
     }
 
-    public void Dispose() => _http.Dispose();
+    public void Dispose()
+    {
+        _watchdog.Dispose();
+        _http.Dispose();
+    }
 
     private PeerFault TimeoutFault(ChainGrant place) =>
         new(
             place.Place.Fs,
             Errno.TimedOut,
-            $"filesystem {place.Place.Fs} did not respond within {patience.TotalSeconds:0} s"
+            $"filesystem {place.Place.Fs} did not respond within {Patience.TotalSeconds:0} s"
         );
 
     /// <summary>Sends a request. Throws <see cref="PeerFault"/> if the response headers time out.</summary>
@@ -159,7 +175,7 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
     )
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limit.CancelAfter(patience);
+        limit.CancelAfter(Patience);
         try
         {
             return await SendAsync(from, request, limit.Token);
@@ -191,7 +207,7 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         var response = await SendWithTimeoutAsync(from, request, cancel);
         try
         {
-            return new PeerResponseReader(from, response, await response.Content.ReadAsStreamAsync(cancel), patience);
+            return new PeerResponseReader(from, response, await response.Content.ReadAsStreamAsync(cancel), this);
         }
         catch (Exception broken) when (broken is HttpRequestException or IOException)
         {
@@ -206,19 +222,36 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         CancellationToken cancel
     )
     {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        using var wait = Watch(to, limit);
         try
         {
-            var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancel);
+            var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, limit.Token);
             if (response.IsSuccessStatusCode)
                 return response;
             using (response)
-                throw await FaultAsync(to, response, cancel);
+                throw await FaultAsync(to, response, limit.Token);
+        }
+        catch (Exception ended)
+            when (ended is OperationCanceledException or HttpRequestException && wait.Loss is { } loss)
+        {
+            throw LossFault(to, loss);
         }
         catch (HttpRequestException broken)
         {
             throw broken.InnerException as PeerFault ?? ConnectionFault(to, broken);
         }
     }
+
+    private DataPortWatchdog.Wait Watch(ChainGrant place, CancellationTokenSource request) =>
+        _watchdog.Watch(place.Place.Host, place.Place.Port, place.Place.Fs, request);
+
+    private static PeerFault LossFault(ChainGrant place, Refusal loss) =>
+        new(
+            place.Place.Fs,
+            loss.Why,
+            $"filesystem {place.Place.Fs} ({place.Place.Host}:{place.Place.Port}): {loss.Text}"
+        );
 
     /// <summary>Creates the fault for a broken connection to a location.</summary>
     private static PeerFault ConnectionFault(ChainGrant place, Exception failure) =>
@@ -259,7 +292,7 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         ChainGrant from,
         HttpResponseMessage response,
         Stream stream,
-        TimeSpan timeout
+        PeerPort peers
     ) : IPeerBytes
     {
         public int? Stripe { get; } = ReadIntHeader(response, FstProtocol.StripeHeader);
@@ -275,7 +308,8 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         public async ValueTask<int> ReadAsync(Memory<byte> into, CancellationToken cancel)
         {
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-            limit.CancelAfter(timeout);
+            limit.CancelAfter(peers.Patience);
+            using var wait = peers.Watch(from, limit);
             try
             {
                 return await stream.ReadAsync(into, limit.Token);
@@ -286,7 +320,9 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
             }
             catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
             {
-                var text = $"filesystem {from.Place.Fs} sent no data for {timeout.TotalSeconds:0} s";
+                if (wait.Loss is { } loss)
+                    throw LossFault(from, loss);
+                var text = $"filesystem {from.Place.Fs} sent no data for {peers.Patience.TotalSeconds:0} s";
                 throw new PeerFault(from.Place.Fs, Errno.TimedOut, text);
             }
         }

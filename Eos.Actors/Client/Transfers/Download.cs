@@ -148,7 +148,8 @@ internal sealed class Download(
 
         var server = redirect.Locations.FirstOrDefault();
         ByteRange? rest = Received == 0 && !isLonger ? range : new ByteRange(first, last);
-        var response = await client.DataPorts.OpenAsync(redirect, rest, cancel);
+        var ports = client.DataPorts;
+        var response = await ports.OpenAsync(redirect, rest, cancel);
         if (!Transfer.HasVersion(response, redirect))
         {
             // The server has sent a newer version, which only a download that is not tied to one can begin with.
@@ -175,8 +176,7 @@ internal sealed class Download(
             _sum = ChecksumStream.Create(ChecksumStream.Knows(_expected.Type) ? _expected.Type : ChecksumType.None);
         }
         _used.Add(server);
-        var body = await response.Content.ReadAsStreamAsync(CancellationToken.None);
-        return new ResponseBody(redirect, response, body, client.Link.Transfer.Patience);
+        return await ports.ReadBodyAsync(redirect, response);
     }
 
     /// <summary>Returns the version to deliver, or fails if the redirect does not lead to its bytes.</summary>

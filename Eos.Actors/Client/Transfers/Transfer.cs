@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Globalization;
 using System.Net;
 using System.Net.Http.Headers;
@@ -12,8 +11,7 @@ namespace Eos.Client;
 /// Transfers data between a stream and a data port over HTTP, in constant memory. Server failures throw
 /// <see cref="TransferFault"/>; exceptions from the caller's stream propagate unchanged.
 /// </summary>
-/// <param name="link">Opens the connections, or is null to connect directly.</param>
-internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : IDisposable
+internal sealed class Transfer : IDisposable
 {
     public const int BufferSize = 1 << 20;
 
@@ -26,10 +24,16 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
     /// <summary>The response header that confirms that the older generation is a prefix of the capability's.</summary>
     public const string ExtendsHeader = "X-Eos-Extends";
 
-    private readonly HttpClient _http = DirectHttp.Client(
-        settings.Patience,
-        link is null ? PinnedTls.DialAsync : link.ConnectAsync
-    );
+    private readonly TimeSpan _timeout;
+    private readonly HttpClient _http;
+    private readonly DataPortWatchdog _watchdog;
+
+    public Transfer(IGatewayLink link)
+    {
+        _timeout = link.Transfer.Patience;
+        _http = DirectHttp.Client(_timeout, link is GatewayLink routed ? routed.ConnectAsync : PinnedTls.DialAsync);
+        _watchdog = new DataPortWatchdog(new LivenessSource(_http, () => link), _timeout, TimeProvider.System);
+    }
 
     public async Task<Stored> PutAsync(
         GatewayProtocol.Redirect redirect,
@@ -40,14 +44,14 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
     )
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        using var content = new PumpContent(source, size, progress, settings.Patience, limit);
+        using var content = new UploadContent(source, size, progress, _timeout, limit, cancel);
         using var request = PinnedTls.Request(HttpMethod.Put, redirect.Url, redirect.ServerKeys);
         request.Content = content;
         // Wait for 100 Continue, unless the data is cheaper to send than that round trip and can be reread.
         request.Headers.ExpectContinue = !(
             size <= Capability.SmallBytes && source is ReplayStream { IsSeekable: true }
         );
-        using var response = await SendAsync(redirect, request, () => content.SourceFailure, limit.Token, cancel);
+        using var response = await SendAsync(redirect, request, limit, cancel);
         return new Stored(redirect.File, (ulong)content.Sent, DigestOf(response)) { Modified = ModifiedOf(response) };
     }
 
@@ -69,7 +73,7 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
     )
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        using var content = new PumpContent(changes, smallLength, null, settings.Patience, limit);
+        using var content = new UploadContent(changes, smallLength, null, _timeout, limit, limit.Token);
         content.Headers.ContentType = new MediaTypeHeaderValue(Transfers.UpdateFrames.MediaType);
         var url = series.ToQuery() is ['&', .. var query] ? HttpUrl.With(redirect.Url, query) : redirect.Url;
         using var request = PinnedTls.Request(HttpMethod.Patch, url, redirect.ServerKeys);
@@ -77,7 +81,7 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
         request.Headers.ExpectContinue = smallLength is null;
         try
         {
-            using var response = await SendAsync(redirect, request, () => null, limit.Token, cancel);
+            using var response = await SendAsync(redirect, request, limit, cancel);
             var handle = response.Headers.TryGetValues(FstProtocol.HandleHeader, out var held) ? held.First() : null;
             return (DigestOf(response), handle);
         }
@@ -130,7 +134,15 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
         return response.Headers.Contains(ExtendsHeader);
     }
 
-    public void Dispose() => _http.Dispose();
+    /// <summary>Returns the reader of a response from <see cref="OpenAsync"/>, which then owns the response.</summary>
+    public async Task<ResponseBody> ReadBodyAsync(GatewayProtocol.Redirect from, HttpResponseMessage response) =>
+        new(from, response, await response.Content.ReadAsStreamAsync(), _timeout, _watchdog);
+
+    public void Dispose()
+    {
+        _watchdog.Dispose();
+        _http.Dispose();
+    }
 
     /// <summary>
     /// Sends a request without a body, and fails if the response headers do not arrive in time. A missing replica is
@@ -143,10 +155,10 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
     )
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limit.CancelAfter(settings.Patience);
+        limit.CancelAfter(_timeout);
         try
         {
-            return await SendAsync(redirect, request, () => null, limit.Token, cancel);
+            return await SendAsync(redirect, request, limit, cancel);
         }
         catch (TransferFault fault) when (fault.Why == Errno.NoEntry)
         {
@@ -154,34 +166,39 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
         }
     }
 
-    /// <param name="limit">Canceled when the server times out or <paramref name="cancel"/> is canceled.</param>
+    /// <param name="limit">Canceled when the server times out or is lost, and by <paramref name="cancel"/>.</param>
     private async Task<HttpResponseMessage> SendAsync(
         GatewayProtocol.Redirect redirect,
         HttpRequestMessage request,
-        Func<Exception?> sourceFailure,
-        CancellationToken limit,
+        CancellationTokenSource limit,
         CancellationToken cancel
     )
     {
+        using var wait = _watchdog.Watch(redirect.Host, redirect.Port, Server(redirect), limit);
         try
         {
-            var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, limit);
+            var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, limit.Token);
             if (response.IsSuccessStatusCode)
                 return response;
             using (response)
-                throw await FailureAsync(redirect, response, limit);
+                throw await FailureAsync(redirect, response, limit.Token);
         }
-        catch (HttpRequestException broken)
+        catch (Exception failure)
+            when (failure is HttpRequestException
+                || (failure is OperationCanceledException && !cancel.IsCancellationRequested)
+            )
         {
-            if (sourceFailure() is { } failure)
-                throw failure;
-            var why = ErrorText.Of(broken);
-            throw new TransferFault(Server(redirect), Errno.Communication, $"{request.RequestUri!.Authority}: {why}");
-        }
-        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
-        {
-            var text = $"{request.RequestUri!.Authority} did not respond for {settings.Patience.TotalSeconds:0} s";
-            throw new TransferFault(Server(redirect), Errno.TimedOut, text);
+            if (request.Content is UploadContent content)
+                await content.StopAsync();
+
+            var server = request.RequestUri!.Authority;
+            var (why, text) = (wait.Loss, failure) switch
+            {
+                ({ } loss, _) => loss.At(server),
+                (_, HttpRequestException) => new(Errno.Communication, $"{server}: {ErrorText.Of(failure)}"),
+                _ => new(Errno.TimedOut, $"{server} did not respond for {_timeout.TotalSeconds:0} s"),
+            };
+            throw new TransferFault(Server(redirect), why, text);
         }
     }
 
@@ -248,71 +265,4 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
         response.Headers.TryGetValues("Digest", out var values) && DigestHeader.Read(values.First()) is [var sum, ..]
             ? sum
             : Checksum.None;
-
-    /// <param name="request">
-    /// Canceled if the server accepts no data within the timeout, because .NET ignores the token of a write to a
-    /// request body.
-    /// </param>
-    private sealed class PumpContent(
-        Stream source,
-        ulong? size,
-        IProgress<long>? progress,
-        TimeSpan timeout,
-        CancellationTokenSource request
-    ) : HttpContent
-    {
-        public long Sent { get; private set; }
-
-        /// <summary>Whether the source was read to its end, so that the server may have all data.</summary>
-        public bool HasEnded { get; private set; }
-
-        /// <summary>The exception thrown by the caller's stream, if any.</summary>
-        public Exception? SourceFailure { get; private set; }
-
-        protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>
-            SerializeToStreamAsync(stream, context, CancellationToken.None);
-
-        protected override async Task SerializeToStreamAsync(
-            Stream stream,
-            TransportContext? context,
-            CancellationToken cancel
-        )
-        {
-            using var rented = MemoryPool<byte>.Shared.Rent(BufferSize);
-            var buffer = rented.Memory;
-            Sent = 0;
-            while (await ReadAsync(buffer, cancel) is var read and > 0)
-            {
-                HasEnded = (ulong)(Sent + read) == size;
-                request.CancelAfter(timeout);
-                await stream.WriteAsync(buffer[..read], cancel);
-                // Flush the small writes of a slow source. If they stayed buffered, the client would appear idle.
-                if (read < buffer.Length && (ulong)(Sent + read) != size)
-                    await stream.FlushAsync(cancel);
-                request.CancelAfter(Timeout.InfiniteTimeSpan);
-                Sent += read;
-                progress?.Report(Sent);
-            }
-            HasEnded = true;
-        }
-
-        protected override bool TryComputeLength(out long length)
-        {
-            length = (long)(size ?? 0);
-            return size is not null;
-        }
-
-        private async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancel)
-        {
-            try
-            {
-                return await source.ReadAsync(buffer, cancel);
-            }
-            catch (Exception failure)
-            {
-                SourceFailure = failure;
-                throw;
-            }
-        }
-    }
 }

@@ -66,6 +66,7 @@ internal static class HostSockets
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
+            TcpKeepAlive.Outgoing.ApplyTo(socket);
             await socket.ConnectAsync(endpoint, cancel).ConfigureAwait(false);
             // .NET reads this property next, and would leak a SocketException if the server had reset the connection by
             // then.

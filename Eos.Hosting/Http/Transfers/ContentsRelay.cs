@@ -10,8 +10,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Host.Http;
 
 /// <summary>Relays a read, an update or an opened upload to a data port, instead of a redirect.</summary>
-/// <param name="local">Returns this node's data server, or null if it has none.</param>
-internal sealed class ContentsRelay(TimeSpan timeout, Func<LocalContents?> local) : IDisposable
+internal sealed class ContentsRelay : IDisposable
 {
     /// <summary>The max number of data ports to try, as long as no data has been transferred.</summary>
     private const int MaxTries = 3;
@@ -35,10 +34,23 @@ internal sealed class ContentsRelay(TimeSpan timeout, Func<LocalContents?> local
         "X-Gateway-Authorization"
     );
 
-    private readonly HttpClient _http = DirectHttp.Client(timeout);
+    private readonly TimeSpan _timeout;
+    private readonly Func<LocalContents?> _local;
+    private readonly HttpClient _http;
+    private readonly DataPortWatchdog _watchdog;
+
+    /// <param name="local">Returns this node's data server, or null if it has none.</param>
+    public ContentsRelay(HttpSettings settings, Func<EosClient> gateway, Func<LocalContents?> local)
+    {
+        _timeout = settings.PeerTimeout + settings.CommitTimeout;
+        _local = local;
+        _http = DirectHttp.Client(_timeout);
+        var liveness = new LivenessSource(_http, () => gateway().Link);
+        _watchdog = new DataPortWatchdog(liveness, settings.PeerTimeout, TimeProvider.System);
+    }
 
     /// <inheritdoc cref="LocalContents.Sender"/>
-    public Transfers.ReplicaSender? Sender => local()?.Sender;
+    public Transfers.ReplicaSender? Sender => _local()?.Sender;
 
     /// <param name="open">Requests a location from the gateway, excluding the given filesystems.</param>
     /// <param name="queryFor">Returns extra data port parameters, each starting with <c>&amp;</c>.</param>
@@ -57,7 +69,7 @@ internal sealed class ContentsRelay(TimeSpan timeout, Func<LocalContents?> local
             mayRetry = false;
             var to = await open(failed);
             var query = queryFor(to);
-            if (local() is { } here && here.Serves(to, isRead: body is null))
+            if (_local() is { } here && here.Serves(to, isRead: body is null))
             {
                 http.Response.OnStarting(() =>
                 {
@@ -71,7 +83,7 @@ internal sealed class ContentsRelay(TimeSpan timeout, Func<LocalContents?> local
             try
             {
                 using var answer = await SendAsync(http, to, query, body);
-                await AnswerAsync(http, answer);
+                await AnswerAsync(http, to, answer);
                 return true;
             }
             catch (Exception broken) when (broken is HttpRequestException or IOException or TimeoutException)
@@ -84,7 +96,14 @@ internal sealed class ContentsRelay(TimeSpan timeout, Func<LocalContents?> local
         }
     }
 
-    public void Dispose() => _http.Dispose();
+    public void Dispose()
+    {
+        _watchdog.Dispose();
+        _http.Dispose();
+    }
+
+    private DataPortWatchdog.Wait Watch(Redirect to, CancellationTokenSource request) =>
+        _watchdog.Watch(to.Host, to.Port, to.Locations.FirstOrDefault(), request);
 
     private async Task<HttpResponseMessage> SendAsync(HttpContext http, Redirect to, string query, Body? body)
     {
@@ -106,19 +125,20 @@ internal sealed class ContentsRelay(TimeSpan timeout, Func<LocalContents?> local
 
         // Time out if the server stalls and neither responds nor accepts data.
         using var silence = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
-        silence.CancelAfter(timeout);
-        body?.OnWaiting = isForServer => silence.CancelAfter(isForServer ? timeout : Timeout.InfiniteTimeSpan);
+        using var wait = Watch(to, silence);
+        silence.CancelAfter(_timeout);
+        body?.OnWaiting = isForServer => silence.CancelAfter(isForServer ? _timeout : Timeout.InfiniteTimeSpan);
         try
         {
             return await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, silence.Token);
         }
         catch (OperationCanceledException) when (!http.RequestAborted.IsCancellationRequested)
         {
-            throw new TimeoutException($"no answer for {timeout.TotalSeconds:0} s");
+            throw new TimeoutException(wait.Loss?.Text ?? $"no answer for {_timeout.TotalSeconds:0} s");
         }
     }
 
-    private async Task AnswerAsync(HttpContext http, HttpResponseMessage answer)
+    private async Task AnswerAsync(HttpContext http, Redirect from, HttpResponseMessage answer)
     {
         var response = http.Response;
         response.Clear();
@@ -133,11 +153,12 @@ internal sealed class ContentsRelay(TimeSpan timeout, Func<LocalContents?> local
         await using var bytes = await answer.Content.ReadAsStreamAsync(http.RequestAborted);
         using var silence = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
         using var buffer = System.Buffers.MemoryPool<byte>.Shared.Rent(BufferSize);
+        using var wait = Watch(from, silence);
         try
         {
             while (true)
             {
-                silence.CancelAfter(timeout);
+                silence.CancelAfter(_timeout);
                 var read = await bytes.ReadAsync(buffer.Memory, silence.Token);
                 silence.CancelAfter(Timeout.InfiniteTimeSpan);
                 if (read == 0)
@@ -147,7 +168,7 @@ internal sealed class ContentsRelay(TimeSpan timeout, Func<LocalContents?> local
         }
         catch (OperationCanceledException) when (!http.RequestAborted.IsCancellationRequested)
         {
-            throw new TimeoutException($"no data received for {timeout.TotalSeconds:0} s");
+            throw new TimeoutException(wait.Loss?.Text ?? $"no data received for {_timeout.TotalSeconds:0} s");
         }
     }
 

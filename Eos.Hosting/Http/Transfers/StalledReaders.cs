@@ -74,10 +74,7 @@ internal sealed class StalledReaders : IAsyncDisposable
         var seconds = (int)Math.Clamp(_timeout.TotalSeconds, probes, maxSeconds);
         try
         {
-            socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, seconds);
-            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, seconds / probes);
-            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, probes);
+            new TcpKeepAlive(seconds, seconds / probes, probes).ApplyTo(socket);
         }
         catch (Exception closed) when (closed is SocketException or ObjectDisposedException)
         {

@@ -26,6 +26,11 @@ public sealed class DataPorts : IGatewayLink
     /// <summary>The ports to which clients are redirected instead of a filesystem's own.</summary>
     public ConcurrentDictionary<FsId, int> Replaced { get; } = new();
 
+    /// <summary>The filesystems that the gateway reports as offline. It still redirects to them.</summary>
+    public ConcurrentDictionary<FsId, bool> Offline { get; } = new();
+
+    public int LivenessQueries { get; private set; }
+
     /// <summary>The open requests received, in order.</summary>
     public ConcurrentQueue<IRequest> Opened { get; } = new();
 
@@ -121,6 +126,9 @@ public sealed class DataPorts : IGatewayLink
     {
         switch (request)
         {
+            case AskVersion query:
+                LivenessQueries++;
+                return new Liveness(op, Offline.ContainsKey(query.LivenessOf));
             case OpenWrite { Intent.IsTrial: true }:
                 return new Done(op);
             case OpenWrite w when _ports.Any(p => p.Gate.Committed.Any(stored => stored.File == w.Earlier.Resends)):

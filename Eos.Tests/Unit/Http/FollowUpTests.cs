@@ -68,7 +68,7 @@ public sealed class FollowUpTests : IAsyncLifetime
         using var body = new MemoryStream();
         await UpdateFrames.WriteAsync(body, at, System.Text.Encoding.ASCII.GetBytes(text), default);
         body.Position = 0;
-        using var transfer = new Eos.Client.Transfer(_all.Transfer, link: null);
+        using var transfer = new Eos.Client.Transfer(_all);
         return (await transfer.PatchAsync(open, body, (ulong)body.Length, series, default)).Handle;
     }
 
