@@ -45,7 +45,6 @@ internal static class NodeShards
             KeepsRows = UsesRaftJournal(system),
             View = () => view.State,
             ConfigurationVersion = () => view.ConfigurationVersion,
-            Format = () => roster?.Format ?? Levels.Current.Formats.Highest,
             Awake = awake,
             Changed = changed,
             Uptime = CreateUptime(system, clock),

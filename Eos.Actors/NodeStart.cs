@@ -258,7 +258,6 @@ internal sealed class NodeStart(ActorSystem system, Func<CapabilityKey> key, ICl
             Rows = NodeShards.UsesRaftJournal(system) ? KvGroup.Get(system).Client : null,
             Holds = group is null ? () => true : () => KvGroup.Get(system).Session.Holds,
             Compact = group?.Compact,
-            Format = () => group?.Roster?.Format ?? Levels.Current.Formats.Highest,
         };
 
     /// <summary>

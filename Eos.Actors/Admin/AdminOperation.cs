@@ -32,7 +32,6 @@ public sealed class AdminOperation(Administer request, AdminVerdict verdict, Vir
                 Sessions = facts.Sessions,
                 Endpoints = facts.Endpoints(),
                 TokenSigners = () => IssuedToken.SignersOf(facts),
-                Format = facts.Format,
             }
         );
         return verdict is AdminVerdict.Start start

@@ -47,9 +47,6 @@ public sealed record AdminFacts(
     /// <inheritdoc cref="IssuedToken.SignersOf"/>
     internal Func<ImmutableArray<string>> TokenSigners { get; init; } = () => [];
 
-    /// <summary>The storage format of the instance.</summary>
-    internal int Format { get; init; } = Levels.Current.Formats.Highest;
-
     /// <summary>Returns the argument at the index, or an empty string if there is none.</summary>
     public string Word(int index) => index < Request.Arguments.Length ? Request.Arguments[index] : "";
 

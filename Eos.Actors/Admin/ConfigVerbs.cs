@@ -93,7 +93,7 @@ internal static class ConfigVerbs
                             Note = $"saved config {name}",
                         },
                         now.Name,
-                        SavedConfiguration.Write(now, f.Format),
+                        SavedConfiguration.Write(now),
                         date
                     );
                     if (f.Has("comment"))
@@ -102,7 +102,7 @@ internal static class ConfigVerbs
                             f.Now.Seconds.ToString(CultureInfo.InvariantCulture),
                             $"{date} {f.Who.Name} {f.Option("comment")}"
                         );
-                    revision = SaveAs(revision, name, SavedConfiguration.Write(now, f.Format), date);
+                    revision = SaveAs(revision, name, SavedConfiguration.Write(now), date);
                     return old is null ? revision : AddBackup(revision, name, old, f.Now);
                 },
                 [$"success: saved the configuration as '{name}'", .. NoteOn(f)]
@@ -117,14 +117,14 @@ internal static class ConfigVerbs
         return WithSavedConfig(name, values => Change(
                 now =>
                 {
-                    var revision = SavedConfiguration.Replace(now, values, f.Format) with
+                    var revision = SavedConfiguration.Replace(now, values) with
                     {
                         Name = name,
                         Note = $"loaded config {name}",
                     };
                     return now.Name == name
-                        ? AddBackup(revision, name, SavedConfiguration.Write(now, f.Format), f.Now)
-                        : SaveAs(revision, now.Name, SavedConfiguration.Write(now, f.Format), date);
+                        ? AddBackup(revision, name, SavedConfiguration.Write(now), f.Now)
+                        : SaveAs(revision, now.Name, SavedConfiguration.Write(now), date);
                 },
                 [$"success: loaded the configuration '{name}'", .. NoteOn(f)]
             ));
@@ -162,12 +162,12 @@ internal static class ConfigVerbs
         Change(
             now =>
                 AddBackup(
-                    SavedConfiguration.Replace(now, ImmutableSortedDictionary<string, string>.Empty, f.Format) with
+                    SavedConfiguration.Replace(now, ImmutableSortedDictionary<string, string>.Empty) with
                     {
                         Note = $"reset config {now.Name}",
                     },
                     now.Name,
-                    SavedConfiguration.Write(now, f.Format),
+                    SavedConfiguration.Write(now),
                     f.Now
                 ),
             ["success: the configuration has been reset; the previous one was saved as a backup", .. NoteOn(f)]
@@ -208,7 +208,7 @@ internal static class ConfigVerbs
     }
 
     private static string[] NoteOn(AdminFacts f) =>
-        SavedConfiguration.IncludesCredentials(f.Instance, f.Format)
+        SavedConfiguration.IncludesCredentials(f.Instance)
             ? []
             : ["note: there are too many passwords and console sessions to save, so they stay as they are"];
 

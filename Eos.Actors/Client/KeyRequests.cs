@@ -39,9 +39,6 @@ internal static class KeyRequests
         CancellationToken cancel
     )
     {
-        if ((await client.VersionAsync(cancel)).Format < Levels.FewerStepsFormat)
-            return [];
-
         var responses = await Task.WhenAll(
             Batch(keys)
                 .Select(some => client.AskAsync<KeysRemoved>(head => new RemoveKeys(head, bucket, [.. some]), cancel))

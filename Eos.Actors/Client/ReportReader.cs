@@ -48,16 +48,6 @@ internal sealed class ReportReader(
         while (true)
         {
             var part = await client.AskAsync<Report>(head => request with { Head = head }, cancel);
-            if (request.Cursor.Length > 0 && !part.UsesCursor)
-            {
-                // A node of an earlier release has taken over. Its parts begin at other rows.
-                if (taken > 0)
-                    throw new EosException(Errno.TryAgain, "a node of an earlier release has taken over; list again");
-                parts.Clear();
-                request = new Administer(default!, noun, verb, _arguments, _options);
-                continue;
-            }
-
             parts.Add(part);
             var isPaged = request.Limit > 0 && part.Cursor.Length > 0;
             if (part is { Next: 0, Cursor: "" })

@@ -162,7 +162,7 @@ internal sealed partial record OrderResult(
     [Field(9)]
     public ulong Length { get; init; }
 
-    /// <summary>The bytes of the length that are holes, for which a copy needs no space. 0 from older nodes.</summary>
+    /// <summary>The bytes of the length that are holes, for which a copy needs no space.</summary>
     [Field(14)]
     public ulong HoleBytes { get; init; }
 
@@ -174,7 +174,7 @@ internal sealed partial record OrderResult(
     [Field(170)]
     public ImmutableArray<PendingUpdate> PendingUpdates { get; init; } = [];
 
-    /// <summary>For a list, the total replica count, including those being written. 0 from older nodes.</summary>
+    /// <summary>For a list, the total replica count, including those being written.</summary>
     [Field(13)]
     public ulong Replicas { get; init; }
 

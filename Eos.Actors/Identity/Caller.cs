@@ -61,11 +61,11 @@ public sealed partial record Caller([Field(1)] uint Uid, [Field(2)] uint Gid)
     [Field(9)]
     public TokenGrant? Token { get; init; }
 
-    /// <summary>The request time in Unix seconds, without which a directory of format 5 ignores locks.</summary>
+    /// <summary>Unused. The field stays so that older messages are encoded again unchanged.</summary>
     [Field(15, Signed = false)]
     internal long AsksAt { get; init; }
 
-    /// <summary>Whether <see cref="AsksAt"/> is unreliable. Only directories of format 5 read it.</summary>
+    /// <inheritdoc cref="AsksAt"/>
     [Field(20)]
     internal bool IsExpiryPaused { get; init; }
 

@@ -21,12 +21,8 @@ internal static class SavedConfiguration
 
     private static readonly string[] CredentialSections = [AccountSections.Password, AccountSections.Console];
 
-    public static bool IncludesCredentials(InstanceState state, int format)
+    public static bool IncludesCredentials(InstanceState state)
     {
-        // An older node would remove all credentials when it loads a copy without them.
-        if (format < Levels.ConfigurationDeltasFormat)
-            return true;
-
         var length = 0;
         foreach (var (key, value) in CredentialSections.SelectMany(state.Section))
         {
@@ -38,9 +34,9 @@ internal static class SavedConfiguration
         return true;
     }
 
-    public static string Write(InstanceState state, int format) =>
+    public static string Write(InstanceState state) =>
         ConfigText.Write(
-            IncludesCredentials(state, format)
+            IncludesCredentials(state)
                 ? state.All.ToImmutableSortedDictionary(StringComparer.Ordinal)
                 : WithoutCredentials(state)
                     .All.ToImmutableSortedDictionary(StringComparer.Ordinal)
@@ -48,9 +44,9 @@ internal static class SavedConfiguration
         );
 
     /// <summary>Returns the change that replaces the configuration with saved values.</summary>
-    public static Revision Replace(InstanceState now, ImmutableSortedDictionary<string, string> values, int format)
+    public static Revision Replace(InstanceState now, ImmutableSortedDictionary<string, string> values)
     {
-        var keepsCredentials = values.ContainsKey(OmittedKey) || !IncludesCredentials(now, format);
+        var keepsCredentials = values.ContainsKey(OmittedKey) || !IncludesCredentials(now);
         var gone = (keepsCredentials ? WithoutCredentials(now) : now)
             .All.Where(value => !values.ContainsKey(value.Key))
             .Select(value => KeyValuePair.Create(value.Key, (string?)null));

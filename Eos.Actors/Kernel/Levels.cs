@@ -25,7 +25,7 @@ internal readonly record struct LevelRange(int Lowest, int Highest)
 /// <param name="Formats">The supported formats of all stored data: rows, events and replica records.</param>
 internal sealed record Levels(LevelRange Messages, LevelRange Formats)
 {
-    // Formats up to 7 matter only when old log entries are replayed, and to clients of older instances.
+    // These formats matter only when old log entries are replayed, and to clients of older instances.
 
     /// <summary>The first format with short index rows.</summary>
     public const int CompactMetadata = 4;
@@ -39,16 +39,10 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format in which the first append to an empty journal also claims it.</summary>
     public const int DeferredEventsFormat = 7;
 
-    /// <summary>The first format in which a multipart upload is a record in the directory of its key.</summary>
-    public const int UploadRecordsFormat = 8;
+    /// <summary>The first format with imported S3 version ids, which <c>eos sync --all</c> needs.</summary>
+    public const int ImportsFormat = 8;
 
-    /// <summary>The first format in which a file records its fills and its recent updates.</summary>
-    public const int LiveFilesFormat = 8;
-
-    /// <summary>The first format with a file's first epoch, awaited folders, and S3 keys that go together.</summary>
-    public const int FewerStepsFormat = 8;
-
-    /// <summary>The first format with indexes of the work of the tracker, lifecycle rules and snapshots.</summary>
+    /// <summary>The first format with an index of a tree's undo rows, and a queue of its preserved files.</summary>
     public const int WorkIndexesFormat = 8;
 
     /// <summary>The first format in which a journal's claim passes to the next holder of the same lease.</summary>
@@ -57,44 +51,14 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format in which an expired session can be renewed until another node takes over.</summary>
     public const int ResumedSessionsFormat = 8;
 
-    /// <summary>The first format in which the recycle bin of a home or team has an allowance.</summary>
-    public const int BinAllowanceFormat = 8;
-
-    /// <summary>The first format in which a user has a full name.</summary>
-    public const int FullNamesFormat = 8;
-
     /// <summary>The first format that records which keys each version of the configuration changed.</summary>
     public const int ConfigurationDeltasFormat = 8;
-
-    /// <summary>The first format with a row for each quota node that concerns more than one account.</summary>
-    public const int QuotaNodeRowsFormat = 8;
-
-    /// <summary>The first format in which a link works only at its URL, and a token's record has its scope.</summary>
-    public const int PrivacyFormat = 8;
-
-    /// <summary>The first format in which a deletion records the shares that covered the entry.</summary>
-    public const int RecycledSharesFormat = 8;
-
-    /// <summary>The first format in which a save through a temporary folder passes a file's shares on.</summary>
-    public const int FolderSavesFormat = 8;
-
-    /// <summary>The first format in which a redirect rule names an HTTP port.</summary>
-    public const int HttpRedirectsFormat = 8;
-
-    /// <summary>The first format in which an object records its origin, and a feed can exist for listeners.</summary>
-    public const int BucketEventsFormat = 8;
-
-    /// <summary>The first format with buckets of teams, an index of grantees, and the public bucket switch.</summary>
-    public const int BucketAccessFormat = 8;
-
-    /// <summary>The first format in which gateways tell each other of moved directories.</summary>
-    public const int MovedNamesFormat = 8;
 
     /// <summary>
     /// Each range runs from the highest level of the previous release to this build's own. An instance with an older
     /// format is converted to the lowest one before it serves.
     /// </summary>
-    public static Levels Current { get; } = Parse("messages 3..3, formats 7..8")!;
+    public static Levels Current { get; } = Parse("messages 3..3, formats 8..9")!;
 
     public override string ToString() => $"messages {Messages}, formats {Formats}";
 

@@ -19,7 +19,7 @@ internal static partial class LeaseManagerProtocol
     [Message("mounts.ask-changes")]
     public sealed partial record AskChanges([Field(1)] ulong Log, [Field(2)] ulong Seen, [Field(3)] Instant Sent)
     {
-        /// <summary>The leases to register, or null if the sender runs an earlier release.</summary>
+        /// <summary>The leases to register. A poll without them is never answered as whole.</summary>
         [Field(4)]
         public Registration? Leases { get; init; }
     }

@@ -51,8 +51,7 @@ internal sealed class RecallGate(IClock clock, TimeProvider? timers = null)
         {
             var watcher = question.Leases is { } leases ? Register(leases, question.Log, keeper) : null;
             var (count, directories) = _log.After(question.Seen);
-            var isWhole =
-                question.Log == _log.Id && directories is not null && (watcher is null) == (question.Leases is null);
+            var isWhole = question.Log == _log.Id && directories is not null && watcher is not null;
             return new Changes(node, question.Sent, _log.Id, count, isWhole, isWhole ? directories!.Value : [])
             {
                 Book = question.Leases?.Book ?? 0,

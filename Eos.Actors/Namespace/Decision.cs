@@ -18,9 +18,6 @@ public sealed record Facts(Instant Now, DirectorySettings Settings)
     /// <inheritdoc cref="DirectoryParts.Uptime"/>
     internal TimeSpan Uptime { get; init; } = TimeSpan.MaxValue;
 
-    /// <inheritdoc cref="DirectoryParts.Format"/>
-    internal int Format { get; init; } = Levels.Current.Formats.Highest;
-
     /// <summary>The epoch for <see cref="InlineCommitRules"/>, or 0 if the directory accepts no such commit.</summary>
     internal ulong Epoch { get; init; }
 

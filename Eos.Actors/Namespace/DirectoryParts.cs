@@ -43,9 +43,6 @@ public sealed record DirectoryParts(
     /// <summary>Returns the time since the node's last outage. Mounts could not renew their locks before.</summary>
     internal Func<TimeSpan> Uptime { get; init; } = () => TimeSpan.MaxValue;
 
-    /// <summary>The format in which the node stores data.</summary>
-    internal Func<int> Format { get; init; } = () => Levels.Current.Formats.Highest;
-
     /// <inheritdoc cref="Facts.ConfigurationVersion"/>
     internal Func<ulong> ConfigurationVersion { get; init; } = () => 0;
 
@@ -61,7 +58,6 @@ public sealed record DirectoryParts(
         {
             DeletionPause = deletion.PauseAt(now),
             Uptime = Uptime(),
-            Format = Format(),
             ConfigurationVersion = ConfigurationVersion(),
         };
     }

@@ -41,7 +41,7 @@ internal static class DirectoryTurn
         {
             var rows = last.Rows;
             rows = rows.AddRange(TreeRules.RowsFor(before, message, decision, after, facts));
-            rows = rows.AddRange(UndoRules.RowsFor(before, message, decision, after, facts));
+            rows = rows.AddRange(UndoRules.RowsFor(before, message, decision, after));
             rows = rows.AddRange(DepartureRules.RowsFor(before, message, decision, after));
             stored[^1] = last with { Rows = rows };
         }
@@ -101,7 +101,7 @@ internal static class DirectoryTurn
         TurnContext context
     )
     {
-        var rows = IndexRules.Changes(before, e, after, context.Facts.Format);
+        var rows = IndexRules.Changes(before, e, after);
         return CrowdedIndex.AddChanges(rows, before, e, after, context.View());
     }
 }

@@ -54,14 +54,11 @@ public sealed record OperationFacts(
     /// <summary>The instance's format level. Every node supports the features that it enables.</summary>
     internal int Format => Roster()?.Format ?? Levels.Current.Formats.Highest;
 
-    /// <inheritdoc cref="Fst.Capability.FansOut"/>
-    internal bool FansOut => !Transfers.UploadChain.IsNeeded(Format);
-
     internal TreeSnapshotTable Snapshots => TreeSnapshotTable.Of(Instance());
 
     /// <summary>Returns <see cref="Content.FirstEpoch"/> for a new file in a directory.</summary>
     internal ulong FirstEpochIn(DirectoryRecord directory) =>
-        Format >= Levels.FewerStepsFormat && Snapshots[directory.Snapshots] is { } tree ? tree.LastEpoch + 1 : 0;
+        Snapshots[directory.Snapshots] is { } tree ? tree.LastEpoch + 1 : 0;
 
     internal FileCensus Census { get; init; } = new();
 

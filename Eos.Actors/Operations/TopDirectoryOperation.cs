@@ -59,8 +59,7 @@ internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, Oper
         if (Facts.Roster() is not null)
             first = first.And(ViewConfiguration.Section, lifecycle, now[ViewConfiguration.Section, lifecycle] ?? "on");
         var allowance = now[RecycleBin.Section, RecyclePolicy.AllowanceKey] ?? $"{RecyclePolicy.DefaultAllowance}";
-        if (Facts.Format >= Levels.BinAllowanceFormat)
-            first = first.And(RecycleBin.Section, RecyclePolicy.AllowanceKey, allowance);
+        first = first.And(RecycleBin.Section, RecyclePolicy.AllowanceKey, allowance);
         return settings.IsReachable
             ? first.And(ViewConfiguration.Section, KeyOf(settings.Usual.Space, GatewaySettings.RedundantKey), "on")
             : first;

@@ -22,8 +22,8 @@ internal sealed class PeerTable(
     /// <summary>The version of the protocol between members.</summary>
     public const uint WireVersion = 2;
 
-    /// <summary>The first release with format 7. An older member would apply its entries differently.</summary>
-    private static readonly Version OldestRelease = new(0, 6, 0);
+    /// <summary>The first release with format 8. An older member would apply its entries differently.</summary>
+    private static readonly Version OldestRelease = new(0, 7, 0);
 
     private sealed class Peer
     {

@@ -58,9 +58,6 @@ public sealed record ServiceParts(
     /// <summary>The node name, which may be empty.</summary>
     internal string Name { get; init; } = "";
 
-    /// <inheritdoc cref="DirectoryParts.Format"/>
-    internal Func<int> Format { get; init; } = () => Levels.Current.Formats.Highest;
-
     /// <summary>The latest instance health seen by this node.</summary>
     internal LastHealth Health { get; init; } = new();
 

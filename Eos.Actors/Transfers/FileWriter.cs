@@ -165,7 +165,7 @@ public sealed partial class FileWriter : IAsyncDisposable
         if (IsHead && _grant.Stripe is not null)
             _stripes = await StripeSender.OpenAsync(peers, _gate, _grant, _checks.Size, _began, _settings);
         var size = capability.IsJoin ? null : _checks.Size;
-        var targets = UploadChain.TargetsOf(_grant) ?? (Commits && _stripes is null ? _grant.Others : []);
+        var targets = Commits && _stripes is null ? _grant.Others : [];
         _others = await ReplicaLinks.OpenAsync(
             targets.Select(to => ReplicaLink.OpenAsync(peers, to, size, _began, _settings))
         );

@@ -38,7 +38,7 @@ internal sealed class IndexReader(Func<IQuestion, TimeSpan?, Task<IAnswer>> read
         return answer;
     }
 
-    /// <summary>Uses the metadata store's own request type, which older gateways decode and ignore.</summary>
+    /// <summary>Sends the scan to the gateway in the metadata store's own request type.</summary>
     private async Task<IAnswer> AskGatewayAsync(ScanIndex scan, TimeSpan timeout)
     {
         try

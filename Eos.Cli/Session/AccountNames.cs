@@ -16,9 +16,6 @@ internal sealed class AccountNames(Session session)
 
     private const int MaxSingleRequests = 16;
 
-    /// <summary>A response with more records is the whole table, which earlier releases always send.</summary>
-    private const int MaxRecordsOfOne = 2;
-
     /// <summary>The records by each of their fields. Null stands for a value that the instance does not know.</summary>
     private readonly Dictionary<(string Key, string Value), AdminRecord?> _known = [];
 
@@ -58,14 +55,14 @@ internal sealed class AccountNames(Session session)
         try
         {
             var records = session.Client.AdministerAsync("user", "names", [], filter).GetAwaiter().GetResult().Records;
-            _isComplete = filter.Length == 0 || records.Length > MaxRecordsOfOne;
+            _isComplete = filter.Length == 0;
             foreach (var record in records)
             foreach (var pair in record.Pairs)
                 _known.TryAdd((pair.Key, pair.Value), record);
         }
         catch (EosException refusal) when (refusal.Why != Errno.NoNetwork)
         {
-            _isComplete = true; // The caller is anonymous, or the server is an older release.
+            _isComplete = true; // The caller is anonymous.
         }
     }
 }

@@ -30,7 +30,6 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
     private readonly string _cluster = Context.System.Settings.Config.GetString("eos.qdb.cluster");
     private readonly string _dataFolder;
     private readonly NodeDisks? _disks;
-    private readonly Func<int> _format;
 
     /// <summary>The summary and the delta that each folder is known to have.</summary>
     private readonly Dictionary<string, (AccountSummary Summary, AccountSummaryDelta Delta)> _written = [];
@@ -40,20 +39,18 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
     private bool _isOutdated;
 
     /// <param name="disks">Null if the node does not have the fst role.</param>
-    /// <param name="format">Returns the storage format of the instance.</param>
-    public AccountSummaryWriter(string dataFolder, NodeDisks? disks, Func<int> format)
+    public AccountSummaryWriter(string dataFolder, NodeDisks? disks)
     {
         _dataFolder = dataFolder;
         _disks = disks;
-        _format = format;
         Receive<InstanceProtocol.Published>(Follow);
         ReceiveAsync<Poll>(_ => WriteAllAsync());
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(string dataFolder, NodeDisks? disks, Func<int> format) =>
-        Akka.Actor.Props.Create(() => new AccountSummaryWriter(dataFolder, disks, format));
+    public static Props Props(string dataFolder, NodeDisks? disks) =>
+        Akka.Actor.Props.Create(() => new AccountSummaryWriter(dataFolder, disks));
 
     protected override void PreStart()
     {
@@ -73,7 +70,7 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
         if (delta is not null && ReferenceEquals(delta, _delta))
             return;
         _delta = delta;
-        _isOutdated = delta is null || delta.IsTooLargeFor(_summary!) || _format() < Levels.ConfigurationDeltasFormat;
+        _isOutdated = delta is null || delta.IsTooLargeFor(_summary!);
         Self.Tell(new Poll()); // Changes that arrive during a write share the next one.
     }
 

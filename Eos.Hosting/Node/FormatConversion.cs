@@ -26,6 +26,8 @@ namespace Eos.Host;
 /// <item><see cref="NodeRoster"/> gives the store an id, which <see cref="Fst.DiskAdmission"/> adds to labels.</item>
 /// <item><see cref="Fst.PackedDisk"/> adds checksums to the index of the packs.</item>
 /// <item><see cref="Fst.BlockSumActor"/> adds block checksums to replicas.</item>
+/// <item>The health service adds unfinished uploads, lifecycle rules and grantees to their indexes.</item>
+/// <item>The worker of each tree indexes and counts what its snapshots have preserved.</item>
 /// <item>The recycle service moves deleted entries into the bins of their teams and homes.</item>
 /// </list>
 /// </summary>

@@ -87,9 +87,7 @@ internal sealed class NodeAdmin
     public void Start()
     {
         _dependencies.System.ActorOf(
-            AccountSummaryWriter.Props(_dependencies.Folder.Path, _dependencies.Disks, () =>
-                _dependencies.Roster.Format
-            ),
+            AccountSummaryWriter.Props(_dependencies.Folder.Path, _dependencies.Disks),
             AccountSummaryWriter.Name
         );
         _ = RepeatAsync(_members.AdvanceAsync);

@@ -6,9 +6,6 @@ namespace Eos.Tests.Architecture;
 /// <summary>Checks the layering of the modules, which are the top-level folders of each project.</summary>
 public class FloorPlanTests
 {
-    /// <summary>The code that only the previous format needs. Lower layers call it, until it is deleted.</summary>
-    private const string Format7 = "Eos.Actors/Format7";
-
     /// <summary>
     /// The modules, lowest layer first. A module may use only those before it, so there are no cycles. The files in a
     /// project's root combine its modules and come after them.
@@ -46,7 +43,6 @@ public class FloorPlanTests
         "Eos.Actors/Admin",
         "Eos.Actors/Gateway",
         "Eos.Actors/Services",
-        Format7,
         "Eos.Actors",
         // Protocol endpoints.
         "Eos.Hosting/Authentication",
@@ -132,9 +128,7 @@ public class FloorPlanTests
 
     [Fact]
     public void Modules_use_only_modules_below_them() =>
-        Assert.Empty(
-            Uses.Value.Where(use => use.Other != Format7 && LayerOf(use.Other) > LayerOf(use.Folder)).ToList()
-        );
+        Assert.Empty(Uses.Value.Where(use => LayerOf(use.Other) > LayerOf(use.Folder)).ToList());
 
     [Fact]
     public void The_client_API_and_the_command_line_use_only_their_listed_modules() =>

@@ -91,22 +91,6 @@ public sealed class UploadStructureTests
     }
 
     [Fact]
-    public void The_code_for_format_7_is_in_one_folder()
-    {
-        var files = SourceTree.Of(SourceTree.Product).Select(file => file.Path).ToList();
-        Assert.Equal(
-            ["Eos.Actors/Format7"],
-            files
-                .Select(FolderGraph.FolderOf)
-                .Where(folder => folder.Contains("Format7", StringComparison.Ordinal))
-                .Distinct()
-        );
-        Assert.All([nameof(UploadChain), nameof(ReplicaBatch), nameof(FolderMultipartUpload)], name =>
-            Assert.Contains($"Eos.Actors/Format7/{name}.cs", files)
-        );
-    }
-
-    [Fact]
     public void An_open_has_its_public_options_and_five_groups() =>
         Assert.Equal(
             ["Earlier", "Excluded", "Intent", "Metadata", "Options", "Publication", "Replaces", "Source"],
@@ -117,13 +101,6 @@ public sealed class UploadStructureTests
                 .Except(["Head", "Path", "Size", "Overwrite", "Checksum"])
                 .Order()
         );
-
-    [Fact]
-    public void Batches_are_only_received()
-    {
-        Assert.Equal(["Entry.ReadFields"], AllCallersOf(typeof(ReplicaBatch.Entry), ".ctor").Except(["Entry.Clone"]));
-        Assert.Equal(["DataEndpoint.DispatchAsync"], AllCallersOf(typeof(ReplicaBatch), "RunAsync"));
-    }
 
     [Fact]
     public void The_metric_keeps_its_released_labels()
@@ -157,10 +134,15 @@ public sealed class UploadStructureTests
     }
 
     [Fact]
-    public void Only_the_code_for_format_7_follows_a_chain() =>
+    public void No_replica_forwards_an_upload() =>
+        Assert.Empty(CallersOf(typeof(Fst.ChainGrant), "get_Next").Except(["ChainGrant.PrintMembers"]));
+
+    /// <remarks>Without the flag, a node of 0.7.0 forwards an upload that the head sends to all replicas.</remarks>
+    [Fact]
+    public void Every_operation_that_grants_an_upload_sets_the_flag_against_forwarding() =>
         Assert.Equal(
-            ["UploadChain.TargetsOf"],
-            CallersOf(typeof(Fst.ChainGrant), "get_Next").Except(["ChainGrant.PrintMembers"])
+            ["Capability", "InjectOperation", "PreserveFileOperation", "ReplicaOperation", "UploadRedirect"],
+            AllCallersOf(typeof(Fst.Capability), "set_FansOut").Select(caller => caller.Split('.')[0]).Distinct()
         );
 
     /// <remarks>The graph shows only the cycles that pass through another method.</remarks>

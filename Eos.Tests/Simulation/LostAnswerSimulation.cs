@@ -29,23 +29,21 @@ public class LostAnswerSimulation
         Response,
     }
 
-    public static TheoryData<int, int, bool> Cases =>
+    public static TheoryData<int, bool> Cases =>
         new()
         {
-            { 7, 1, false },
-            { 7, 2, true },
-            { 8, 1, false },
-            { 8, 2, true },
-            { 8, Many, false },
+            { 1, false },
+            { 2, true },
+            { Many, false },
         };
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public void An_append_is_rejected_only_if_it_is_not_stored(int format, int appends, bool renames)
+    public void An_append_is_rejected_only_if_it_is_not_stored(int appends, bool renames)
     {
         foreach (var loss in Enum.GetValues<Loss>())
         {
-            var run = new Run(format, appends, renames);
+            var run = new Run(appends, renames);
             var (error, text) = run.Play(loss, () => run.AppendAsync("A"));
 
             var expected = loss switch
@@ -61,11 +59,11 @@ public class LostAnswerSimulation
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public void The_truncation_of_a_draft_never_cuts_off_later_appends(int format, int appends, bool renames)
+    public void The_truncation_of_a_draft_never_cuts_off_later_appends(int appends, bool renames)
     {
         foreach (var loss in Enum.GetValues<Loss>())
         {
-            var run = new Run(format, appends, renames);
+            var run = new Run(appends, renames);
             var (error, text) = run.Play(loss, () => run.SyncAsync(handle => handle.SetLengthAsync(1, default)));
 
             var isKnown = run.IsRecorded || loss == Loss.Committed;
@@ -79,11 +77,11 @@ public class LostAnswerSimulation
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public void The_write_of_a_draft_is_repeated_only_if_it_may_be_missing(int format, int appends, bool renames)
+    public void The_write_of_a_draft_is_repeated_only_if_it_may_be_missing(int appends, bool renames)
     {
         foreach (var loss in Enum.GetValues<Loss>())
         {
-            var run = new Run(format, appends, renames);
+            var run = new Run(appends, renames);
             var (error, text) = run.Play(loss, () =>
                 run.SyncAsync(handle => handle.WriteAsync(0, "W"u8.ToArray(), default))
             );
@@ -99,12 +97,12 @@ public class LostAnswerSimulation
     [Fact]
     public void A_draft_that_outlives_its_server_does_not_repeat_its_truncation_after_an_append()
     {
-        var run = new Run(Levels.LiveFilesFormat, appends: 1, renames: false);
+        var run = new Run(appends: 1, renames: false);
 
         Assert.Equal(Run.Old[..1] + run.Appended, run.PlayRestart());
     }
 
-    private sealed class Run(int format, int appends, bool renames)
+    private sealed class Run(int appends, bool renames)
     {
         public const string Old = "old";
 
@@ -113,7 +111,7 @@ public class LostAnswerSimulation
         private Task? _secondWriter;
 
         /// <summary>Whether the file still lists the first writer's update, if it was committed.</summary>
-        public bool IsRecorded => format >= Levels.LiveFilesFormat && appends < RecentUpdates.Max;
+        public bool IsRecorded => appends < RecentUpdates.Max;
 
         public string Appended => new('b', appends);
 
@@ -198,7 +196,6 @@ public class LostAnswerSimulation
             _world.Eos.Must(h => new MakeDirectory(h, "/eos/dev/e", false, 0x1ff));
             _world.Eos.Must(h => new ChangeAttributes(h, "/eos/dev/d", replicas, "", false));
             _world.Eos.HasRoster = true;
-            _world.Eos.Format = format;
             await _world.Loop.PauseAsync(TimeSpan.FromSeconds(1));
 
             var to = Assert.IsType<Redirect>(_world.Ask(h => new OpenWrite(h, _path, null, true, null)));

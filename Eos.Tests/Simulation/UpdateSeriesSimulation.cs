@@ -268,27 +268,6 @@ public class UpdateSeriesSimulation
             nodes: 3
         );
 
-    [Fact]
-    public void In_format_7_every_update_is_opened_by_a_gateway_and_merged_at_once() =>
-        FirstDay.Run(async world =>
-        {
-            world.Eos.HasRoster = true;
-            world.Eos.Format = 7;
-            var mount = new SimMount(world.Servers, Path, id: 1);
-            await mount.CreateAsync("old."u8.ToArray());
-            await WriteAsync(mount, isAppend: false, 0, "1234");
-            await world.PauseAsync(TimeSpan.FromMilliseconds(1));
-
-            Assert.False(mount.HasFollowUp);
-            foreach (var node in world.Servers.Nodes)
-            {
-                var (bytes, _) = ((IDisk)node.Inspector).OpenBare(world.Servers.Find(Path)!.Id)!.Value;
-                var data = new byte[4];
-                bytes.Read(data, 0);
-                Assert.Equal("1234"u8.ToArray(), data);
-            }
-        });
-
     internal static void Run(
         Func<InlineWorld, SimMount, Task> test,
         bool isAppend = true,

@@ -16,7 +16,7 @@ public class WriteOnceSimulation
         FullDisk,
     }
 
-    public static TheoryData<Fault, string> Uploads { get; } = WithEachFault("large", "small", "coded", "chain");
+    public static TheoryData<Fault, string> Uploads { get; } = WithEachFault("large", "small", "coded");
 
     public static TheoryData<Fault, int> Joins { get; } = WithEachFault(0, 1);
 
@@ -33,7 +33,6 @@ public class WriteOnceSimulation
         {
             world.Set(InlineWorld.Folder, "sys.forced.layout", kind == "coded" ? "rs:2+1" : "replica");
             world.Set(InlineWorld.Folder, "sys.forced.nstripes", "3");
-            world.Eos.Format -= kind == "chain" ? 1 : 0;
             var client = new WriteOnceClient(world);
             var bytes = HttpFiles.Bytes(1, kind == "small" ? 5000 : Block + 5000);
             arm();

@@ -35,20 +35,6 @@ public sealed class DrainedNodeTests
         Assert.Equal((OrderKind.Fill, new FsId(3)), (fill.Kind, fill.Fs));
     }
 
-    [Fact]
-    public void In_format_7_an_update_of_a_file_with_two_replicas_waits_for_a_new_replica_on_another_node()
-    {
-        (_eos.HasRoster, _eos.Format) = (true, 7);
-        Store(replicas: 2);
-        _eos.AddFilesystem(3);
-        Drain();
-
-        Assert.IsType<Unknown>(Update());
-        var copy = Assert.Single(_eos.Ordered.OfType<ReplicaOrder>());
-        Assert.Equal((OrderKind.Copy, new FsId(3)), (copy.Kind, copy.Fs));
-        Assert.True(copy.Condition?.YieldFor > TimeSpan.Zero, "it would break a change that begins after the resume");
-    }
-
     [Theory]
     [InlineData(1)]
     [InlineData(2)]

@@ -202,18 +202,6 @@ public class UpdateOperationTests
     }
 
     [Fact]
-    public void In_format_7_an_update_with_only_one_online_replica_first_orders_another_copy()
-    {
-        (_eos.HasRoster, _eos.Format) = (true, 7);
-        PutReplicas(2, filesystems: 3, excluded: "1");
-        StopThird();
-
-        Assert.IsType<Unknown>(_eos.Do(h => new OpenUpdate(h, Path)));
-        Assert.Equal(new FsId(1), Assert.Single(_eos.Ordered.OfType<ReplicaOrder>()).Fs);
-        Assert.IsType<Redirect>(_eos.Do(h => new OpenUpdate(h, Path) { Opening = Opening.Handle }));
-    }
-
-    [Fact]
     public void Updating_a_missing_file_a_directory_or_a_protected_file_fails()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/d", false, null));

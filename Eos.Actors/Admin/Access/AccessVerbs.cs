@@ -56,12 +56,11 @@ internal static class AccessVerbs
         var type = f.Word(2);
         switch (what)
         {
-            case "redirect" when AccessBook.ParseRedirect(value) is { } to && TypeKey(type) is { } key:
-                var change = Change(
+            case "redirect" when AccessBook.ParseRedirect(value) is not null && TypeKey(type) is { } key:
+                return Change(
                     _ => Revision.Set(Section, $"redirect:{key}", value),
                     $"success: setting redirection for {key} to '{value}'"
                 );
-                return to.HttpPort == 0 ? change : WithHttpPort(f, change);
             case "stall" when Digits.TryParse(value, out int seconds) && seconds > 0 && TypeKey(type) is { } key:
                 return Change(
                     _ => Revision.Set(Section, $"stall:{key}", value),
@@ -79,13 +78,6 @@ internal static class AccessVerbs
                 );
         }
     }
-
-    private static AdminVerdict WithHttpPort(AdminFacts f, AdminVerdict change) =>
-        Run(facts =>
-        {
-            var early = Levels.Require(Levels.HttpRedirectsFormat, facts.Format, "a redirect with an HTTP port");
-            return new AdminOperation(f.Request, early is null ? change : Refuse(early.Why, early.Text), f.Who, facts);
-        });
 
     private static AdminVerdict Remove(AdminFacts f)
     {

@@ -23,14 +23,7 @@ internal static class FullNames
             return verdict;
         if (name.Length > MaxLength || name.Any(char.IsControl))
             return Refuse(Errno.Invalid, $"--{Key} takes one line of at most {MaxLength} characters");
-        return Run(facts =>
-        {
-            var early = Levels.Require(Levels.FullNamesFormat, facts.Format, "a full name");
-            var admitted = early is null ? verdict : Refuse(early.Why, early.Text);
-            return admitted is Start start
-                ? start.Operation(facts)
-                : new AdminOperation(f.Request, admitted, f.Who, facts);
-        });
+        return verdict;
     }
 
     public static AdminRecord AddIfRequested(AdminFacts f, AdminRecord record, Account user) =>

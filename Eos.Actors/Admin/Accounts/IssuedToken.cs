@@ -98,7 +98,7 @@ internal sealed record IssuedToken(string Row, string Id, long Created, long Exp
         label = string.Concat(label.EnumerateRunes().Take(MaxLabel));
         var text = $"{now.Seconds}\n{token.Expires.Seconds}\n{token.Lineage} {SignersOf(facts)[0]}\n{label}";
         var scope = string.Join(PathSeparator, token.RealPaths.Prepend(token.Tree ? TreeFlag : ""));
-        if (facts.Format >= Levels.PrivacyFormat && scope.Length <= MaxScope)
+        if (scope.Length <= MaxScope)
             text += $"\n{scope}";
         var change = others
             .OrderByDescending(other => other.Expires)

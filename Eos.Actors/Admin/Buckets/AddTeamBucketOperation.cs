@@ -23,8 +23,6 @@ internal sealed class AddTeamBucketOperation(AdminFacts admin, Team team, Operat
 
     protected override async Task<IFinal> RunAsync()
     {
-        if (Levels.Require(Levels.BucketAccessFormat, Facts.Format, "a team's bucket") is { } tooOld)
-            return Refuse(tooOld);
         var inTeam = EosPath.ParseUnchecked(team.Directory).Child(Name);
         var ((path, found), end) = await LookUpInParentAsync(inTeam);
         if (end is not null)

@@ -61,9 +61,6 @@ internal sealed class ListBucketsOperation(AdminFacts admin, OperationFacts fact
 
     private async Task<HashSet<DirectoryId>?> ReadGrantedAsync()
     {
-        if (Facts.Format < Levels.BucketAccessFormat)
-            return null;
-
         var granted = new HashSet<DirectoryId>();
         foreach (var grantee in _grantees)
         {

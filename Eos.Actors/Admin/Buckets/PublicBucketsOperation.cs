@@ -23,8 +23,6 @@ internal sealed class PublicBucketsOperation(AdminFacts admin, OperationFacts fa
             return end;
         if (admin.Word(0) == "ls")
             return AdminOperation.Part(admin, Facts, [.. found], []);
-        if (Levels.Require(Levels.BucketAccessFormat, Facts.Format, "the switch for public buckets") is { } tooOld)
-            return Refuse(tooOld);
 
         var names = string.Join(", ", found.Take(MaxNamed).Select(one => $"{one["name"]} (of {one["owner"]})"));
         if (found.Count > MaxNamed)

@@ -147,21 +147,13 @@ internal static class RecycleVerbs
         foreach (var (key, _) in wanted)
             if (RecyclePolicy.Usual.With(key, f.Option(key)).Refusal is { } bad)
                 return Refuse(bad.Why, bad.Text);
-        var change = Change(
+        return Change(
             _ =>
                 wanted.Aggregate(Revision.None, (revision, setting) =>
                     revision.And(RecycleBin.Section, setting.Key, f.Option(setting.Key))
                 ),
             wanted.Select(s => $"success: recycle bin {s.Says} configured!")
         );
-        if (!f.Has(RecyclePolicy.AllowanceKey))
-            return change;
-
-        return Run(facts =>
-        {
-            var early = Levels.Require(Levels.BinAllowanceFormat, facts.Format, "an allowance for recycle bins");
-            return new AdminOperation(f.Request, early is null ? change : Refuse(early.Why, early.Text), f.Who, facts);
-        });
     }
 }
 

@@ -74,7 +74,7 @@ public static partial class GatewayProtocol
         [Field(6)]
         internal string Cursor { get; init; } = "";
 
-        /// <summary>Whether the node has read the request's cursor. Earlier releases ignore it.</summary>
+        /// <summary>Whether the node has read the request's cursor. Clients and consoles of 0.7.0 check it.</summary>
         [Field(7)]
         internal bool UsesCursor { get; init; }
 

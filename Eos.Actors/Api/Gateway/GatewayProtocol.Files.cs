@@ -100,7 +100,7 @@ public static partial class GatewayProtocol
         [Field(7)]
         internal bool IsExchange { get; init; }
 
-        /// <summary>What to do if the move gives the entry new readers. Nodes before 0.7.0 ignore this.</summary>
+        /// <summary>What to do if the move gives the entry new readers.</summary>
         [Field(8)]
         internal NewReaderPolicy NewReaders { get; init; }
 

@@ -50,7 +50,7 @@ internal static partial class KeyProtocol
         [Field(3)]
         internal CachedBucket? Bucket { get; init; }
 
-        /// <summary>The multipart upload to begin, or null. See <see cref="KeyFound.HasBegunUpload"/>.</summary>
+        /// <summary>The multipart upload to begin, or null.</summary>
         [Field(150)]
         public NewUpload? Begins { get; init; }
 
@@ -79,7 +79,7 @@ internal static partial class KeyProtocol
 
     /// <summary>
     /// Removes keys from the unversioned bucket of <paramref name="At"/>, as far as they need only an unlink. The
-    /// response is <see cref="KeysRemoved"/>; each other key needs a <see cref="ChangeKey"/>. Requires format 8.
+    /// response is <see cref="KeysRemoved"/>; each other key needs a <see cref="ChangeKey"/>.
     /// </summary>
     [Message("gw.remove-keys")]
     public sealed partial record RemoveKeys(
@@ -151,13 +151,13 @@ internal static partial class KeyProtocol
         [Field(5)]
         public Redirect? Opened { get; init; }
 
-        /// <summary>Whether an upload may supply its own version id. Always true; earlier releases read it.</summary>
+        /// <summary>Unused. The field stays so that older messages are encoded again unchanged.</summary>
         [Field(6)]
         public bool TakesVersionIds { get; init; }
 
         /// <summary>
-        /// Whether the record for <see cref="PrepareKey.Begins"/> is stored. Format 7 has no such records, so its
-        /// gateways create the parts directory of the request's address instead.
+        /// Whether the record for <see cref="PrepareKey.Begins"/> is stored. Without it, the S3 endpoint of
+        /// a 0.7.0 node begins a second upload of format 7.
         /// </summary>
         [Field(150)]
         public bool HasBegunUpload { get; init; }

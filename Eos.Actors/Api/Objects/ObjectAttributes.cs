@@ -22,7 +22,7 @@ internal static class ObjectAttributes
 
     /// <summary>
     /// Marks a file that was stored while versioning was enabled. The value is the version id or <see cref="OwnId"/>.
-    /// An id has 16 hexadecimal digits, unless it was imported from another server, which requires format 8.
+    /// An id has 16 hexadecimal digits, unless it was imported from another server.
     /// </summary>
     public const string Versioned = System + "versioned";
 

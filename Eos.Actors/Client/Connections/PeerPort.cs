@@ -13,9 +13,6 @@ namespace Eos.Client;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PeerPort : IPeers
 {
-    /// <summary>The query key without which servers up to 0.5.0 verify a whole small file for a range.</summary>
-    internal const string PartQuery = "part";
-
     /// <summary>The query key that holds the <see cref="ChainGrant.Pin"/> of a read.</summary>
     internal const string PinQuery = "pin";
 
@@ -127,9 +124,7 @@ public sealed class PeerPort : IPeers
 
     async Task<IDisposable?> IPeers.PinAsync(ChainGrant at, CancellationToken cancel)
     {
-        // A server that does not support pins sends just one byte.
-        using var request = RequestFor(HttpMethod.Get, at, $"&{HoldQuery}=1&{PartQuery}=1");
-        request.Headers.Range = new RangeHeaderValue(0, 0);
+        using var request = RequestFor(HttpMethod.Get, at, $"&{HoldQuery}=1");
         return await SendWithTimeoutAsync(at, request, cancel);
     }
 
@@ -201,7 +196,7 @@ public sealed class PeerPort : IPeers
         )
             return stripe;
 
-        using var request = RequestFor(method, from, range?.Last is null ? "" : $"&{PartQuery}=1");
+        using var request = RequestFor(method, from, "");
         if (range is { } part)
             request.Headers.Range = new RangeHeaderValue(part.First, part.Last);
         var response = await SendWithTimeoutAsync(from, request, cancel);

@@ -12,9 +12,8 @@ internal sealed class WaitingKeeps(Func<Task> delay)
     public WaitingKeeps()
         : this(() => Task.Delay(TimeSpan.FromMilliseconds(10))) { }
 
-    /// <summary>Checks that the location's node reads such orders, and that this one fits into a header.</summary>
-    public static bool Accepts(ChainGrant keep) =>
-        keep is { Capability: { IsSmall: true, FansOut: true }, Text.Length: <= 8 << 10 };
+    /// <summary>Checks that the order is for a small replica, and that it fits into a header.</summary>
+    public static bool Accepts(ChainGrant keep) => keep is { Capability.IsSmall: true, Text.Length: <= 8 << 10 };
 
     /// <summary>Offers an order for a short time. Returns false if the caller must send it.</summary>
     public async Task<bool> OfferAsync(ChainGrant keep)

@@ -108,7 +108,7 @@ public sealed class UploadStream : Stream
                     await SendAsync(cancellationToken);
             }
 
-            // Wait for the open to report its errors. Before format 6, a late one would also end the next upload.
+            // Wait for the open to report its errors.
             if (_upload is not null && !_opened.Task.IsCompleted)
                 await await Task.WhenAny(_upload, _opened.Task).WaitAsync(cancellationToken);
         }

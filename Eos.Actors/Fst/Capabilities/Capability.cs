@@ -130,7 +130,7 @@ public sealed partial record Capability(
     [Field(80, After = 33)]
     internal bool IsHeld { get; init; }
 
-    /// <summary>Whether the head of an upload sends to all other replicas, so that none of them forwards it.</summary>
+    /// <summary>Set for every upload, because a node of 0.7.0 otherwise forwards it to the next replica.</summary>
     [Field(160)]
     internal bool FansOut { get; init; }
 
@@ -161,7 +161,7 @@ public sealed partial record Capability(
     [Field(71, After = 70)]
     internal SnapshotRead? Snapshot { get; init; }
 
-    /// <summary>Whether the format lets this update store <see cref="ReplicaRecord.Appends"/>.</summary>
+    /// <summary>Whether an update stores <see cref="ReplicaRecord.Appends"/>. Gateways always set it.</summary>
     [Field(120)]
     internal bool CountsAppends { get; init; }
 
@@ -252,7 +252,7 @@ public sealed partial record Capability(
         w.Flag(background, value == IoClass.Background);
     }
 
-    /// <summary>Older nodes know only the field of <see cref="IsBackground"/>.</summary>
+    /// <summary>The field of <see cref="IsBackground"/> is set for every class except that of clients.</summary>
     private static IoClass IoClassField(FieldReader r, int urgent, int background) =>
         (r.Flag(BackgroundField), r.Flag(urgent), r.Flag(background)) switch
         {

@@ -235,7 +235,7 @@ public interface IUpdate : IUpload
 
     /// <summary>
     /// Announces, before the first write, that this update is small and another will follow soon. The disk may then
-    /// merge them together. Needs format 8.
+    /// merge them together.
     /// </summary>
     /// <param name="locations">See <see cref="PendingUpdate.Locations"/>.</param>
     internal void ExpectNext(ImmutableArray<FsId> locations) { }

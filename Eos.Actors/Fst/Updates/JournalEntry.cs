@@ -15,7 +15,7 @@ internal sealed partial record JournalEntry(
     [Field(4)] ImmutableArray<Patch> Patches
 )
 {
-    /// <summary>In a series, the <see cref="PendingUpdate.Locations"/>; otherwise empty. Needs format 8.</summary>
+    /// <summary>In a series, the <see cref="PendingUpdate.Locations"/>; otherwise empty.</summary>
     [Field(170)]
     public ImmutableArray<FsId> Locations { get; init; } = [];
 }

@@ -43,7 +43,6 @@ public static partial class SystemProtocol
 
         /// <summary>
         /// Narrows an empty prefix to these, separated by spaces. They are sorted ASCII, and none begins with another.
-        /// A member of an earlier release returns all keys.
         /// </summary>
         [Field(5)]
         internal string Only { get; init; } = "";

@@ -40,7 +40,7 @@ public static partial class SystemProtocol
         [Field(5)] long MaxTimestamp
     ) : IQuestion
     {
-        /// <summary>Whether to return the bytes of a snapshot that has one chunk. Format 7 nodes do not.</summary>
+        /// <summary>Whether to return the bytes of a snapshot that has one chunk.</summary>
         [Field(6)]
         internal bool WithBytes { get; init; }
     }

@@ -57,22 +57,6 @@ public static class IndexRules
         return [.. Difference(RowsOf(before, all), RowsOf(after, all)), .. touched.Ghosts];
     }
 
-    /// <summary>Returns the changes without new rows that nodes of an older format would not delete.</summary>
-    internal static ImmutableArray<IndexOp> Changes(DirectoryState before, IEvent e, DirectoryState after, int format)
-    {
-        var changes = Changes(before, e, after);
-        return format >= Levels.WorkIndexesFormat
-            ? changes
-            : changes.RemoveAll(change =>
-                change
-                    is {
-                        Index: Lifecycle or UploadIndex.Name or GranteeIndex.Name,
-                        Change: IndexChange.Set,
-                        Value.IsEmpty: true
-                    }
-            );
-    }
-
     private static Api.DirectoryRecord? LiveRecordOf(DirectoryState s) => s.Life == Life.Gone ? null : s.Self;
 
     private static bool HasLifecycleRow(DirectoryState s) =>

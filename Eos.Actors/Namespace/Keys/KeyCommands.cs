@@ -108,7 +108,7 @@ internal static partial class KeyCommands
         [Field(4)] string Version
     ) : IQuery
     {
-        /// <summary>An operation that may already have been applied. Format 7 may ignore it.</summary>
+        /// <summary>An operation that may already have been applied.</summary>
         [Field(5)]
         public OpId? Earlier { get; init; }
 

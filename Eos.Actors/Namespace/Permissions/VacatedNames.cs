@@ -19,10 +19,7 @@ internal static class VacatedNames
         }
 
         if (c is CommitMove move && decision.Reply is MoveCommitted)
-        {
-            var target = facts.Format >= Levels.FolderSavesFormat ? move.Target : default;
-            return Record(s, c, FindFile(s, move.Name), decision, facts, movedTo: target);
-        }
+            return Record(s, c, FindFile(s, move.Name), decision, facts, movedTo: move.Target);
 
         var name = c switch
         {

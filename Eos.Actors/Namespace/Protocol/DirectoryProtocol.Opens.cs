@@ -155,7 +155,7 @@ public static partial class DirectoryProtocol
         [Field(46)]
         internal FileSettings? Settings { get; init; }
 
-        /// <summary>Whether the update is added to <see cref="RecentUpdates"/>, which needs format 8.</summary>
+        /// <summary>Whether the update is added to <see cref="RecentUpdates"/>. False in events of format 7.</summary>
         [Field(100)]
         internal bool IsRecorded { get; init; }
 
@@ -171,7 +171,7 @@ public static partial class DirectoryProtocol
         [Field(91)]
         internal bool StartsFill { get; init; }
 
-        /// <summary>The grant under which a mount's commits may open follow-ups, or null. Needs format 8.</summary>
+        /// <summary>The grant under which a mount's commits may open follow-ups, or null.</summary>
         [Field(170)]
         internal SeriesGrant? Series { get; init; }
 

@@ -5,7 +5,7 @@ namespace Eos.Namespace;
 // Queries that let a tree walk read many directories without activating them.
 public static partial class DirectoryProtocol
 {
-    /// <summary>A query that can be answered from storage. Older versions may activate the directory.</summary>
+    /// <summary>A query that can be answered from storage, without activating the directory.</summary>
     internal interface ISleepQuery : IQuery
     {
         /// <summary>Whether the query is routed to the <see cref="SleepReader"/>.</summary>

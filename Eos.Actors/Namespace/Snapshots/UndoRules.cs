@@ -25,13 +25,7 @@ internal static class UndoRules
         EntryRoles.OfName(name) is var role && (role.HasKey() || role == EntryRole.HardLinkTarget);
 
     /// <summary>Returns the rows that are stored with the last event of a decision.</summary>
-    public static List<IndexOp> RowsFor(
-        DirectoryState before,
-        object message,
-        Decision decision,
-        DirectoryState after,
-        Facts facts
-    )
+    public static List<IndexOp> RowsFor(DirectoryState before, object message, Decision decision, DirectoryState after)
     {
         if (message is TreeSnapshotProtocol.PurgeEntries purge && decision.Reply is DirectoryProtocol.Done)
             return [.. purge.Entries.Select(entry => PurgeRow(purge.Directory, entry))];
@@ -45,9 +39,7 @@ internal static class UndoRules
 
         var names = decision.Events.SelectMany(e => e.TouchedIn(before).Names).Distinct();
         if (TreeSnapshotIds.IsStore(mark, self.Id))
-            return facts.Format >= Levels.WorkIndexesFormat
-                ? [.. rows, .. QueueRows(mark, names, before, after)]
-                : rows;
+            return [.. rows, .. QueueRows(mark, names, before, after)];
 
         foreach (var name in names.Where(IsRecorded))
         {

@@ -98,8 +98,6 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
         _caller ??= who.Caller with
         {
             SpaceRules = facts.View().Configuration.SpaceRules(facts.Settings.Usual.Space),
-            AsksAt = facts.Now.Seconds,
-            IsExpiryPaused = !facts.DeletionPause.Allows(DeletionKind.Expiry),
             LockIds = head.Claim.LockIds,
             HasNoModes = head.Claim.HasNoModes,
         };

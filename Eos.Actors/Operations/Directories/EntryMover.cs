@@ -51,8 +51,7 @@ internal sealed class EntryMover(DirectorySession session)
 
     /// <summary>Waits until no other gateway finds a moved directory under its old name.</summary>
     public static Task AnnounceAsync(OperationFacts facts, IOperationContext context, NameMoved moved) =>
-        facts.Format >= Levels.MovedNamesFormat
-        && facts.Cache.AnnounceAsync?.Invoke(moved) is { IsCompleted: false } told
+        facts.Cache.AnnounceAsync?.Invoke(moved) is { IsCompleted: false } told
             ? context.WaitAsync(told)
             : Task.CompletedTask;
 

@@ -3,7 +3,6 @@ using Eos.Api;
 using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
-using Eos.Kv;
 using Eos.Namespace;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -15,9 +14,9 @@ internal sealed record FoundQuotaNode(DirectoryId Id, string? Path, QuotaProtoco
 
 /// <summary>Finds quota nodes as root: all of them, or only those that can concern one user.</summary>
 /// <remarks>
-/// Nearly all nodes are homes and team directories that concern only their own account. From format 8 on, the others
-/// are <i>common</i> nodes and have a row in the metadata store. A user with files in the directory of another account
-/// has a row too, which <see cref="QuotaCensus"/> adds. A row that no longer applies is harmless.
+/// Nearly all nodes are homes and team directories that concern only their own account. The others are <i>common</i>
+/// nodes and have a row in the metadata store. A user with files in the directory of another account has a row too,
+/// which <see cref="QuotaCensus"/> adds. A row that no longer applies is harmless.
 /// </remarks>
 internal sealed class QuotaNodeFinder(OperationFacts facts, IOperationContext context)
     : DirectoryClient(new Head(facts.NewOp(), 0, Claim.Nobody), RecycleBin.Keeper, facts, context)
@@ -39,8 +38,6 @@ internal sealed class QuotaNodeFinder(OperationFacts facts, IOperationContext co
 
     private AccountTable Accounts => Facts.Users().Accounts;
 
-    private bool KeepsRows => Facts.Format >= Levels.QuotaNodeRowsFormat;
-
     /// <summary>Returns the error for an instance whose nodes cannot be listed.</summary>
     public static Refusal NoIndexes => new(Errno.NotSupported, "this instance has no indexes; specify a path with -p");
 
@@ -53,12 +50,12 @@ internal sealed class QuotaNodeFinder(OperationFacts facts, IOperationContext co
         var rows = IsCommon(node) ? Revision.None.AndRow(RowOf(directory), "1") : Revision.None;
         if (hasNewLimits && node.Path is { } path && AccountOf(path) is not null)
             rows = rows.AndRow($"{ChangeRows}{directory.Value}", path);
-        return rows.Rows.IsEmpty || await StoreIfKeptAsync(rows);
+        return rows.Rows.IsEmpty || await WriteAsync(rows);
     }
 
     /// <summary>Gives a row to the node of an account that is removed. Returns false without a response.</summary>
     public Task<bool> NoteRemovalAsync(DirectoryId directory) =>
-        StoreIfKeptAsync(Revision.None.AndRow(RowOf(directory), "1"));
+        WriteAsync(Revision.None.AndRow(RowOf(directory), "1"));
 
     /// <summary>Returns the keys of the rows by which users find a node.</summary>
     public IEnumerable<string> RowsOf(FoundQuotaNode node)
@@ -91,7 +88,7 @@ internal sealed class QuotaNodeFinder(OperationFacts facts, IOperationContext co
     /// <summary>Returns at least the nodes that concern a user, or null without indexes.</summary>
     public async Task<List<FoundQuotaNode>?> FindForAsync(VirtualIdentity user)
     {
-        var common = KeepsRows ? await ReadKeysAsync(Rows) : null;
+        var common = await ReadKeysAsync(Rows);
         if (common is null || !common.Remove(CompleteRow))
             return await FindByVisitingAllAsync(storesRows: common is not null);
         if (await ReadKeysAsync($"{OwnerRows}{user.Uid}/") is not { } owned)
@@ -180,22 +177,6 @@ internal sealed class QuotaNodeFinder(OperationFacts facts, IOperationContext co
         if (Accounts.UserOfHome(path) is { } user)
             return new(QuotaKind.User, user.Uid);
         return Accounts.TeamOfDirectory(path) is { } team ? new(QuotaKind.Group, team.Gid) : null;
-    }
-
-    /// <summary>
-    /// Writes rows unless the stored format is too old. This node may not know of an upgrade yet, while another has
-    /// already visited all nodes.
-    /// </summary>
-    private async Task<bool> StoreIfKeptAsync(Revision rows)
-    {
-        if (KeepsRows)
-            return await WriteAsync(rows);
-
-        var query = new InstanceProtocol.ReadRows(SystemConfiguration.FormatKey);
-        if (await Context.AskInstanceAsync(query) is not InstanceProtocol.Rows stored)
-            return false;
-        var format = Digits.Parse<uint>(stored.Values.GetValueOrDefault(SystemConfiguration.FormatKey, "")) ?? 0;
-        return format < Levels.QuotaNodeRowsFormat || await WriteAsync(rows);
     }
 
     private async Task<bool> WriteAsync(Revision rows) =>

@@ -67,7 +67,7 @@ internal sealed class InjectOperation(Head head, OpenWrite request, VirtualIdent
         {
             Modified = file.Times.Modified,
             IsConversion = true,
-            FansOut = Facts.FansOut,
+            FansOut = true,
             Generation = content.Generation,
             Lineage = content.Lineage,
             Handle = HandleHolder.Direct(Who),

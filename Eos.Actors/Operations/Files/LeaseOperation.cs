@@ -37,7 +37,7 @@ internal sealed class LeaseOperation(Renew request, VirtualIdentity who, Operati
         return new Renewed(Op, replies is [LeaseManagerProtocol.Granted granted] ? granted.Terms : Terms.None)
         {
             HasOpenState = true,
-            Rights = Facts.Format >= Levels.ConfigurationDeltasFormat ? RightsOf(Who) : [],
+            Rights = RightsOf(Who),
         };
     }
 

@@ -80,7 +80,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             return Refuse(Errno.ReadOnly, $"{path}: filesystem {readOnly[0]} is mounted read-only; drain it");
         var online = (await OrderOnlineAsync(file.Id, file.Content)).RemoveAll(readOnly.Contains);
         var planner = new UpdatePlanner(request, entry, online, Lost, Facts);
-        var (targets, shortage) = isLook ? planner.PlanRead() : await planner.PlanAsync(real, readOnly, Context);
+        var (targets, shortage) = isLook ? planner.PlanRead() : planner.Plan(readOnly);
         if (targets is null)
             return shortage!.MayPass ? new Unknown(Op, $"{path}: {shortage.Error.Text}") : Refuse(shortage.Error, path);
         var (directory, missing) = await GetEffectiveDirectoryAsync(real.Parent);
@@ -166,9 +166,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         if (failed is not null)
             return failed;
 
-        // A gateway may learn of the format late, and the file's list must have no gaps.
-        var isRecorded = Facts.Format >= Levels.LiveFilesFormat || file.RecentUpdates.Length > 0;
-        var marksMount = isRecorded && Held is not null && request.Head.Open is not null;
+        var marksMount = Held is not null && request.Head.Open is not null;
         var plan = new DirectoryProtocol.OpenPlan(file.Id, file.Content.Layout, file.Content.Locations, null)
         {
             Replaces = file.Id,
@@ -176,7 +174,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             Limit = capability.Allowed,
             IsHeldOpen = Held is not null,
             IsAppend = request.IsAppend,
-            IsRecorded = isRecorded,
+            IsRecorded = true,
             MarksMount = marksMount,
             Series =
                 marksMount && fill is null && BucketRulesOf(directory) is null ? GrantSeries(found.Self, file) : null,
@@ -326,7 +324,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             IsWriteOnly = Authorize(EntryAction.Read.WithoutLocks, real, found.Self, found.Entry) is not null,
             Updates = file.Open,
             Generation = content.Generation + 1,
-            CountsAppends = Facts.Format >= Levels.LiveFilesFormat,
+            CountsAppends = true,
             Modified = Held?.Modified ?? request.Modified,
         };
     }

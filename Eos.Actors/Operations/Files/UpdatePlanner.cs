@@ -33,8 +33,6 @@ internal sealed class UpdatePlanner(
 
     private Content Content => entry.File.Content;
 
-    private bool HasFills => facts.Format >= Levels.LiveFilesFormat;
-
     private ImmutableArray<FsId> OnlineLocations => online.RemoveAll(fs => !Content.Locations.Contains(fs));
 
     /// <summary>The filesystems that the file's redundancy depends on, and that are not online.</summary>
@@ -55,17 +53,12 @@ internal sealed class UpdatePlanner(
                 )
             );
 
-    /// <param name="real">The path of the file, with symbolic links resolved.</param>
     /// <param name="readOnly">The locations that are mounted read-only.</param>
-    public async Task<(UpdateTargets? Targets, UpdateShortage? Shortage)> PlanAsync(
-        EosPath real,
-        ImmutableArray<FsId> readOnly,
-        IOperationContext context
-    )
+    public (UpdateTargets? Targets, UpdateShortage? Shortage) Plan(ImmutableArray<FsId> readOnly)
     {
         var min = FillPolicy.MinCopies(Content);
         // The time in which a node's loss is noticed counts toward the writer's stall too.
-        if (Missing.Except(_drained).Any() && MayReturnSoon(facts.Settings.LossPatience / (HasFills ? 2 : 1)))
+        if (Missing.Except(_drained).Any() && MayReturnSoon(facts.Settings.LossPatience / 2))
             return (null, Shortage(min, mayPass: true));
 
         var avoided = request.Avoided.ToImmutableHashSet();
@@ -75,9 +68,6 @@ internal sealed class UpdatePlanner(
         if ((Choose(unwanted, entry.File.Id) ?? ChooseInPlace(unwanted)) is { } targets)
             return (targets, null);
 
-        var copying = HasFills ? null : await OrderCopyAsync(real, unwanted, readOnly, context);
-        if (copying is Arranged { Work.IsEmpty: false })
-            return AwaitCopy(min);
         if (Choose(avoided, failed: default) is { } lastResort)
             return (lastResort, null);
         if (_placement.Existing(None) is not null)
@@ -89,12 +79,7 @@ internal sealed class UpdatePlanner(
                 )
             );
 
-        var mayPass = copying switch
-        {
-            Arranged => Content.Layout.Stripes >= min, // An earlier attempt's copy has completed the locations.
-            _ => copying is Unknown
-                || (OnlineLocations.Length >= Content.Layout.Needed && JustLost(facts.Settings.LossPatience).Any()),
-        };
+        var mayPass = OnlineLocations.Length >= Content.Layout.Needed && JustLost(facts.Settings.LossPatience).Any();
         var shortage = Shortage(
             min,
             mayPass || MayReturnSoon(facts.Settings.LossPatience) || IsRestarting || HasReturned(readOnly)
@@ -123,8 +108,6 @@ internal sealed class UpdatePlanner(
     {
         if (_placement.Existing(excluded) is { } existing)
             return existing;
-        if (!HasFills)
-            return null;
 
         var unable = facts.Candidates.Where(one =>
             _drained.Contains(one.Fs) || UpdateHealth.IsUnfit(facts.View(), one.Fs, failed)
@@ -142,40 +125,10 @@ internal sealed class UpdatePlanner(
     private UpdateTargets? ChooseInPlace(ImmutableHashSet<FsId> excluded) =>
         request
             .Avoided.Where(fs =>
-                HasFills
-                && OnlineLocations.Contains(fs)
-                && facts.Places.IsWritable(fs)
-                && !UpdateHealth.IsUnfit(facts.View(), fs)
+                OnlineLocations.Contains(fs) && facts.Places.IsWritable(fs) && !UpdateHealth.IsUnfit(facts.View(), fs)
             )
             .Select(fs => _placement.WithFillInPlace(excluded, fs))
             .FirstOrDefault();
-
-    private async Task<IFinal?> OrderCopyAsync(
-        EosPath real,
-        ImmutableHashSet<FsId> unwanted,
-        ImmutableArray<FsId> readOnly,
-        IOperationContext context
-    )
-    {
-        // A large file, or the handle of one, uses a drained node for as long as that runs.
-        var mayWait = request.Opening == Opening.Transfer && Content.Size <= CopyBeforeUpdate.MaxSize;
-        var leaving = mayWait ? unwanted : unwanted.Except(_drained);
-        return _placement.Existing(leaving) is null && OnlineLocations.Except(leaving).Count() >= Content.Layout.Needed
-            ? await CopyBeforeUpdate.OrderAsync(request.Head, real, lost, [.. leaving.Union(readOnly)], facts, context)
-            : null;
-    }
-
-    private (UpdateTargets? Targets, UpdateShortage? Shortage) AwaitCopy(int min)
-    {
-        if (request.Opening != Opening.Transfer)
-            return (new(OnlineLocations), null); // The handle's first commit waits for the new copies.
-
-        var shortage = WithText(
-            Shortage(min, Content.Size <= CopyBeforeUpdate.MaxSize || IsRestarting),
-            "replacements are being created"
-        );
-        return (null, shortage with { Error = shortage.Error with { Why = Errno.Busy } });
-    }
 
     private UpdateShortage Shortage(int min, bool mayPass)
     {

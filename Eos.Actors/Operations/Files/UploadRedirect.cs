@@ -71,7 +71,7 @@ internal sealed class UploadRedirect(OpenWrite request, VirtualIdentity who, Ope
             Receipt = opened.Receipt,
             IsSmall = way.IsSmall,
             IsHeld = way.IsHeld,
-            FansOut = facts.FansOut,
+            FansOut = true,
         };
         return new Redirect(
             request.Head.Op,

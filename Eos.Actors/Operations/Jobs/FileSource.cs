@@ -55,7 +55,4 @@ internal enum WalkTarget
 
     /// <summary>The rows that the indexes of unfinished uploads, lifecycle rules and grantees lack.</summary>
     MissingRows,
-
-    /// <summary>The files and directories of unfinished uploads. Only format 7 needs a walk for them.</summary>
-    Unfinished,
 }

@@ -145,10 +145,8 @@ internal sealed class WalkReader(
                 _items.Add((WalkTarget.Rules, item));
         }
 
-        if (UploadIndex.Encode(directory, entry) is not var (key, value))
-            return;
-        _items.Add((WalkTarget.Unfinished, new(default, directory, null) { Name = entry.Name }));
-        await AddIfMissingAsync(UploadIndex.Name, key, value);
+        if (UploadIndex.Encode(directory, entry) is var (key, value))
+            await AddIfMissingAsync(UploadIndex.Name, key, value);
     }
 
     private async Task AddIfMissingAsync(string index, byte[] key, byte[] value)

@@ -33,8 +33,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
 
     private bool MayBeUnlink =>
         Change is { Action: KeyAction.Remove, Versioning: BucketVersioning.Off, Version: "", Expects: null }
-        && request.At.Upload.Length == 0
-        && Facts.Format >= Levels.FewerStepsFormat;
+        && request.At.Upload.Length == 0;
 
     protected override async Task<IFinal> RunInBucketAsync()
     {
@@ -279,11 +278,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
                 return Refuse(Errno.Stale, $"'{Name}' was changed concurrently");
 
             first ??= entry.File;
-            var answer = await RunRemovalAsync(
-                request.Head,
-                entry,
-                known: Facts.Format >= Levels.FewerStepsFormat ? found : null
-            );
+            var answer = await RunRemovalAsync(request.Head, entry, known: found);
             if (answer is Done or Refused { Why: Errno.NoEntry })
                 return Success(first);
 
@@ -354,8 +349,5 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
     private KeyRemover CreateRemover() => new(request.Head, Bucket, Who, Facts, Context);
 
     /// <summary>Removes empty parent directories that S3 created, unless their attributes were changed since.</summary>
-    private Task PruneAsync() =>
-        Facts.Format >= Levels.FewerStepsFormat
-            ? CreateRemover().PruneAsync(Folder)
-            : new FolderPruner(request.Head, Bucket, Who, Facts, Context).PruneAsync(Folder);
+    private Task PruneAsync() => CreateRemover().PruneAsync(Folder);
 }

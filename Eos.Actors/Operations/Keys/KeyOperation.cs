@@ -169,7 +169,7 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
 
         var child = new DirectoryId(await Context.NextNumberAsync(IdProtocol.Counter.Directory));
         var note = request.At.HasPartsFolder ? Uri.EscapeDataString(request.At.Key) : "";
-        var isAwaited = Facts.Format >= Levels.FewerStepsFormat && parent != DirectoryId.Root; // The root is never due.
+        var isAwaited = parent != DirectoryId.Root; // The root is never due.
         var reply = await ChangeWithOwnIdAsync(call => new KeyCommands.MakeFolder(parent, call, path.Name, child, note)
         {
             IsAwaited = isAwaited,
@@ -244,12 +244,7 @@ internal sealed class FindKeyOperation(FindKey request, VirtualIdentity who, Ope
                     Known = found.Entry is FileEntry { File.IsLink: false } ? (Folder.Child(entry.Name), found) : null,
                 }.RunAsync(Context)
                 : null;
-        return new KeyFound(Op, path, entry.File)
-        {
-            Bucket = bucket,
-            Opened = opened as Redirect,
-            TakesVersionIds = true,
-        };
+        return new KeyFound(Op, path, entry.File) { Bucket = bucket, Opened = opened as Redirect };
     }
 
     private async Task<DirectoryRecord?> ReadBucketAsync(DirectoryRecord? folder) =>
@@ -270,7 +265,7 @@ internal sealed class PrepareKeyOperation(PrepareKey request, VirtualIdentity wh
             return Refuse(bad);
         if (request.Bucket is { } cached && !await IsCurrentAsync(cached))
             return Refuse(CachedBucket.StaleError);
-        if (request.Begins is { } upload && Facts.Format >= Levels.UploadRecordsFormat)
+        if (request.Begins is { } upload)
             return await new BeginUploadOperation(upload, request, Who, Facts).RunAsync(Context);
         return await MakeFoldersAsync(IsFolderMissing) ?? new KeyFound(Op, $"{Folder}", null);
     }

@@ -24,7 +24,7 @@ internal sealed class RemoveKeysOperation(RemoveKeys request, VirtualIdentity wh
             return Refuse(Errno.Invalid, $"the request must name a bucket and at most {RemoveKeys.MaxKeys} keys");
 
         // A rate limit counts requests, so each key then needs one of its own.
-        if (Facts.Format >= Levels.FewerStepsFormat && !Facts.Access.HasLimits)
+        if (!Facts.Access.HasLimits)
         {
             var keys = request
                 .Keys.Where(CoversKey)

@@ -87,13 +87,7 @@ internal sealed class FileHolder(Head head, VirtualIdentity holder, OperationFac
                 granted >= kept
                     ? new(granted.Value, file.Id, Facts.Now + OpenTicket.GrantLifetime)
                     : PreviousTicket?.Grant ?? default,
-            Created =
-                IsNew && isDelegated && Facts.Format >= Levels.LiveFilesFormat
-                    ? file with
-                    {
-                        Attributes = file.Attributes.Clear(),
-                    }
-                    : null,
+            Created = IsNew && isDelegated ? file with { Attributes = file.Attributes.Clear() } : null,
         };
         var text = Facts.SigningKeys() is { } keys ? ticket.Sign(keys.Current) : "";
         return new FileHeld(

@@ -28,7 +28,7 @@ internal sealed partial record OpenTicket(
 
     /// <summary>
     /// In the ticket of a create, the new file. Its first upload needs no lookup, because the directory checks that the
-    /// file is still unfilled. Needs format 8.
+    /// file is still unfilled.
     /// </summary>
     [Field(170)]
     public Api.FileRecord? Created { get; init; }

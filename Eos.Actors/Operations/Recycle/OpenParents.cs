@@ -58,15 +58,12 @@ internal sealed class OpenParents(OperationFacts facts, IOperationContext contex
                 ancestors.Add(directory);
         }
 
-        var recordsAccess = Facts.Format >= Levels.RecycledSharesFormat;
-        var shares = recordsAccess ? AccessSite.SharesOf(ancestors, null, Facts) : [];
-        if (count == 0 && !recordsAccess)
-            return marks;
+        var shares = AccessSite.SharesOf(ancestors, null, Facts);
         var trace = JsonNode.Parse(marks[RecycleNames.TraceKey])!;
         trace[Field] = count;
         if (!shares.IsEmpty)
             trace[SharesField] = string.Join(',', shares.Take(MaxShares).Select(share => share.Id));
-        if (recordsAccess && ancestors.Count == path.Names.Length - 1)
+        if (ancestors.Count == path.Names.Length - 1)
             trace[PastParents.Field] = PastParents.Format(ancestors);
         return marks.SetItem(RecycleNames.TraceKey, trace.ToJsonString());
     }

@@ -60,9 +60,6 @@ internal sealed class QuotaCensus
 
     public async Task StepAsync(OperationFacts facts, IOperationContext context)
     {
-        if (facts.Format < Levels.BinAllowanceFormat)
-            return;
-
         var policy = RecycleBin.PolicyOf(facts.Instance());
         FollowSettings(AccountTable.Of(facts.Instance()), policy.Allowance, facts.Now);
         await FindChangesAsync(facts, context);

@@ -20,7 +20,7 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
     : Operation(head, who, facts)
 {
     /// <summary>How long a command waits for its orders. Orders that take longer continue in the background.</summary>
-    internal TimeSpan Timeout { get; init; } = facts.Settings.RequestDeadline / 2;
+    internal TimeSpan Timeout => Facts.Settings.RequestDeadline / 2;
 
     /// <summary>The class in which sources and targets schedule the operation's transfers.</summary>
     internal IoClass IoClass { get; set; } = IoClass.Repair;
@@ -86,8 +86,7 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
         };
 
     /// <summary>Checks whether a new copy of the file is to be made by a <see cref="Fill"/>.</summary>
-    private protected bool NeedsFill(FileRecord file) =>
-        Facts.Format >= Levels.LiveFilesFormat && FillPolicy.IsChanging(file, Facts.Now);
+    private protected bool NeedsFill(FileRecord file) => FillPolicy.IsChanging(file, Facts.Now);
 
     /// <summary>Like <see cref="AwaitOrdersAsync"/>, but leaves the copies of a changing file to the job.</summary>
     private protected async Task<(Refusal? Failure, string? Job)> AwaitCopiesAsync(
@@ -125,7 +124,7 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
         if (results.FirstOrDefault(result => result.Why != Errno.None) is { } failed)
             return (new Refusal(failed.Why, $"filesystem {failed.Fs}: {failed.Text}"), null);
 
-        var goesOn = Timeout > TimeSpan.Zero && results.Any(result => result.IsPending);
+        var goesOn = results.Any(result => result.IsPending);
         return (null, goesOn ? await QueueAsync(service, sequel) : null);
     }
 
@@ -223,7 +222,7 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
             Modified = file.Times.Modified,
             IsConversion = true,
             IsSmall = content.Size <= Fst.Capability.SmallBytes,
-            FansOut = Facts.FansOut,
+            FansOut = true,
             Converts = file.Open,
             IoClass = IoClass,
             Generation = content.Generation,

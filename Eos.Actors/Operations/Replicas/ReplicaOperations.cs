@@ -19,14 +19,6 @@ namespace Eos.Operations;
 public sealed class AdjustOperation(AdjustReplicas request, VirtualIdentity who, OperationFacts facts)
     : ReplicaOperation(request.Head, who, facts)
 {
-    /// <summary>
-    /// In format 7, how long a copy off a drained node waits for an update, whose commit it would break.
-    /// </summary>
-    private static readonly TimeSpan LeavingYield = TimeSpan.FromSeconds(5);
-
-    /// <summary>The filesystems to treat as offline, so that their copies are recreated elsewhere.</summary>
-    internal ImmutableArray<FsId> Leaving { get; init; } = [];
-
     protected override async Task<IFinal> RunAsync()
     {
         var ((path, found), end) = await FindFileAsync(request.Path);
@@ -36,7 +28,7 @@ public sealed class AdjustOperation(AdjustReplicas request, VirtualIdentity who,
         var content = file.Content;
         if (content.NeedsNoPlace)
             return new Arranged(Op, []);
-        var serving = Serving(file).RemoveAll(Leaving.Contains);
+        var serving = Serving(file);
         var wanted = new AdjustmentRequest(content.Locations, serving, content.Layout, content.Size, Facts.Turn)
         {
             KeepsAll = request.KeepsAll,
@@ -58,15 +50,12 @@ public sealed class AdjustOperation(AdjustReplicas request, VirtualIdentity who,
             return await DropSurplusAsync(path, found, new DropRequest(file, serving, text));
 
         Context.Order([.. serving.Select(fs => new FstProtocol.VerifyReplica(fs, text, Whole: false))]);
-        // Use a condition only for a single copy; the first of several would change the expected locations.
-        var yields = !Leaving.IsEmpty && plan.Restorations.Length == 1;
         var copies = plan.Restorations.Select(
             (r, i) =>
                 new ReplicaOrder(r.Target, Op, OrderKind.Copy, file.Id, text)
                 {
                     Replaces = r.Replaces,
                     Ordinal = (uint)i,
-                    Condition = yields ? new PlaceCondition(content.Locations, LeavingYield) : null,
                 }
         );
         var sequel = RepairOf(file);

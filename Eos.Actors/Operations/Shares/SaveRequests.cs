@@ -27,7 +27,7 @@ internal sealed class SaveRequests(DirectorySession session)
     {
         if (!session.Caller.HasNoModes || await ReadPermissionsAsync(directory, entry) is not { } old)
             return null;
-        if (entry is ChildEntry tree && Facts.Format >= Levels.FolderSavesFormat)
+        if (entry is ChildEntry tree)
             old = PrivatePaths.AddTo(old, await Folders.ListAsync(tree, ReadPermissionsAsync));
 
         var reply = await session.ChangeWithOwnIdAsync(call => new VacateLink(directory, call, path.Name, old));
@@ -47,7 +47,7 @@ internal sealed class SaveRequests(DirectorySession session)
     /// <summary>Follows the creation of a directory, which may replace a document or be its temporary folder.</summary>
     public async Task<IFinal?> FinishFolderAsync(DirectoryId parent, ChildEntry folder, EosPath path)
     {
-        if (!session.Caller.HasNoModes || Facts.Format < Levels.FolderSavesFormat)
+        if (!session.Caller.HasNoModes)
             return null;
 
         // A temporary folder is the new document, or contains it under its name.
@@ -88,8 +88,7 @@ internal sealed class SaveRequests(DirectorySession session)
 
     /// <summary>Marks the move of a new file out of a temporary folder as the last step of a save.</summary>
     public MoveOrder PlanFileMove(MoveOrder order, EosPath source, FileRecord file) =>
-        Facts.Format >= Levels.FolderSavesFormat
-        && order.Source != order.Target
+        order.Source != order.Target
         && TemporaryNames.IsInSaveFolder(source.Names.AsSpan())
         && Facts.Now - file.Times.Born <= TemporaryNames.MaxAge
             ? order with

@@ -12,6 +12,9 @@ namespace Eos.Operations;
 /// </summary>
 internal static class ShareLinks
 {
+    /// <summary>Makes the token differ from the code, since other protocols list private entries too.</summary>
+    private const string ReadPurpose = " unlocked";
+
     public static readonly Refusal Invalid = new(Errno.AccessDenied, "this link has expired or was revoked");
 
     private static readonly Refusal NotAToken = new(Errno.AccessDenied, "a link works only at its own URL");
@@ -25,7 +28,7 @@ internal static class ShareLinks
 
     /// <summary>Returns the credential that reads a share. Only the endpoint gets it.</summary>
     public static string TokenOf(Share share, OperationFacts facts) =>
-        ShareLink.Sign(share.Id, GenerationsOf(share, facts) + ReadPurposeOf(share, facts), facts.TokenKey());
+        ShareLink.Sign(share.Id, GenerationsOf(share, facts) + ReadPurpose, facts.TokenKey());
 
     /// <summary>Returns the credential that creates one file for an upload link. Only the endpoint gets it.</summary>
     public static string UploadTokenOf(Share share, string path, OperationFacts facts)
@@ -35,7 +38,7 @@ internal static class ShareLinks
     }
 
     /// <summary>Returns the share of a code, or null if the code is not valid.</summary>
-    public static Share? Verify(string code, OperationFacts facts) => Verify(code, _ => "", facts);
+    public static Share? Verify(string code, OperationFacts facts) => Verify(code, "", facts);
 
     /// <summary>
     /// Maps the bearer of a token to an anonymous caller who can only read the share, or else to the share's owner, who
@@ -44,13 +47,13 @@ internal static class ShareLinks
     public static Mapped Identify(Credentials bearer, OperationFacts facts)
     {
         var nobody = VirtualIdentity.Nobody(bearer.Host, bearer.App);
-        if (Verify(bearer.Token, one => ReadPurposeOf(one, facts), facts) is { IsUpload: false } share)
+        if (Verify(bearer.Token, ReadPurpose, facts) is { IsUpload: false } share)
             return new(nobody with { Link = share.Id, Scopes = new([new(Reading, "/")]) }, null);
         if (Verify(bearer.Token, facts) is not null)
             return new(nobody, NotAToken);
         if (
             bearer.Token.Split('.') is not [var code, var encoded]
-            || Verify(code, _ => $".{encoded}", facts) is not { IsUpload: true } upload
+            || Verify(code, $".{encoded}", facts) is not { IsUpload: true } upload
             || ShareWalk.FindOwner(upload, bearer.Host, facts) is not { } owner
         )
             return new(nobody, Invalid);
@@ -61,21 +64,14 @@ internal static class ShareLinks
         return new(owner with { Caller = caller, Proof = Proof.Macaroon, Scopes = scopes }, null);
     }
 
-    private static Share? Verify(string code, Func<Share, string> purposeOf, OperationFacts facts) =>
+    private static Share? Verify(string code, string purpose, OperationFacts facts) =>
         ShareTable.Of(facts.Instance()).Find(ShareLink.IdOf(code), facts.Now) is { Kind: ShareKind.Link } share
         && AreEnabled(facts)
         && new[] { facts.TokenKey(), facts.OtherTokenKey() }.Any(key =>
-            key is not null && ShareLink.IsSigned(code, GenerationsOf(share, facts) + purposeOf(share), key)
+            key is not null && ShareLink.IsSigned(code, GenerationsOf(share, facts) + purpose, key)
         )
             ? share
             : null;
-
-    /// <summary>
-    /// Makes the token differ from the code, since other protocols list private entries too. Nodes of format 7 use the
-    /// code of a link without a password as its token.
-    /// </summary>
-    private static string ReadPurposeOf(Share share, OperationFacts facts) =>
-        share.HasPassword || facts.Format >= Levels.PrivacyFormat ? " unlocked" : "";
 
     private static string GenerationsOf(Share share, OperationFacts facts) =>
         $"{TokenRules.GenerationOf(facts.View().Configuration)} {Lineage.OfUser(share.Owner, facts.Instance())}";

@@ -120,7 +120,7 @@ internal sealed class PreserveFileOperation(
             Modified = file.Times.Modified,
             Lineage = open.Plan.Lineage,
             IsSmall = content.Size <= Fst.Capability.SmallBytes,
-            FansOut = Facts.FansOut,
+            FansOut = true,
         };
         var source = Capability(path, found.Directory, file, Serving(file));
         // The order has the id of the open, so that the filesystem recognizes it when a later request repeats it.

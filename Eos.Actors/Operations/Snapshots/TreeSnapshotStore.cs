@@ -159,15 +159,13 @@ internal sealed class TreeSnapshotStore(DirectoryId mark, OperationFacts facts, 
             }
         );
 
-    /// <summary>Removes the files in a page of a shard that no snapshot needs.</summary>
-    /// <param name="removesAll">Whether the tree is ending, so that it needs none.</param>
-    /// <returns>The name to continue after, or null after the last page, and the number of removals.</returns>
-    public async Task<(string? Next, int Removed)> RemoveUnusedFilesAsync(int shard, string after, bool removesAll)
+    /// <summary>Removes the files in a page of a shard, once the tree has no more snapshots.</summary>
+    /// <returns>The name to continue after, or null after the last page.</returns>
+    public async Task<string?> RemoveAllFilesAsync(int shard, string after)
     {
         var (files, next) = await ReadFilesAsync(shard, after);
-        var unused = removesAll ? files : await FindUnusedAsync(files);
-        await RemoveFilesAsync(unused.Select(file => (shard, file)));
-        return (next, unused.Count);
+        await RemoveFilesAsync(files.Select(file => (shard, file)));
+        return next;
     }
 
     /// <summary>
@@ -191,18 +189,6 @@ internal sealed class TreeSnapshotStore(DirectoryId mark, OperationFacts facts, 
     private static string NameOf(int shard) => shard.ToString("x", CultureInfo.InvariantCulture);
 
     private DirectoryId DirectoryOf(int shard) => TreeSnapshotIds.StoreDirectory(mark, shard);
-
-    private async Task<List<FileEntry>> FindUnusedAsync(List<FileEntry> files)
-    {
-        var unused = new List<FileEntry>();
-        foreach (var some in files.Chunk(Facts.Settings.WalkWidth))
-        {
-            var uses = await Task.WhenAll(some.Select(ReadUseAsync));
-            unused.AddRange(some.Where((_, at) => uses[at] == PreservedUse.Unused));
-        }
-
-        return unused;
-    }
 
     private async Task<bool> IsReferencedAsync(PreservedName name) =>
         !(await UndoPage.ReadAsync(Context, UndoKeys.Contents(mark, name), limit: 1)).Rows.IsEmpty;

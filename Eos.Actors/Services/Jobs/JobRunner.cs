@@ -272,7 +272,6 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
         )
         {
             OfflineSince = away,
-            HasWorkIndexes = _dependencies.Node.Format() >= Levels.WorkIndexesFormat,
             DeletionPause = DeletionGate.Of(_dependencies.Node.System).PauseAt(places.Now),
         };
     }

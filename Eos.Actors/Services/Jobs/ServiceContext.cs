@@ -29,9 +29,6 @@ internal sealed record ServiceContext(
 
     public DeletionPause DeletionPause { get; init; } = DeletionPause.None;
 
-    /// <summary>Whether the instance's format has the indexes of unfinished uploads and lifecycle rules.</summary>
-    public bool HasWorkIndexes { get; init; } = true;
-
     public bool IsOn(string key) => ServiceKeys.IsOn(Instance, key);
 
     public int Number(string key) => (int)(ServiceKeys.Number(Instance, key) ?? 0);

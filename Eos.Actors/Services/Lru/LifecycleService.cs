@@ -17,10 +17,7 @@ internal sealed class LifecycleService : IService
     public IEnumerable<Source> Sources(ServiceContext facts)
     {
         var interval = TimeSpan.FromSeconds(facts.Number(LayoutPolicy.DefaultSpace, "lru.interval"));
-        Source source = facts.HasWorkIndexes
-            ? new("index", new FileSource.Lifecycles(), interval, Plan)
-            : new("walk", new FileSource.Walk(WalkTarget.Rules), interval, Plan);
-        return [source with { IsPersistent = true }];
+        return [new("index", new FileSource.Lifecycles(), interval, Plan) { IsPersistent = true }];
     }
 
     public static bool IsEnabled(ServiceContext facts) =>
@@ -32,5 +29,5 @@ internal sealed class LifecycleService : IService
             : null;
 
     private static Job? Plan(SourceItem item, ServiceContext facts, Tally tally) =>
-        item.Entry is null && !LruService.IsSpared(item.Walked!, facts) ? PlanBucket(item.Walked!) : null;
+        !LruService.IsSpared(item.Walked!, facts) ? PlanBucket(item.Walked!) : null;
 }

@@ -15,10 +15,7 @@ internal sealed class TrackerService : IService
     public IEnumerable<Source> Sources(ServiceContext facts)
     {
         var interval = TimeSpan.FromSeconds(facts.Number("tracker.interval"));
-        Source source = facts.HasWorkIndexes
-            ? new("index", new FileSource.Unfinished(), interval, Plan)
-            : new("walk", new FileSource.Walk(WalkTarget.Unfinished), interval, Plan);
-        return [source with { IsPersistent = true, StartsLate = true }];
+        return [new("index", new FileSource.Unfinished(), interval, Plan) { IsPersistent = true, StartsLate = true }];
     }
 
     private static Job Plan(SourceItem item, ServiceContext facts, Tally tally)

@@ -27,19 +27,18 @@ internal sealed class HealthService : IService
         [
             .. DegradedFiles.Sources(facts.Absent).Select(files => Unhealthy(files, facts)),
             Census(facts),
-            .. IndexFill(facts),
+            IndexFill(facts),
         ];
 
     /// <summary>
-    /// Indexes the data from before an upgrade. It then goes along with a daily walk, because a node may have learned
-    /// of the new format after the first pass.
+    /// Indexes the data that an older format has stored. Later passes go along with a daily walk, and add what a node
+    /// has stored before it learned of format 8.
     /// </summary>
-    private static Source[] IndexFill(ServiceContext facts)
-    {
-        var rows = new FileSource.Walk(WalkTarget.MissingRows);
-        var fill = new Source("indexes", rows, facts.Settings.ReviewInterval, (_, _, _) => null);
-        return facts.HasWorkIndexes ? [fill with { IsPersistent = true }] : [];
-    }
+    private static Source IndexFill(ServiceContext facts) =>
+        new("indexes", new FileSource.Walk(WalkTarget.MissingRows), facts.Settings.ReviewInterval, (_, _, _) => null)
+        {
+            IsPersistent = true,
+        };
 
     private static Source Unhealthy(FileSource files, ServiceContext facts) =>
         new(DegradedFiles.NameOf(files), files, facts.Settings.Interval, (item, now, tally) =>

@@ -18,8 +18,6 @@ internal sealed class TreeSnapshotWorker(TreeDependencies dependencies, Director
     /// <summary>The pause after cleaning has run out of work, in which changes of the same holders add up.</summary>
     private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(5);
 
-    private readonly ScanningCleaner _format7 = new(dependencies, mark);
-
     /// <summary>Null before the first round, and after one has failed.</summary>
     private TreeSnapshotCleaner? _cleaner;
     private (TreeSnapshotSettings? Tree, Instant Since) _idle;
@@ -94,10 +92,7 @@ internal sealed class TreeSnapshotWorker(TreeDependencies dependencies, Director
         await MarkAsync(tree, default, cancel);
         for (var shard = 0; shard < TreeSnapshotIds.StoreDirectories; shard++)
         for (var next = ""; next is { } after; )
-            (next, _) = await InStoreAsync(
-                store => store.RemoveUnusedFilesAsync(shard, after, removesAll: true),
-                cancel
-            );
+            next = await InStoreAsync(store => store.RemoveAllFilesAsync(shard, after), cancel);
         if (!await InStoreAsync(store => store.RemoveAsync(), cancel))
             return;
 
@@ -148,8 +143,6 @@ internal sealed class TreeSnapshotWorker(TreeDependencies dependencies, Director
     private async Task<bool> CleanAsync(TreeSnapshotSettings tree, CancellationToken cancel)
     {
         var mayDelete = dependencies.Pause.Allows(DeletionKind.Cleanup);
-        if (dependencies.Node.Format() < Levels.WorkIndexesFormat)
-            return await _format7.StepAsync(tree, mayDelete, cancel);
         if (ReferenceEquals(tree, _idle.Tree) && (dependencies.Now - _idle.Since).Duration() < IdleInterval)
             return false;
 

@@ -62,7 +62,7 @@ internal static class RecycleRestoreCommand
 
     private static string PathOf(AdminRecord item) => item.ValueOf("restore-path");
 
-    /// <summary>Lists what was deleted at or above a path, oldest first. Older nodes list other entries too.</summary>
+    /// <summary>Lists what was deleted at or above a path, oldest first.</summary>
     private static async Task<List<AdminRecord>> ListAsync(Session session, string path, CancellationToken cancel)
     {
         var own = NoOptions.Add("path", path);

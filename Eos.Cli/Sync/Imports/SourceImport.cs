@@ -14,7 +14,7 @@ internal static class SourceImport
     )
     {
         var version = await context.Client.VersionAsync(cancel);
-        if (Levels.Require(Levels.FewerStepsFormat, (int)version.Format, "sync --all") is { } early)
+        if (Levels.Require(Levels.ImportsFormat, (int)version.Format, "sync --all") is { } early)
             throw early.ToException();
 
         if (source is S3Directory keys)

@@ -92,12 +92,8 @@ internal sealed class LoginEndpoint(AccountLogins logins, InstanceAuthority? aut
 
     private async Task<DevicePoll> PollAsync(HttpContext http, string code)
     {
-        if (logins.Provider.OpenDeviceCode(code) is not { } grant)
-        {
-            // A node of the previous release passes the provider's own code to the client.
-            logins.Throttle.CountProviderRequest(http);
-            return await logins.Provider.PollDeviceAsync(new(code, ""), http.RequestAborted);
-        }
+        var grant = logins.Provider.OpenDeviceCode(code)
+            ?? throw SingleSignOn.Failed("the device code has expired or is not valid; log in again");
         return logins.Throttle.MayPoll(grant)
             ? await logins.Provider.PollDeviceAsync(grant, http.RequestAborted)
             : new(null, SlowDown: true);

@@ -129,15 +129,11 @@ internal static class ConsoleAccess
         {
             var options = NoOptions.Add("summary", "");
             var report = await call.Client.AdministerAsync("permissions", "who", [path], options, call.Cancel);
-            if (report.Records is [var record])
-                return (report.Lines[0], record["closable"] == "yes");
-
-            // A gateway of format 7 sends no record, and calls every unshared entry private.
-            return (report.Lines[0] == "private" ? "unknown" : report.Lines[0], true);
+            return (report.Lines[0], report.Records[0]["closable"] == "yes");
         }
         catch (EosException error) when (IsDenial(error) || error.Why is Errno.Invalid or Errno.NotSupported)
         {
-            return ("", false); // The caller may not ask, or the gateway is of an earlier release.
+            return ("", false); // The caller may not ask, or the entry has no summary.
         }
     }
 

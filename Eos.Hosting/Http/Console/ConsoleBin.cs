@@ -17,10 +17,7 @@ internal static class ConsoleBin
         var names = await call.Dependencies.Names.ReadAsync();
         var report = await ConsolePaging.ReadAsync(call, [call["date"], $"{RecycleBin.MostListed}"], options);
 
-        // A gateway of an earlier release does not search, and the user may delete all that the search returns.
-        var found = report
-            .Records.Where(item => report.UsesCursor || HasText(item["restore-path"]!) || HasText(RemoverOf(item)))
-            .ToList();
+        var found = report.Records.ToList();
         if (call["limit"] != "")
             found = [.. found.OrderByDescending(SortKeyOf, StringComparer.Ordinal)];
         var next = ConsolePaging.NextOf(report);
@@ -32,8 +29,6 @@ internal static class ConsoleBin
             Complete = report.Records.Length < RecycleBin.MostListed,
         };
         await call.Http.Response.WriteAsJsonAsync(page, call.Cancel);
-
-        bool HasText(string value) => value.Contains(call["text"], StringComparison.OrdinalIgnoreCase);
 
         string RemoverOf(AdminRecord item) =>
             RecycleBin.RemoverOf(item["dtrace"]!) is { } uid ? names.User((uint)uid) : "";

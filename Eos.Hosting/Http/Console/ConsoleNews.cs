@@ -58,7 +58,7 @@ internal static class ConsoleNews
     private static ShareNotice Describe(string kind, AdminRecord share, long time) =>
         new(kind, share["path"]!, share["type"]!, share["owner"]!, time);
 
-    /// <summary>Returns 0 for a field that a gateway of an earlier release does not send.</summary>
+    /// <summary>Returns 0 for a field that the record does not have.</summary>
     private static long NumberOf(AdminRecord share, string key) => Digits.Parse<long>(share[key] ?? "") ?? 0;
 
     /// <summary>Returns the times of the entries that were created since the start, also in sent folders.</summary>

@@ -8,7 +8,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Host.Http;
 
 /// <summary>A valid link of a share, for one request.</summary>
-/// <param name="share">The share's record. A gateway of an earlier release sends no token, hash or limit.</param>
+/// <param name="share">The share's record.</param>
 internal sealed class OpenedLink(HttpContext http, ConsoleDependencies dependencies, string code, AdminRecord share)
 {
     private const string App = "link";
@@ -27,10 +27,10 @@ internal sealed class OpenedLink(HttpContext http, ConsoleDependencies dependenc
     public DateTimeOffset Expires => DateTimeOffset.FromUnixTimeSeconds((long)NumberOf(share["expires"]));
 
     /// <summary>The credential for the gateway. If the link has a password, no response may contain it.</summary>
-    public string Token => share["token"] ?? code;
+    public string Token => share["token"]!;
 
     /// <summary>The hash of the password, or empty if there is none.</summary>
-    public string PasswordHash => share["hash"] ?? "";
+    public string PasswordHash => share["hash"]!;
 
     public ulong UploadLimit => NumberOf(share["limit"]);
 

@@ -22,8 +22,6 @@ internal sealed record S3Dependencies(
     IClock Clock
 )
 {
-    private volatile int _format;
-
     /// <summary>A function that returns this node's data server, or null if it has none.</summary>
     public Func<LocalContents?> Local { get; init; } = () => null;
 
@@ -38,12 +36,6 @@ internal sealed record S3Dependencies(
 
     /// <summary>A client with root rights, for reads before the caller is authenticated.</summary>
     public EosClient RootClient => CallerResolver.RootClient(NodeClient(), "s3");
-
-    /// <summary>Returns the instance's format. The highest format is final, so it is requested only once.</summary>
-    public async ValueTask<int> ReadFormatAsync(CancellationToken cancel) =>
-        _format == Levels.Current.Formats.Highest
-            ? _format
-            : _format = (int)(await RootClient.VersionAsync(cancel)).Format;
 
     /// <param name="user">The caller, or null if anonymous.</param>
     /// <param name="grant">The grant to use; an anonymous caller then gets a ticket as nobody.</param>

@@ -91,17 +91,6 @@ internal sealed class DataEndpoint(
             return await UploadEndpoint.ReceiveStripeAsync(http, admission);
         if (admission.Grant.Capability.Attempt is not null)
             return await BulkReplica.ReceiveAsync(admission, request.Body, http.RequestAborted);
-        if (HttpMethods.IsPost(request.Method) && request.ContentType == ReplicaBatch.MediaType)
-        {
-            var outcomes = await ReplicaBatch.RunAsync(
-                server,
-                request.Body,
-                request.ContentLength,
-                http.RequestAborted
-            );
-            await http.Response.Body.WriteAsync(outcomes, http.RequestAborted);
-            return null;
-        }
         if (request.Query.ContainsKey(FstProtocol.SettleQuery) && operation == CapabilityOperation.Write)
         {
             UploadEndpoint.Settle(http, admission);

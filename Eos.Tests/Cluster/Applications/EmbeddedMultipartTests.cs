@@ -141,13 +141,13 @@ public sealed class EmbeddedMultipartTests : IDisposable
     {
         var bucket = Assert.IsType<DirectoryInformation>(await client.InfoAsync(Folder)).Directory.Id;
         var at = new KeyAddress(Folder, bucket, "old/f") { Upload = new('a', 32) };
-        var directory = new PartsFolder(client, at, await client.PrepareKeyAsync(at, null, default));
-        await FolderMultipartUpload.BeginAsync(
-            directory,
-            NoOptions.Add(Api.ObjectAttributes.ContentType, "text/csv"),
-            new(),
-            default
-        );
+        var plan = UploadAttributes.ForObject(at.Key, NoOptions.Add(Api.ObjectAttributes.ContentType, "text/csv"));
+        var planFile = new KeyUpload(client, at with { Key = "+plan" }, BucketVersioning.Off)
+        {
+            Folder = await client.PrepareKeyAsync(at, null, default),
+            Attributes = () => plan,
+        };
+        await planFile.StoreAsync(Stream.Null, new() { Size = 0 }, default);
         var bytes = HttpFiles.Bytes(2, (5 << 20) + 10);
         var completion = new CompleteMultipartUploadRequest
         {

@@ -1,7 +1,6 @@
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Net;
-using System.Security.Cryptography;
 using System.Text;
 using Amazon.Runtime;
 using Eos.Kernel;
@@ -32,17 +31,6 @@ public sealed class EarlierFolderTests
         "scard s",
         "hlen h",
         "deque-len q",
-    ];
-
-    /// <summary>The first digits of the SHA-256 hashes of files that were updated, appended to or striped.</summary>
-    private static readonly (string Path, string Hash)[] HashesOfFormat7 =
-    [
-        ("home/user1/db", "fd49977cbb13d1fe"),
-        ("home/user1/log", "8fe11854f3f2fd9f"),
-        ("lab/rs/f", "b2bc7d3f8b652d2e"),
-        (".snap/monday/home/user1/db", "e3366edc707b5443"),
-        (".snap/tuesday/home/user1/db", "c4767e5be167b942"),
-        (".snap/tuesday/home/user1/log", "f18371386fc39e0f"),
     ];
 
     /// <summary>Each folder was produced by running the next release on the previous folder.</summary>
@@ -83,7 +71,7 @@ public sealed class EarlierFolderTests
             Errno.AccessDenied,
             "tokens are disabled"
         );
-        Assert.Equal("7\n", FormatOf(node));
+        Assert.Equal("8\n", FormatOf(node));
         await StoresSmallFileInPackAsync(node, line);
         await node.KillAsync();
         using var state = SqliteFile.Open(Path.Combine(node.Data, "qdb/main/state.db"), create: false, TimeSpan.Zero);
@@ -109,7 +97,7 @@ public sealed class EarlierFolderTests
         await using var line = new CommandLineInProcess([node.Status.Remoting], node.Keytab);
         await StoresSmallFileInPackAsync(node, line);
         await line.SettlesWithoutDifferencesAsync();
-        Assert.Equal("7\n", FormatOf(node));
+        Assert.Equal("8\n", FormatOf(node));
     }
 
     /// <summary>Release 0.5.0 created this instance and was then killed. The credentials are only examples.</summary>
@@ -122,48 +110,13 @@ public sealed class EarlierFolderTests
         using var owner = new S3User(node.Status.S3, new BasicAWSCredentials("EXAMPLEKEY", "example-only-secret"));
 
         await HasSnapshotsAndSharesAsync(line, owner);
-        Assert.Equal("7\n", FormatOf(node));
+        Assert.Equal("8\n", FormatOf(node));
         await owner.BlockAsync("site", new() { BlockPublicAcls = true });
         await StoresSmallFileInPackAsync(node, line);
     }
 
-    /// <summary>Release 0.6.0 created this instance and was then killed. The credentials are only examples.</summary>
     [Fact]
-    public async Task A_folder_of_format_7_keeps_its_updates_snapshots_shares_and_multipart_object()
-    {
-        await using var node = new EosProcess();
-        await StartOnFolderAsync(node, 7, "--set", "eos.fst.filesystems=3");
-        using var owner = new S3User(node.Status.S3, new BasicAWSCredentials("EXAMPLEKEY", "example-only-secret"));
-
-        foreach (var (path, hash) in HashesOfFormat7)
-        {
-            await MustAsync(node, $"cp /eos/dev/{path} {node.Scratch(hash)}");
-            var bytes = await File.ReadAllBytesAsync(node.Scratch(hash));
-            Assert.StartsWith(hash, Convert.ToHexStringLower(SHA256.HashData(bytes)));
-        }
-        Assert.Equal(Numbers, await MustAsync(node, "-r 70001 70001 cat /eos/dev/home/user1/shared/a"));
-        Assert.Equal(Numbers, await MustAsync(node, "-r 70002 70002 cat /eos/dev/home/user1/note"));
-        (await node.CliAsync("-r", "70001", "70001", "cat", "/eos/dev/home/user1/note")).MustBe(Errno.AccessDenied, "");
-
-        using var parts = await owner.GetObjectAsync("site", "parts");
-        var md5 = Convert.ToHexStringLower(await MD5.HashDataAsync(parts.ResponseStream));
-        Assert.Equal(("\"abbf30bee4531e1c0ed9405a0003b7ee-3\"", "f6432d7ab7d59a632ef08b641f1723d0"), (parts.ETag, md5));
-        var block = await owner.GetPublicAccessBlockAsync(new() { BucketName = "site" });
-        Assert.True(block.PublicAccessBlockConfiguration.BlockPublicPolicy);
-        Assert.DoesNotContain("converted the instance", node.Log);
-
-        var begun = await owner.PutPartsAsync("site", "begun/f", [1, 2, 3]);
-
-        Assert.Equal("7\n", FormatOf(node));
-        Assert.Contains("success: the instance has format 8", await MustAsync(node, "upgrade finish"));
-        Assert.Equal("8\n", FormatOf(node));
-
-        await owner.CompleteMultipartUploadAsync(begun);
-        Assert.Equal([1, 2, 3], await owner.ReadBytesAsync("site", "begun/f"));
-    }
-
-    [Fact]
-    public async Task A_conversion_continues_after_crashes_and_stops_at_format_7_although_the_build_knows_format_8()
+    public async Task A_conversion_continues_after_crashes_and_stops_at_format_8_although_the_build_knows_format_9()
     {
         await using var node = new EosProcess();
 
@@ -174,7 +127,7 @@ public sealed class EarlierFolderTests
             () => node.Log.Contains("the data folder's format can't be stored"),
             "it names the cause"
         );
-        Assert.Contains("converted the instance to format 7", node.Log);
+        Assert.Contains("converted the instance to format 8", node.Log);
         Assert.Equal("4\n", FormatOf(node));
         obstacle.Delete();
 
@@ -187,7 +140,7 @@ public sealed class EarlierFolderTests
         await using var line = new CommandLineInProcess([node.Status.Remoting], node.Keytab);
         await HasFilesOfFormat4Async(line);
         await StoresSmallFileInPackAsync(node, line);
-        Assert.Contains("state=ready format=7 ", await MustAsync(node, "upgrade status -m"));
+        Assert.Contains("state=ready format=8 ", await MustAsync(node, "upgrade status -m"));
     }
 
     [Fact]
@@ -207,7 +160,7 @@ public sealed class EarlierFolderTests
         );
 
         await StartAgainAsync(node, [.. cluster, "--roles", "qdb,mgm"]);
-        Assert.Contains(" format=7 ", await MustAsync(node, "upgrade status -m"));
+        Assert.Contains(" format=8 ", await MustAsync(node, "upgrade status -m"));
         await Eventually.Is(
             () => node.CliAsync("health"),
             health => health.Output.Contains("a restore"),
@@ -249,7 +202,7 @@ public sealed class EarlierFolderTests
         }
     }
 
-    private static string FormatOf(EosProcess node) => File.ReadAllText(Path.Combine(node.Data, "format"));
+    internal static string FormatOf(EosProcess node) => File.ReadAllText(Path.Combine(node.Data, "format"));
 
     private static async Task HasAccountsAsync(EosProcess node)
     {
@@ -316,7 +269,7 @@ public sealed class EarlierFolderTests
         Assert.Equal(HttpStatusCode.Forbidden, closed.StatusCode);
     }
 
-    private static async Task<string> MustAsync(EosProcess node, string line) =>
+    internal static async Task<string> MustAsync(EosProcess node, string line) =>
         (await node.CliAsync(line.Split(' '))).MustBe(Errno.None, "").Output;
 
     private static async Task HasFilesOfFormat4Async(CommandLineInProcess line)
@@ -338,13 +291,13 @@ public sealed class EarlierFolderTests
         Assert.NotEmpty(Directory.GetDirectories(node.Data, ".eospacks", SearchOption.AllDirectories));
     }
 
-    private static async Task StartOnFolderAsync(EosProcess node, int format, params string[] options)
+    internal static async Task StartOnFolderAsync(EosProcess node, int format, params string[] options)
     {
         await UnpackAsync($"node-of-format-{format}", node.Data);
         await StartAgainAsync(node, options);
     }
 
-    private static Task StartAgainAsync(EosProcess node, params string[] options)
+    internal static Task StartAgainAsync(EosProcess node, params string[] options)
     {
         // The port is part of the Raft member's id.
         var port = File.ReadAllText(Path.Combine(node.Data, "remoting.port")).Trim();

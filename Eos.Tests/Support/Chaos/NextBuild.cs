@@ -28,7 +28,10 @@ internal static class NextBuild
         var library = folder.Of(Path.GetFileName(typeof(Levels).Assembly.Location));
         var bytes = File.ReadAllBytes(library);
         var now = Encoding.Unicode.GetBytes($"{Levels.Current}");
-        var next = Encoding.Unicode.GetBytes($"{levels ?? Levels}");
+
+        // The string's length can't change, so the optional space makes room for a second digit.
+        var text = $"{levels ?? Levels}".Replace(", ", ",").PadRight($"{Levels.Current}".Length);
+        var next = Encoding.Unicode.GetBytes(text);
         Assert.Equal(now.Length, next.Length);
         next.CopyTo(bytes, bytes.AsSpan().IndexOf(now));
         File.WriteAllBytes(library, bytes);

@@ -14,13 +14,20 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeCha
     /// <summary>The node programs before and after the upgrade. They must differ in version or in levels.</summary>
     public sealed record Step(string Older, Levels OlderLevels, string Newer, Levels NewerLevels)
     {
-        /// <summary>Returns the step from the last release, with the levels of 0.6.0, to this build.</summary>
+        /// <summary>Returns the step from the last release, with the levels of 0.7.0, to this build.</summary>
         public static Step FromLastRelease(string program) =>
-            new(program, Levels.Parse("messages 1..3, formats 3..7")!, EosProcess.ThisBuild, Levels.Current);
+            new(program, Levels.Parse("messages 3..3, formats 7..8")!, EosProcess.ThisBuild, Levels.Current);
 
         public static Step FromThisBuild(string newer) =>
             new(EosProcess.ThisBuild, Levels.Current, newer, NextBuild.Levels);
     }
+
+    private static readonly PutOptions ThreeReplicas = new()
+    {
+        Query = GatewayProtocol.NoOptions.Add("eos.layout.type", "replica").Add("eos.layout.nstripes", "3"),
+    };
+
+    private int _files;
 
     private int Format => step.OlderLevels.Formats.Highest;
 
@@ -84,11 +91,7 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeCha
     {
         await ExpectAsync($"ns master {node.Name}", "");
         var bytes = new Pipe();
-        var everywhere = new PutOptions
-        {
-            Query = GatewayProtocol.NoOptions.Add("eos.layout.type", "replica").Add("eos.layout.nstripes", "3"),
-        };
-        var upload = users.Client.PutAsync("/eos/dev/slow", bytes.Reader.AsStream(), everywhere);
+        var upload = users.Client.PutAsync("/eos/dev/slow", bytes.Reader.AsStream(), ThreeReplicas);
         await bytes.Writer.WriteAsync(new byte[2 << 20]);
 
         var drain = ExpectAsync($"node drain {node.Name}", "may stop");
@@ -122,7 +125,50 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeCha
         await nodes.StartAsync(index);
         await ExpectAsync($"node resume {node.Name}", "is not drained");
         await WaitUntilHealthyAsync();
+        await WriteThreeReplicasAsync();
         await users.WaitForProgressAsync();
+    }
+
+    /// <summary>
+    /// Uploads and updates files through each gateway. Only with three replicas does a node receive an upload that it
+    /// could forward, so only then does it show whether both versions agree on who sends to whom.
+    /// </summary>
+    private async Task WriteThreeReplicasAsync()
+    {
+        var root = new GatewayProtocol.Claim(0, 0, "root", "localhost", "upgrade");
+        foreach (var address in nodes.Addresses)
+        {
+            await using var client = new EosClient(
+                ClusterLink.To([address], nodes[0].Keytab),
+                root,
+                Eventually.Timeout
+            );
+
+            // Several files of each size, because the order of the replicas changes from file to file.
+            foreach (var size in Enumerable.Repeat<int[]>([20_000, 3_000_000], 3).SelectMany(sizes => sizes))
+            {
+                var path = $"/eos/dev/three-replicas-{++_files}";
+                var bytes = HttpFiles.Bytes(_files, size);
+                await client.PutAsync(path, new MemoryStream(bytes), ThreeReplicas);
+                await AssertThreeReplicasAsync(client, path, bytes);
+
+                var change = HttpFiles.Bytes(-_files, 1000);
+                await using (var file = await client.OpenAsync(path, OpenIntent.Update))
+                    await file.WriteAsync(change, 100);
+                change.CopyTo(bytes, 100);
+                await AssertThreeReplicasAsync(client, path, bytes);
+            }
+        }
+    }
+
+    private static async Task AssertThreeReplicasAsync(EosClient client, string path, byte[] bytes)
+    {
+        var stored = Assert.IsType<GatewayProtocol.FileInformation>(await client.InfoAsync(path));
+        Assert.Equal(3, stored.File.Content.Locations.Length);
+
+        using var read = new MemoryStream();
+        await client.GetAsync(path, read);
+        Assert.True(read.ToArray().AsSpan().SequenceEqual(bytes), $"{path} has other bytes than were written");
     }
 
     /// <summary>Checks that the data folder's format file, or else the group, rejects a downgrade.</summary>

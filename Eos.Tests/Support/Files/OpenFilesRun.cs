@@ -9,8 +9,8 @@ namespace Eos.Tests.Support.Files;
 
 /// <summary>
 /// One seeded run in which clients open, write, truncate, read, sync, close, rename, remove and disconnect, partly
-/// concurrently, while disks, links and servers fail. <see cref="FileModel"/> is checked after each step. Even seeds
-/// and runs with fills have all services, and multiples of four use two groups.
+/// concurrently, while disks, links and servers fail. <see cref="FileModel"/> is checked after each step. All services
+/// run, and seeds that are multiples of four use two groups.
 /// </summary>
 internal sealed class OpenFilesRun
 {
@@ -28,24 +28,22 @@ internal sealed class OpenFilesRun
     private readonly int _blocks;
     private int _step;
 
-    private OpenFilesRun(ulong seed, Func<object, object> tamper, bool hasFills)
+    private OpenFilesRun(ulong seed, Func<object, object> tamper)
     {
         Chances = new SimRandom(seed);
         World = new SimServers(
             Chances,
             SimNode.GroupSize * (seed % 4 == 0 ? 2 : 1),
-            hasServices: seed % 2 == 0 || hasFills,
+            hasServices: true,
             itemBytes: seed % 3 == 0 ? 0 : Capability.SmallBytes
         )
         {
             Tamper = tamper,
         };
         Model = new FileModel(World, Folders.ToDictionary(MakeFolder));
-        World.Eos.HasRoster = !hasFills;
-        World.Eos.Format = Levels.LiveFilesFormat - 1;
         _nemesis = new FileNemesis(World, Model);
         _blocks = Chances.Pick([0, 0, 0, 0, 0, 0, 0, 2, 2, 6]);
-        World.Loop.DelayProbability = Chances.Pick([World.HasServices ? 0.9 : 0, 0.1, 0.5]);
+        World.Loop.DelayProbability = Chances.Pick([0.9, 0.1, 0.5]);
     }
 
     public SimRandom Chances { get; }
@@ -64,11 +62,10 @@ internal sealed class OpenFilesRun
     public bool Damages => _nemesis.Damages;
 
     /// <param name="tamper">See <see cref="SimServers.Tamper"/>.</param>
-    /// <param name="hasFills">Whether the instance has the current format instead of format 7.</param>
     /// <exception cref="Violation">A check failed. The message has the seed, the step and the trace.</exception>
-    public static OpenFilesRun Execute(ulong seed, Func<object, object>? tamper = null, bool hasFills = false)
+    public static OpenFilesRun Execute(ulong seed, Func<object, object>? tamper = null)
     {
-        var simulation = new OpenFilesRun(seed, tamper ?? (message => message), hasFills);
+        var simulation = new OpenFilesRun(seed, tamper ?? (message => message));
         try
         {
             simulation.World.Loop.Run(simulation.RunAsync);
@@ -78,9 +75,7 @@ internal sealed class OpenFilesRun
         {
             var story = string.Join('\n', simulation.World.TraceLines);
             var what = fault is Xunit.Sdk.XunitException ? fault.Message : fault.ToString();
-            throw new Violation(
-                $"seed {seed}{(hasFills ? " with fills" : "")}, step {simulation._step}: {what}\n{story}"
-            );
+            throw new Violation($"seed {seed}, step {simulation._step}: {what}\n{story}");
         }
     }
 
@@ -147,7 +142,7 @@ internal sealed class OpenFilesRun
     /// <summary>Pauses before a step, often until a job is busy, as services are much slower than steps.</summary>
     private async Task PauseAsync()
     {
-        if (World.HasServices && Chances.Chance(0.3))
+        if (Chances.Chance(0.3))
             await Task.WhenAny(World.WhenJobIsBusyAsync(), World.Loop.PauseAsync(TimeSpan.FromSeconds(2)));
         await World.Loop.PauseAsync(Chances.Between(1, Chances.Chance(0.05) ? 8000 : 30));
     }

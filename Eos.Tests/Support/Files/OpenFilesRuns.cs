@@ -26,8 +26,7 @@ internal static class OpenFilesRuns
                 try
                 {
                     FillWorld.RunSeed(seed);
-                    var withFills = OpenFilesRun.Execute(seed, hasFills: true).World.Work;
-                    foreach (var kind in OpenFilesRun.Execute(seed).World.Work.Union(withFills))
+                    foreach (var kind in OpenFilesRun.Execute(seed).World.Work)
                         work.AddOrUpdate(kind, 1, (_, count) => count + 1);
                 }
                 catch (Violation violation)

@@ -52,9 +52,6 @@ public sealed partial class NamespaceInMemory
     /// <summary>False for an embedded instance.</summary>
     public bool HasRoster { get; set; }
 
-    /// <summary>The format that operations see if the instance has a roster.</summary>
-    public int Format { get; set; } = Levels.Current.Formats.Highest;
-
     /// <summary>A configuration that operations see instead of the stored one, or null.</summary>
     public Eos.Instance.InstanceState? SeenInstance { get; set; }
 
@@ -72,7 +69,7 @@ public sealed partial class NamespaceInMemory
             Locations = _locations,
             Deletion = DeletionGate,
             Traffic = Traffic,
-            Roster = () => HasRoster ? new(0, [], []) { Format = Format } : null,
+            Roster = () => HasRoster ? new(0, [], []) { Format = Levels.Current.Formats.Highest } : null,
         };
 
     /// <summary>Overrides the gateway's default settings with the given HOCON.</summary>

@@ -28,11 +28,7 @@ internal sealed class ServicesInMemory : IJobHost
         Walk.Starting += pause => _runs.ForEach(run => run.JoinWalk(pause));
     }
 
-    public ServiceContext CurrentContext =>
-        new(_eos.Facts.Places, _eos.Instance.State, [], Defaults)
-        {
-            HasWorkIndexes = _eos.Format >= Levels.WorkIndexesFormat,
-        };
+    public ServiceContext CurrentContext => new(_eos.Facts.Places, _eos.Instance.State, [], Defaults);
 
     public Instant Now => _eos.Now;
 

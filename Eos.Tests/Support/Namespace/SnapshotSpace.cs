@@ -1,3 +1,6 @@
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Namespace;
 using Eos.Operations;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -26,16 +29,46 @@ internal static class SnapshotSpace
     {
         var (eos, mark) = (tree.Eos, tree.Mark);
         var report = tree.Measure();
-        var census = new HistoryCensus(tree.Settings.Allowance, null, eos.Now);
-        HistoryReport? expected = null;
-        while (expected is null)
-            expected = eos.Do(context => census.StepAsync(new(mark, eos.Facts, context)));
+        var files = eos.Do(context => MeasureAllAsync(mark, eos.Facts, context));
 
         Assert.Equal(
-            expected.Holders.OrderBy(held => held.Holder.Path),
-            report.Holders.OrderBy(held => held.Holder.Path)
+            from file in files
+            group file.Usage by file.Holder into held
+            orderby held.Key.Path
+            select (
+                held.Key,
+                (ulong)held.Count(),
+                Sum(held.Select(one => one.Logical)),
+                Sum(held.Select(one => one.Physical))
+            ),
+            from held in report.Holders
+            orderby held.Holder.Path
+            select (held.Holder, held.Files, held.Bytes, held.Physical)
         );
-        Assert.Equal(expected.Exclusive.OrderBy(one => one.Key), report.Exclusive.OrderBy(one => one.Key));
+        Assert.Equal(
+            from file in files
+            where file.OnlyEpoch > 0
+            group file.Usage.Logical by file.OnlyEpoch into sizes
+            orderby sizes.Key
+            select KeyValuePair.Create(sizes.Key, Sum(sizes)),
+            report.Exclusive.OrderBy(one => one.Key)
+        );
+        foreach (var held in tree.Settings.Allowance is null ? [] : report.Holders)
+            Assert.Equal(
+                held,
+                eos.Do(context =>
+                    new HistoryQuota(mark, eos.Facts, context).ChargeAsync(
+                        held with
+                        {
+                            Node = 0,
+                            Excess = 0,
+                        },
+                        tree.Settings.Allowance
+                    )
+                )
+            );
+
+        static ulong Sum(IEnumerable<ulong> sizes) => sizes.Aggregate((sum, size) => sum + size);
     }
 
     /// <summary>Deletes the preserved files that no snapshot needs, and returns the size of the others.</summary>
@@ -44,5 +77,26 @@ internal static class SnapshotSpace
         tree.Clean();
         tree.Eos.Settle();
         return tree.InStore(store => store.MeasureAsync()).Bytes;
+    }
+
+    private static async Task<List<MeasuredFile>> MeasureAllAsync(
+        DirectoryId mark,
+        OperationFacts facts,
+        IOperationContext context
+    )
+    {
+        var store = new TreeSnapshotStore(mark, facts, context);
+        var meter = new HistoryMeter(mark, facts, context);
+        var files = new List<MeasuredFile>();
+        for (var shard = 0; shard < TreeSnapshotIds.StoreDirectories; shard++)
+        for (var next = ""; next is { } after; )
+        {
+            (var entries, next) = await store.ReadFilesAsync(shard, after);
+            foreach (var entry in entries)
+                if (await meter.MeasureAsync(entry) is { } file)
+                    files.Add(file);
+        }
+
+        return files;
     }
 }

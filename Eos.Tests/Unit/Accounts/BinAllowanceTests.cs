@@ -128,19 +128,6 @@ public sealed class BinAllowanceTests
     }
 
     [Fact]
-    public void An_instance_of_format_7_stores_no_allowance_and_no_charge()
-    {
-        Memory.HasRoster = true;
-        Memory.Format = Levels.BinAllowanceFormat - 1;
-
-        Churn("a", "b", "c");
-
-        Assert.Equal(Errno.NotSupported, _lab.Fails(Root, "recycle config --allowance=50%"));
-        Assert.Equal(("50", "60", "0"), Left());
-        Assert.Empty(Warnings());
-    }
-
-    [Fact]
     public void A_full_home_is_named_and_allows_deleting_and_purging_but_no_restore()
     {
         Churn("old");

@@ -27,12 +27,11 @@ public sealed class BinServiceTests
     private NamespaceInMemory Memory => _lab.Eos;
 
     [Theory]
-    [InlineData(true, 8, "100%")]
-    [InlineData(true, 7, null)]
-    [InlineData(false, 8, null)]
-    public void Only_a_new_instance_of_the_current_format_gets_an_allowance(bool isNew, int format, string? expected)
+    [InlineData(true, "100%")]
+    [InlineData(false, null)]
+    public void Only_a_new_instance_gets_an_allowance(bool isNew, string? expected)
     {
-        var eos = new NamespaceInMemory { HasRoster = true, Format = format };
+        var eos = new NamespaceInMemory { HasRoster = true };
         if (isNew)
             eos.Must(head => new RemoveDirectory(head, "/eos/dev"));
 

@@ -1,5 +1,4 @@
 using Eos.Instance;
-using Eos.Kv;
 using Eos.Operations;
 using Eos.Tests.Support;
 using static Eos.Tests.Support.LabInMemory;
@@ -10,9 +9,7 @@ public sealed class QuotaNodeFinderTests
 {
     private const string Project = "/eos/dev/project";
 
-    private readonly LabInMemory _lab = new(new() { HasRoster = true, Format = 7 });
-
-    public QuotaNodeFinderTests() => StoreFormat(7);
+    private readonly LabInMemory _lab = new(new() { HasRoster = true });
 
     [Theory]
     [InlineData(true)]
@@ -21,10 +18,8 @@ public sealed class QuotaNodeFinderTests
     {
         if (isSetBeforeUpgrade)
             SetLimits();
-        _ = NodesOf(Ann);
-        Assert.Empty(Rows());
+        RemoveRows();
 
-        _lab.Eos.Format = 8;
         var whileStoring = NodesOf(Ann);
         if (!isSetBeforeUpgrade)
             SetLimits();
@@ -38,28 +33,11 @@ public sealed class QuotaNodeFinderTests
     [Fact]
     public void The_limits_of_an_account_in_its_own_directory_need_no_row()
     {
-        _lab.Eos.Format = 8;
-
         _lab.Run(Root, $"quota set {Homes}/ann --g=99 --v=10");
         _lab.Run(Root, $"quota set {Homes}/ann --u={Ann} --v=10");
         _lab.Run(Root, $"quota set {LabInMemory.Lab} --g={Gid} --v=10");
 
         Assert.Empty(Rows());
-    }
-
-    [Fact]
-    public void A_gateway_that_has_not_noticed_the_upgrade_records_new_limits()
-    {
-        StoreFormat(8);
-        _lab.Eos.Format = 8;
-        _ = NodesOf(Ann);
-
-        _lab.Eos.Format = 7;
-        SetLimits();
-
-        _lab.Eos.Format = 8;
-        Assert.Contains($"{Project}/", NodesOf(Ann));
-        Assert.Contains($"{Homes}/bob/", NodesOf(Ann));
     }
 
     [Theory]
@@ -82,16 +60,21 @@ public sealed class QuotaNodeFinderTests
 
         void Upgrade()
         {
-            _lab.Eos.Format = 8;
+            RemoveRows();
             _ = NodesOf(Cem);
         }
     }
 
-    private void StoreFormat(int format) =>
-        _lab.Eos.Instance.Answer(
-            new InstanceProtocol.WriteRows(SystemConfiguration.FormatKey, $"{format}"),
-            _lab.Eos.Now
-        );
+    /// <summary>Leaves the nodes without rows, as they are after a conversion from format 7.</summary>
+    private void RemoveRows()
+    {
+        foreach (var key in Rows().ToList())
+            _lab.Eos.Instance.Answer(
+                new InstanceProtocol.WriteRows(Revision.None.AndRow(key, null).Rows),
+                _lab.Eos.Now
+            );
+        Assert.Empty(Rows());
+    }
 
     private void SetLimits()
     {

@@ -23,25 +23,17 @@ public sealed class ReportPagingTests
     [InlineData("recycle ls")]
     [InlineData("share ls")]
     [InlineData("quota ls")]
-    public async Task Every_pair_of_releases_and_a_change_of_node_give_the_same_report(string command)
+    public async Task A_released_client_and_a_change_of_node_give_the_same_report(string command)
     {
         Fill(command);
         var released = ReadAsReleasedClient(command);
         var requests = 0;
 
-        var reports = new[]
-        {
-            await ReadAsync(command, _ => true),
-            await ReadAsync(command, _ => false),
-            await ReadAsync(command, number => number == 0),
-            await ReadAsync(command, number => number > 0),
-            await ReadAsync(command, number =>
+        var reports = new[] { await ReadAsync(command, () => { }), await ReadAsync(command, () =>
             {
-                requests = number + 1;
+                requests++;
                 Eos.ChangeGateway();
-                return true;
-            }),
-        };
+            }) };
 
         Assert.True(requests > 1, "the report has only one part");
         Assert.InRange(released.Records.Length, Count, int.MaxValue);
@@ -235,9 +227,8 @@ public sealed class ReportPagingTests
         return whole;
     }
 
-    /// <param name="isCurrent">Decides by a request's number whether a node of this release answers it.</param>
-    private Task<Report> ReadAsync(string command, Func<int, bool> isCurrent) =>
-        new EosClient(new MixedLink(Eos, isCurrent), Eos.Head(UserOf(command)).Claim).AdministerAsync(
+    private Task<Report> ReadAsync(string command, Action beforeRequest) =>
+        new EosClient(new ObservedLink(Eos, beforeRequest), Eos.Head(UserOf(command)).Claim).AdministerAsync(
             command.Split(' ')[0],
             "ls",
             []
@@ -263,20 +254,17 @@ public sealed class ReportPagingTests
         return records;
     }
 
-    /// <summary>Drops the fields that the previous release does not know from some requests and responses.</summary>
-    private sealed class MixedLink(NamespaceInMemory eos, Func<int, bool> isCurrent) : IGatewayLink
+    private sealed class ObservedLink(NamespaceInMemory eos, Action beforeRequest) : IGatewayLink
     {
         private readonly LinkInMemory _link = new(eos);
-        private int _requests;
 
         public TransferSettings Transfer => _link.Transfer;
 
-        public IAsyncEnumerable<IReply> AskAsync(IRequest request, CancellationToken cancel) =>
-            isCurrent(_requests++)
-                ? _link.AskAsync(request, cancel)
-                : _link
-                    .AskAsync((Administer)request with { AcceptsCursor = false, Cursor = "", Limit = 0 }, cancel)
-                    .Select(IReply (reply) => (Report)reply with { Cursor = "", UsesCursor = false });
+        public IAsyncEnumerable<IReply> AskAsync(IRequest request, CancellationToken cancel)
+        {
+            beforeRequest();
+            return _link.AskAsync(request, cancel);
+        }
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }

@@ -14,22 +14,6 @@ public sealed class ReturningPlaceTests
 
     private readonly NamespaceInMemory _eos = new();
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void In_format_7_an_update_uses_a_replica_that_became_available_during_the_open(bool isNew)
-    {
-        (_eos.HasRoster, _eos.Format) = (true, 7);
-        Store("replica", 2);
-        _eos.AddFilesystem(3);
-        Lose(First, _eos.Settings.LossPatience);
-        var attach = Attach(new FsId(3));
-        AtSecondLookup(isNew ? () => _eos.Tell(attach) : () => _eos.AddFilesystem(1));
-
-        Assert.IsType<Unknown>(Update());
-        Assert.Contains(new FsId(isNew ? 3u : 1u), Assert.IsType<Redirect>(Update()).Locations);
-    }
-
     [Fact]
     public void An_update_waits_for_a_lost_filesystem_that_could_hold_a_new_replica()
     {
@@ -41,19 +25,6 @@ public sealed class ReturningPlaceTests
         Assert.IsType<Unknown>(Update());
         _eos.Now += _eos.Settings.LossPatience / 2;
         _eos.AddFilesystem(2);
-        Assert.Equal(Errno.TryAgain, Assert.IsType<Refused>(Update()).Why);
-    }
-
-    [Fact]
-    public void In_format_7_an_update_fails_immediately_if_the_layout_needs_no_further_replica()
-    {
-        (_eos.HasRoster, _eos.Format) = (true, 7);
-        Store("plain", 1);
-        _eos.AddFilesystem(2);
-        _eos.AddFilesystem(3);
-        _eos.Tell(Attach(new FsId(2)));
-        Lose(First, _eos.Settings.LossPatience);
-
         Assert.Equal(Errno.TryAgain, Assert.IsType<Refused>(Update()).Why);
     }
 
@@ -110,19 +81,6 @@ public sealed class ReturningPlaceTests
     }
 
     [Fact]
-    public void In_format_7_an_update_waits_for_a_new_replica_to_replace_one_on_a_read_only_disk()
-    {
-        (_eos.HasRoster, _eos.Format) = (true, 7);
-        Store("replica", 2);
-        _eos.AddFilesystem(3);
-        ReportReadOnly();
-
-        Assert.IsType<Unknown>(Update());
-        _eos.Tell(Attach(new FsId(3)));
-        Assert.Equal([new FsId(2), new FsId(3)], Assert.IsType<Redirect>(Update()).Locations.Order());
-    }
-
-    [Fact]
     public void An_update_fails_immediately_if_the_only_copy_is_on_a_read_only_disk()
     {
         Store("plain", 1);
@@ -150,25 +108,6 @@ public sealed class ReturningPlaceTests
     {
         var report = _eos.View.Filesystems[First].Report;
         _eos.View = _eos.View.Apply(report with { Health = health, Sequence = report.Sequence + 1 }, _eos.Now);
-    }
-
-    private FstProtocol.AttachReplica Attach(FsId fs)
-    {
-        var found = Assert.IsType<FileInformation>(_eos.Do(head => new Inform(head, Path)));
-        var (file, content) = (found.File, found.File.Content);
-        var held = new FstProtocol.Held(file.Id, file.Open);
-        return new(found.Parent, _eos.Head().Op, held, fs, content.Size, content.Checksum, "f", null);
-    }
-
-    /// <summary>Runs an action when an update looks the file up again in order to request a new replica.</summary>
-    private void AtSecondLookup(Action happen)
-    {
-        var lookups = 0;
-        _eos.BeforeMessage = message =>
-        {
-            if (message is DirectoryProtocol.Lookup { Name: "f" } && ++lookups == 2)
-                happen();
-        };
     }
 
     private IFinal Read() => _eos.Do(head => new OpenRead(head, Path));

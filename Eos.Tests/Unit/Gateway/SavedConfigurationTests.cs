@@ -7,14 +7,12 @@ namespace Eos.Tests.Unit.Gateway;
 
 public sealed class SavedConfigurationTests
 {
-    private const int Format = Levels.ConfigurationDeltasFormat;
-
     [Fact]
     public void A_few_passwords_are_saved_and_replaced()
     {
-        var saved = ConfigText.Read(SavedConfiguration.Write(WithPasswords(1), Format));
+        var saved = ConfigText.Read(SavedConfiguration.Write(WithPasswords(1)));
 
-        var change = SavedConfiguration.Replace(WithPasswords(2), saved, Format);
+        var change = SavedConfiguration.Replace(WithPasswords(2), saved);
 
         Assert.NotNull(change.Values["password:0"]);
         Assert.Null(change.Values["password:1"]);
@@ -26,24 +24,12 @@ public sealed class SavedConfigurationTests
     [InlineData(1, 20_000)]
     public void Many_passwords_neither_prevent_a_save_nor_change_in_a_load(int atSave, int atLoad)
     {
-        var text = SavedConfiguration.Write(WithPasswords(atSave).With("map", "/a/", "/b/"), Format);
+        var text = SavedConfiguration.Write(WithPasswords(atSave).With("map", "/a/", "/b/"));
 
-        var change = SavedConfiguration.Replace(
-            WithPasswords(atLoad).With("map", "/c/", "/d/"),
-            ConfigText.Read(text),
-            Format
-        );
+        var change = SavedConfiguration.Replace(WithPasswords(atLoad).With("map", "/c/", "/d/"), ConfigText.Read(text));
 
         Assert.InRange(text.Length, 1, KvLimits.MaxValue);
         Assert.Equal(["map:/a/", "map:/c/"], change.Values.Keys);
-    }
-
-    [Fact]
-    public void Before_the_upgrade_is_finished_a_copy_has_all_passwords()
-    {
-        var saved = ConfigText.Read(SavedConfiguration.Write(WithPasswords(8_000), Format - 1));
-
-        Assert.Equal(8_000, saved.Count);
     }
 
     private static InstanceState WithPasswords(int count)

@@ -156,6 +156,16 @@ public sealed class SingleSignOnTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_device_code_that_no_node_has_issued_is_not_sent_to_the_provider()
+    {
+        var (status, text) = await SendAsync(Node(), new() { ["deviceCode"] = "forged" });
+
+        Assert.Equal(403, status);
+        Assert.Contains("log in again", text);
+        Assert.Empty(_forms);
+    }
+
+    [Fact]
     public async Task The_error_description_of_the_provider_reaches_the_user()
     {
         _token = new { error = "invalid_client", error_description = "AADSTS7000218: a secret is\r\nmissing" };
@@ -204,15 +214,20 @@ public sealed class SingleSignOnTests : IAsyncLifetime
 
     private static async Task<JsonNode> PostAsync(AccountLogins node, JsonObject request)
     {
+        var (status, text) = await SendAsync(node, request);
+        Assert.True(status == 200, text);
+        return JsonNode.Parse(text)!;
+    }
+
+    private static async Task<(int Status, string Text)> SendAsync(AccountLogins node, JsonObject request)
+    {
         var http = NewContext();
         var body = Encoding.UTF8.GetBytes(request.ToJsonString());
         http.Request.Method = "POST";
         http.Request.ContentLength = body.Length;
         http.Request.Body = new MemoryStream(body);
         await new LoginEndpoint(node, null).RunAsync(http);
-        var text = Encoding.UTF8.GetString(((MemoryStream)http.Response.Body).ToArray());
-        Assert.True(http.Response.StatusCode == 200, text);
-        return JsonNode.Parse(text)!;
+        return (http.Response.StatusCode, Encoding.UTF8.GetString(((MemoryStream)http.Response.Body).ToArray()));
     }
 
     private static async Task<string> PollAsync(AccountLogins node, string? code) =>

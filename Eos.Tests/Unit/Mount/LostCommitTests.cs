@@ -30,12 +30,10 @@ public sealed class LostCommitTests
     }
 
     [Theory]
-    [InlineData(7, true)]
-    [InlineData(8, true)]
-    [InlineData(8, false)]
-    public void A_repeated_commit_gets_its_first_answer(int format, bool isAppend)
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_repeated_commit_gets_its_first_answer(bool isAppend)
     {
-        _eos.Format = format;
         var (superseded, stored) = (Open(A, isAppend), Open(A, isAppend));
         Commit(stored);
         Append(B, Many);
@@ -45,16 +43,12 @@ public sealed class LostCommitTests
     }
 
     [Theory]
-    [InlineData(8, true, RecentUpdates.Max - 1, true)]
-    [InlineData(8, true, RecentUpdates.Max, null)]
-    [InlineData(8, false, RecentUpdates.Max, false)]
-    [InlineData(8, false, RecentUpdates.Max + 1, null)]
-    [InlineData(7, true, 0, true)]
-    [InlineData(7, true, 1, null)]
-    [InlineData(7, false, 1, null)]
-    public void A_filesystem_learns_the_outcome_of_a_recent_update(int format, bool isStored, int others, bool? outcome)
+    [InlineData(true, RecentUpdates.Max - 1, true)]
+    [InlineData(true, RecentUpdates.Max, null)]
+    [InlineData(false, RecentUpdates.Max, false)]
+    [InlineData(false, RecentUpdates.Max + 1, null)]
+    public void A_filesystem_learns_the_outcome_of_a_recent_update(bool isStored, int others, bool? outcome)
     {
-        _eos.Format = format;
         var update = Assert.IsType<Redirect>(_eos.Do(h => new OpenUpdate(h, F)));
         if (isStored)
             Commit(update);
@@ -73,37 +67,16 @@ public sealed class LostCommitTests
     }
 
     [Theory]
-    [InlineData(8, true, Many)]
-    [InlineData(8, false, Many)]
-    [InlineData(7, true, 0)]
-    [InlineData(7, false, 0)]
-    public void A_mount_learns_whether_its_truncation_is_stored(int format, bool isStored, int others)
+    [InlineData(true, Many)]
+    [InlineData(false, Many)]
+    public void A_mount_learns_whether_its_truncation_is_stored(bool isStored, int others)
     {
-        _eos.Format = format;
         var update = Open(A, isAppend: false);
         if (isStored)
             Commit(update);
         Append(B, others);
 
         Assert.Equal(isStored, CommitAttempt.OfUpdate(update).WasWritten(Open(A, isAppend: false), A, mayCut: true));
-    }
-
-    [Fact]
-    public void In_format_7_nothing_new_is_stored_and_a_truncation_that_may_be_stored_is_not_repeated()
-    {
-        _eos.Format = 7;
-        var update = Open(A, isAppend: false);
-        Commit(update);
-        var file = Assert.IsType<FileInformation>(_eos.Do(h => new Inform(h, F))).File;
-        Assert.Equal(("", ""), (file.RecentUpdates, file.Appends));
-        Append(B, 1);
-
-        var attempt = CommitAttempt.OfUpdate(update);
-        var next = Open(A, isAppend: false);
-
-        Assert.Throws<EosException>(() => attempt.WasWritten(next, A, mayCut: true));
-        Assert.False(attempt.WasWritten(next, A, mayCut: false));
-        Assert.False((attempt with { HasFailed = true }).WasWritten(next, A, mayCut: true));
     }
 
     [Fact]

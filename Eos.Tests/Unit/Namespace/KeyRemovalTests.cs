@@ -153,23 +153,6 @@ public sealed class KeyRemovalTests
     }
 
     [Fact]
-    public void Format_7_prunes_folders_without_new_messages_or_fields()
-    {
-        new SnapshotsInMemory(Eos, B).Enable().Create("old");
-        Eos.Format = Levels.FewerStepsFormat - 1;
-        Put("a/b/1");
-        Assert.Equal(0ul, _bucket.Find("a/b/1")!.Content.FirstEpoch);
-
-        Assert.Empty(Remove("a/b/1"));
-        Assert.IsType<KeyFound>(_bucket.Remove("a/b/1"));
-
-        Assert.Empty(Eos.Ls(B));
-        Assert.DoesNotContain(Eos.SentMessages, sent =>
-            sent is KeyCommands.RemoveEntries or DirectoryProtocol.ResolveSeal
-        );
-    }
-
-    [Fact]
     public void Only_a_file_that_is_newer_than_the_latest_snapshot_is_deleted_at_once()
     {
         var tree = new SnapshotsInMemory(Eos, B).Enable();

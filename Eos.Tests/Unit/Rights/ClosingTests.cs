@@ -2,6 +2,7 @@ using Eos.Admin;
 using Eos.Api;
 using Eos.Gateway;
 using Eos.Identity;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Tests.Support;
 using static Eos.Gateway.GatewayProtocol;
@@ -108,7 +109,6 @@ public sealed class ClosingTests
     [InlineData(Top, 8)]
     public void Closing_revokes_the_tokens_within_and_names_those_that_cover_more(string path, int format)
     {
-        (Eos.HasRoster, Eos.Format) = (true, format);
         string[] tokens =
         [
             Issue(Paper),
@@ -116,6 +116,8 @@ public sealed class ClosingTests
             Issue($"{Paper}://:{Home}/other"),
             Issue($"{Top}2"),
         ];
+        if (format == 7)
+            RemoveScopes();
 
         var lines = _lab.Run(Ann, $"share close {path}").Lines;
 
@@ -130,10 +132,11 @@ public sealed class ClosingTests
     [InlineData(8, false)]
     public void A_token_for_a_long_path_is_revoked_or_else_named(int format, bool stays)
     {
-        (Eos.HasRoster, Eos.Format) = (true, format);
         var path = $"{Top}/a {new string('x', 200)}";
         _lab.Put(Ann, path);
         var token = Issue(path);
+        if (format == 7)
+            RemoveScopes();
 
         var closed = Eos.Do(head => new Administer(head, "share", "close", [path], NoOptions), Ann);
 
@@ -206,5 +209,13 @@ public sealed class ClosingTests
     {
         var (facts, book) = (Eos.Facts, VidBook.Parse(Eos.Instance.State.Section(VidBook.Section)));
         return ClaimRules.Identify(ClaimOf(token), book, facts.Users(), facts.SigningKeys()!, facts).Refusal is null;
+    }
+
+    /// <summary>Shortens the records of tokens to those of format 7, which lack the last line.</summary>
+    private void RemoveScopes()
+    {
+        var reply = Eos.Instance.Answer(new InstanceProtocol.ReadRows(IssuedToken.RowsOf(Ann)), Eos.Now);
+        foreach (var (key, text) in Assert.IsType<InstanceProtocol.Rows>(reply).Values)
+            Eos.Instance.Answer(new InstanceProtocol.WriteRows(key, text[..text.LastIndexOf('\n')]), Eos.Now);
     }
 }

@@ -61,15 +61,6 @@ public sealed class ShareLinkTests
     }
 
     [Fact]
-    public void A_link_without_a_password_has_its_code_as_the_token_in_format_7()
-    {
-        (Eos.HasRoster, Eos.Format) = (true, 7);
-        var code = Add($"{Top} --link");
-
-        Assert.Equal((code, true), (_lab.TokenOfLink(code), Reads(code, Old)));
-    }
-
-    [Fact]
     public void A_link_with_a_password_reads_only_by_the_token_that_the_endpoint_gets()
     {
         var code = Add($"{Top} --password={Hash}");

@@ -161,14 +161,8 @@ public sealed class MultipartUploadTests
     [Fact]
     public void A_listing_has_the_uploads_of_both_formats_but_none_whose_directory_has_left_the_bucket()
     {
-        (Eos.HasRoster, Eos.Format) = (true, Levels.UploadRecordsFormat - 1);
-        var earlier = new PrepareKey(Eos.Head(Owner), _bucket.At("old") with { Upload = "1" })
-        {
-            Begins = NextUpload(),
-        };
-        Assert.False(Assert.IsType<KeyFound>(Eos.Do(earlier)).HasBegunUpload);
+        Assert.IsType<KeyFound>(Eos.Do(new PrepareKey(Eos.Head(Owner), _bucket.At("old") with { Upload = "1" })));
         Assert.Equal([$"{ObjectNames.Parts}1"], Eos.Ls(B));
-        Eos.Format++;
         string[] keys = [.. Enumerable.Range(0, 600).Select(n => $"{(n is > 10 and < 590 ? "moved" : n % 3)}/{n}")];
         foreach (var key in keys)
             Begin(key);

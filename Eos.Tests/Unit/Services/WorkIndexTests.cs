@@ -29,13 +29,9 @@ public sealed class WorkIndexTests
 
     private NamespaceInMemory Eos => _bucket.Eos;
 
-    [Theory]
-    [InlineData(7)]
-    [InlineData(8)]
-    public void The_services_find_the_same_work_in_both_formats(int format)
+    [Fact]
+    public void The_services_find_their_work_in_the_indexes()
     {
-        Eos.Format = format;
-
         Assert.Equal([$"check {Parts}", $"check {Temporary}"], Plan(new TrackerService()));
         Assert.Equal([$"apply the lifecycle rules of {BucketInMemory.Path}"], Plan(new LifecycleService()));
     }
@@ -80,15 +76,13 @@ public sealed class WorkIndexTests
     public void A_walk_adds_nothing_to_a_complete_index() =>
         Assert.Empty(ServicesInMemory.ReadAll(Eos, new FileSource.Walk(WalkTarget.MissingRows)));
 
-    [Theory]
-    [InlineData(7, false)]
-    [InlineData(8, true)]
-    public void A_directory_adds_a_row_only_in_format_8_but_always_deletes_it(int format, bool isAdded)
+    [Fact]
+    public void A_rename_adds_and_deletes_the_row_of_an_unfinished_upload()
     {
         var model = DirectoryModel.Begun();
         model.Put("f", 1);
 
-        Assert.Equal(isAdded, ChangesOfRename("f", Temporary).Contains(IndexChange.Set));
+        Assert.Equal([IndexChange.Set], ChangesOfRename("f", Temporary));
         Assert.Equal([IndexChange.Delete], ChangesOfRename(Temporary, "f"));
 
         List<IndexChange> ChangesOfRename(string from, string to)
@@ -97,7 +91,7 @@ public sealed class WorkIndexTests
             var e = model.Tell(new DirectoryProtocol.Rename(DirectoryModel.Id, model.Call(), from, to, false)).Events[
                 0
             ];
-            var rows = IndexRules.Changes(before, e, before.Apply(e), format);
+            var rows = IndexRules.Changes(before, e, before.Apply(e));
             return [.. rows.Where(row => row.Index == UploadIndex.Name).Select(row => row.Change)];
         }
     }

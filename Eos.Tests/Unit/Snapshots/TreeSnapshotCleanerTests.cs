@@ -96,21 +96,6 @@ public sealed class TreeSnapshotCleanerTests
         Assert.Empty(Queue());
     }
 
-    [Fact]
-    public void The_passes_of_format_7_remove_only_what_no_snapshot_shows()
-    {
-        Preserve("old", 5);
-        Preserve("new", 2);
-        _tree.Remove("old");
-
-        _tree.InStore(store => store.FindUnusedRowsAsync([])).Unused.ForEach(key => Delete(key));
-        var removed = Enumerable
-            .Range(0, TreeSnapshotIds.StoreDirectories)
-            .Sum(shard => _tree.InStore(store => store.RemoveUnusedFilesAsync(shard, "", removesAll: false)).Removed);
-
-        Assert.Equal((5, 10ul), (removed, _tree.Read($"{Top}/.snap/new/new-0")));
-    }
-
     /// <summary>Returns the round trips that free three files.</summary>
     private int CountExpiry(int preserved)
     {

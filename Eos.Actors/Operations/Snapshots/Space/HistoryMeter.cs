@@ -22,17 +22,6 @@ internal sealed class HistoryMeter(DirectoryId mark, OperationFacts facts, IOper
 
     public HistoryQuota Quota { get; } = new(mark, facts, context);
 
-    /// <summary>Measures a page of a shard, without the files that only await their removal.</summary>
-    /// <returns>Also the name to continue after, or null after the last page.</returns>
-    public async Task<(List<MeasuredFile> Files, string? Next)> MeasureAsync(int shard, string after)
-    {
-        var (entries, next) = await new TreeSnapshotStore(mark, facts, context).ReadFilesAsync(shard, after);
-        var files = new List<MeasuredFile>();
-        foreach (var some in entries.Chunk(facts.Settings.WalkWidth))
-            files.AddRange((await Task.WhenAll(some.Select(MeasureAsync))).OfType<MeasuredFile>());
-        return (files, next);
-    }
-
     /// <summary>Measures a file. Returns null if it only awaits its removal.</summary>
     public async Task<MeasuredFile?> MeasureAsync(FileEntry entry)
     {

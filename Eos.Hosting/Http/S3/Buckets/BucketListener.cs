@@ -68,7 +68,6 @@ internal sealed class BucketListener(S3Call first, NotificationRule rule, Cancel
     private async Task StreamAsync()
     {
         await AuthorizeAsync();
-        await BucketNotifications.RequireFormatAsync(_call, "listening for events");
         using var timer = new PeriodicTimer(PollInterval);
         var cursor = await BeginAsync(timer);
         while (true)

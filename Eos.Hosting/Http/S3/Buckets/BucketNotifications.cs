@@ -18,8 +18,6 @@ internal static class BucketNotifications
         NotificationRule.RemoveReadEvents(body);
         var (text, root) = (BucketSettings.TextOf(body), call.Dependencies.RootClient);
         var rules = NotificationRule.Parse(text);
-        if (rules.Exists(rule => rule.Events.Any(name => name is NotificationRule.Post or NotificationRule.Copy)))
-            await RequireFormatAsync(call, "a rule for Post or Copy events");
         var known = (await root.AdministerAsync("webhook", "ls", [], null, call.Cancel)).Records.Select(webhook =>
             webhook["name"]
         );
@@ -46,12 +44,5 @@ internal static class BucketNotifications
         }
 
         throw new EosException(Errno.TryAgain, "the bucket's directories are still being prepared: repeat the request");
-    }
-
-    public static async Task RequireFormatAsync(S3Call call, string feature)
-    {
-        var format = await call.Dependencies.ReadFormatAsync(call.Cancel);
-        if (Levels.Require(Levels.BucketEventsFormat, format, feature) is { } refusal)
-            throw refusal.ToException();
     }
 }

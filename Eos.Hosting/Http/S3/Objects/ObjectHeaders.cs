@@ -32,7 +32,7 @@ internal static partial class ObjectHeaders
     /// <summary>Returns the attributes of a new object: metadata, tags, grants, lock settings and origin.</summary>
     /// <param name="request">The event name of the request.</param>
     /// <param name="source">For a copy, the file that supplies what the directives do not replace.</param>
-    public static async ValueTask<ImmutableSortedDictionary<string, string>> ReadAsync(
+    public static ImmutableSortedDictionary<string, string> Read(
         S3Call call,
         string request,
         IReadOnlyDictionary<string, string> headers,
@@ -54,9 +54,7 @@ internal static partial class ObjectHeaders
         if (GrantsOf(call, headers) is { Length: > 0 } grants)
             all = all.Add(ObjectAttributes.Grants, grants);
         var isPlain = request == NotificationRule.Put && call.Uid == call.Bucket.Owner.Uid;
-        return isPlain || await call.Dependencies.ReadFormatAsync(call.Cancel) < Levels.BucketEventsFormat
-            ? all
-            : all.Add(ObjectAttributes.Origin, new ObjectOrigin(request, call.UidOrNobody).Text);
+        return isPlain ? all : all.Add(ObjectAttributes.Origin, new ObjectOrigin(request, call.UidOrNobody).Text);
     }
 
     public static bool Replaces(IReadOnlyDictionary<string, string> headers, string directive) =>

@@ -12,7 +12,7 @@ internal static class ObjectWrites
 {
     public static async Task PutAsync(S3Call call)
     {
-        var (target, attributes) = await DescribeAsync(call);
+        var (target, attributes) = Describe(call);
         await using var body = OpenBody(call, null);
         var upload = target.Upload with { Refresh = RefreshAsync };
         var file = await (target with { Upload = upload }).StoreAsync(body, attributes);
@@ -23,14 +23,14 @@ internal static class ObjectWrites
         async Task<KeyUpload> RefreshAsync(CancellationToken cancel)
         {
             var bucket = await call.Dependencies.Buckets.FindAsync(call.Request.Bucket, cancel);
-            (target, attributes) = await DescribeAsync((call with { RequestedBucket = bucket }).For(call.Action));
+            (target, attributes) = Describe((call with { RequestedBucket = bucket }).For(call.Action));
             return target.KeyFor(body, attributes);
         }
 
-        static async ValueTask<(NewObject, ImmutableSortedDictionary<string, string>)> DescribeAsync(S3Call call) =>
+        static (NewObject, ImmutableSortedDictionary<string, string>) Describe(S3Call call) =>
             (
                 NewObject.Of(call, call.Request.Key),
-                await ObjectHeaders.ReadAsync(call, NotificationRule.Put, call.Request.Headers)
+                ObjectHeaders.Read(call, NotificationRule.Put, call.Request.Headers)
             );
     }
 
@@ -55,7 +55,7 @@ internal static class ObjectWrites
         )
             throw S3Error.Request("copying an object onto itself requires replacing its metadata");
         target = target.WithVersionId($"{Guid.NewGuid()}") with { CopyOf = source.Path };
-        var attributes = await ObjectHeaders.ReadAsync(call, NotificationRule.Copy, request.Headers, source.File);
+        var attributes = ObjectHeaders.Read(call, NotificationRule.Copy, request.Headers, source.File);
         var known = ObjectHeaders.ChecksumOf(source.File);
         var asked = request.Header("x-amz-checksum-algorithm");
         var sum = (asked ?? known?.Kind) is { } kind ? ObjectChecksum.ForAlgorithm(kind) : null;

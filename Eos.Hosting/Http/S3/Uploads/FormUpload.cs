@@ -53,7 +53,7 @@ internal static class FormUpload
                 MaxBytes = max,
             }
         );
-        var attributes = await ObjectHeaders.ReadAsync(call, NotificationRule.Post, fields);
+        var attributes = ObjectHeaders.Read(call, NotificationRule.Post, fields);
         var stored = await target.StoreAsync(body, attributes);
         target.SetResponseHeaders(stored);
         await AnswerAsync(call, fields, stored);

@@ -22,7 +22,7 @@ internal static class Multipart
     public static async Task BeginAsync(S3Call call)
     {
         var request = call.Request;
-        var attributes = await ObjectHeaders.ReadAsync(call, NotificationRule.Put, request.Headers);
+        var attributes = ObjectHeaders.Read(call, NotificationRule.Put, request.Headers);
         var sum = ObjectChecksum.ForParts(
             request.Header("x-amz-checksum-algorithm"),
             request.Header(ObjectChecksum.TypeHeader)
@@ -93,11 +93,10 @@ internal static class Multipart
     private static async Task<string> CreateAsync(S3Call call, NewUpload upload)
     {
         var client = call.ClientFor(S3Right.WRITE);
-        var at = call.Bucket.At(call.Request.Key) with { Upload = FolderMultipartUpload.IdFor(upload) };
-        KeyProtocol.KeyFound prepared;
+        var at = call.Bucket.At(call.Request.Key) with { Upload = upload.Id };
         try
         {
-            prepared = await client.AskAsync<KeyProtocol.KeyFound>(
+            await client.AskAsync<KeyProtocol.KeyFound>(
                 head => new KeyProtocol.PrepareKey(head, at) { Bucket = call.Bucket.Unverified, Begins = upload },
                 call.Cancel
             );
@@ -107,12 +106,7 @@ internal static class Multipart
             throw new StaleBucketException();
         }
 
-        if (prepared.HasBegunUpload)
-            return upload.Id;
-
-        var options = new PutOptions { Server = call.Dependencies.Local()?.Sender };
-        await FolderMultipartUpload.BeginAsync(new(client, at, prepared.Path), upload.Attributes, options, call.Cancel);
-        return at.Upload;
+        return upload.Id;
     }
 
     /// <summary>Stores a part, and discards it if the upload has ended meanwhile.</summary>

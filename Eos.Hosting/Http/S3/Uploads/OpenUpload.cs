@@ -1,7 +1,6 @@
 using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
-using Eos.Operations;
 
 namespace Eos.Host.Http;
 

@@ -1,13 +1,12 @@
 using System.Collections.Immutable;
 using Eos.Api;
-using Eos.Client;
 using Eos.Kernel;
 
-namespace Eos.Operations;
+namespace Eos.Client;
 
 /// <summary>
 /// A multipart upload that was begun in format 7: a hidden directory in the bucket with a file for each part, and an
-/// empty plan file as its record. It sends only requests that the gateways of that format know.
+/// empty plan file as its record. No new ones are created, but a converted instance may still have some.
 /// </summary>
 internal sealed record FolderMultipartUpload(EosClient Client, KeyAddress At, string Folder, FileRecord Record)
     : MultipartUpload(Client, At, Folder, Record)
@@ -21,31 +20,7 @@ internal sealed record FolderMultipartUpload(EosClient Client, KeyAddress At, st
 
     private PartsFolder Directory => new(Client, At with { Key = "" }, Folder);
 
-    /// <summary>Returns the id that a new upload gets if the instance has format 7.</summary>
-    public static string IdFor(NewUpload upload) => upload.Id[..IdLength];
-
     public static bool IsId(string text) => text.Length == IdLength && text.All(char.IsAsciiHexDigitLower);
-
-    /// <summary>Stores the plan file in the new directory of an upload.</summary>
-    public static async Task BeginAsync(
-        PartsFolder directory,
-        ImmutableSortedDictionary<string, string> attributes,
-        PutOptions options,
-        CancellationToken cancel
-    )
-    {
-        try
-        {
-            var plan = UploadAttributes.ForObject(directory.At.Key, attributes);
-            var target = TargetOf(directory, PlanName) with { Attributes = () => plan };
-            await target.StoreAsync(Stream.Null, options with { Size = 0 }, cancel);
-        }
-        catch (EosException)
-        {
-            await directory.DropAsync();
-            throw;
-        }
-    }
 
     /// <inheritdoc cref="MultipartUpload.FindAsync"/>
     public static async Task<MultipartUpload?> FindAsync(
@@ -66,7 +41,8 @@ internal sealed record FolderMultipartUpload(EosClient Client, KeyAddress At, st
         };
     }
 
-    public override KeyUpload PartTarget(int number) => TargetOf(Directory, UploadNames.FormatNumber(number));
+    public override KeyUpload PartTarget(int number) =>
+        new(Client, At with { Key = UploadNames.FormatNumber(number) }, BucketVersioning.Off) { Folder = Folder };
 
     /// <remarks>The directory takes a part even if the plan file is gone.</remarks>
     public override async Task<bool> HasKeptPartAsync(CancellationToken cancel) =>
@@ -83,7 +59,4 @@ internal sealed record FolderMultipartUpload(EosClient Client, KeyAddress At, st
         await Directory.DropAsync();
         return stored;
     }
-
-    private static KeyUpload TargetOf(PartsFolder directory, string name) =>
-        new(directory.Client, directory.At with { Key = name }, BucketVersioning.Off) { Folder = directory.Folder };
 }

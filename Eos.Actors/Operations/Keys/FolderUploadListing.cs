@@ -5,7 +5,7 @@ using Eos.Namespace;
 
 namespace Eos.Operations;
 
-/// <summary>Lists the uploads of <see cref="FolderMultipartUpload"/>.</summary>
+/// <summary>Lists the uploads of <see cref="Client.FolderMultipartUpload"/>.</summary>
 internal static class FolderUploadListing
 {
     /// <summary>Returns one page of the uploads after an id, or none at the end.</summary>

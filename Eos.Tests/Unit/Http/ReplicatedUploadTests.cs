@@ -7,7 +7,7 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Unit.Http;
 
 /// <summary>Tests uploads through a head to three data ports, each with its own disk.</summary>
-public sealed class ChainTests : IAsyncLifetime
+public sealed class ReplicatedUploadTests : IAsyncLifetime
 {
     private DataPorts _all = null!;
 
@@ -48,14 +48,13 @@ public sealed class ChainTests : IAsyncLifetime
         answer.Headers.TryGetValues(name, out var values) ? values.Single() : null;
 
     [Theory]
-    [InlineData(0, 2, true)]
-    [InlineData(1, 2, true)]
-    [InlineData(5_000_000, 3, true)] // with a file of page checksums
-    [InlineData(5_000_000, 3, false)] // along a chain, as in format 7
-    public async Task All_replicas_store_the_data_and_the_head_commits_once(int size, int filesOfReplica, bool fansOut)
+    [InlineData(0, 2)]
+    [InlineData(1, 2)]
+    [InlineData(5_000_000, 3)] // with a file of page checksums
+    public async Task All_replicas_store_the_data_and_the_head_commits_once(int size, int filesOfReplica)
     {
         var bytes = HttpFiles.Bytes(size, size);
-        var capability = Chain(7) with { FansOut = fansOut };
+        var capability = Chain(7);
         Assert.Equal(
             (HttpStatusCode.Created, null, null),
             await PutAsync(Head, capability, new ByteArrayContent(bytes))
@@ -76,18 +75,6 @@ public sealed class ChainTests : IAsyncLifetime
         }
         Assert.Empty(Head.Gate.Running);
         Assert.Equal(Ports.Count * filesOfReplica, _all.OnDisks.Count());
-    }
-
-    [Theory]
-    [InlineData(true, 0)]
-    [InlineData(false, 1)]
-    public async Task A_replica_forwards_only_the_uploads_of_format_7(bool fansOut, int heldByLast)
-    {
-        var capability = Chain(17) with { FansOut = fansOut };
-        var answer = await PutAsync(Ports[1], capability, new ByteArrayContent(new byte[1000]), "&eos.chain=1");
-
-        Assert.Equal(HttpStatusCode.Created, answer.Status);
-        Assert.Equal([0, 1, heldByLast], Ports.Select(port => port.Gate.Held.Count));
     }
 
     [Fact]

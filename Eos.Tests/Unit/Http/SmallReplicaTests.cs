@@ -7,8 +7,8 @@ using Eos.Transfers;
 
 namespace Eos.Tests.Unit.Http;
 
-/// <summary>Tests how small uploads reach the other locations: whole, or in a batch from a head of format 7.</summary>
-public sealed class ReplicaBatchTests : IAsyncLifetime
+/// <summary>Tests how small uploads reach the other locations.</summary>
+public sealed class SmallReplicaTests : IAsyncLifetime
 {
     private DataPorts _all = null!;
 
@@ -125,42 +125,6 @@ public sealed class ReplicaBatchTests : IAsyncLifetime
         await Eventually.True(() => !_all.OnDisks.Any(), "it has left nothing");
     }
 
-    [Fact]
-    public async Task Each_batch_entry_needs_a_small_upload_capability_for_the_receiving_location()
-    {
-        var good = DataPort.Signed(Small(1));
-        ReplicaBatch.Entry[] entries =
-        [
-            new(good[..^2], 1, null, default, new byte[1]),
-            new(DataPort.Signed(_all.Chain(2)), 1, null, default, new byte[1]),
-            new(DataPort.Signed(Head.ToRead(Small(3))), 1, null, default, new byte[1]),
-            new(good, 2, null, default, new byte[1]),
-            new(good, 1, null, default, new byte[1]),
-        ];
-        using var answer = await PostAsync(ReplicaBatch.Entries.Encode([.. entries]));
-
-        var outcomes = ReplicaBatch.Outcomes.Decode(await answer.Content.ReadAsByteArrayAsync());
-        Assert.Equal(
-            [Errno.NotPermitted, Errno.Invalid, Errno.AccessDenied, Errno.AccessDenied, Errno.None],
-            outcomes.Select(outcome => outcome.Why)
-        );
-        Assert.Single(_all.Ports[1].Gate.Held);
-    }
-
-    [Fact]
-    public async Task A_malformed_or_oversized_batch_stores_nothing()
-    {
-        for (var seed = 1; seed <= 200; seed++)
-        {
-            using var answer = await PostAsync(HttpFiles.Bytes(seed, seed));
-            Assert.Contains(answer.StatusCode, new[] { HttpStatusCode.BadRequest, HttpStatusCode.OK });
-        }
-        using var tooLong = await PostAsync(new byte[ReplicaBatch.MaxBytes + 1]);
-
-        Assert.Equal(HttpStatusCode.BadRequest, tooLong.StatusCode);
-        Assert.Empty(_all.OnDisks);
-    }
-
     private Capability Small(ulong file) => _all.Chain(file) with { IsSmall = true };
 
     private Capability Coded(ulong file)
@@ -172,11 +136,4 @@ public sealed class ReplicaBatchTests : IAsyncLifetime
 
     private Task<HttpResponseMessage> PutAsync(Capability file, int size) =>
         Head.Client.PutAsync(DataPort.Url(file), new ByteArrayContent(HttpFiles.Bytes((int)file.File.Value, size)));
-
-    private Task<HttpResponseMessage> PostAsync(byte[] body) =>
-        _all.Ports[1]
-            .Client.PostAsync(
-                DataPort.Url(Small(9), $"&{FstProtocol.ChainQuery}=1"),
-                new ByteArrayContent(body) { Headers = { ContentType = new(ReplicaBatch.MediaType) } }
-            );
 }
