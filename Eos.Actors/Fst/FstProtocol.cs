@@ -88,7 +88,7 @@ public static partial class FstProtocol
         [Field(9)]
         internal PlaceCondition? Condition { get; init; }
 
-        /// <summary>The file's last known count of replica deletions. Null if sent by an older release.</summary>
+        /// <summary>The file's last known count of replica deletions, or null to skip that check.</summary>
         [Field(10)]
         internal ulong? Drops { get; init; }
     }

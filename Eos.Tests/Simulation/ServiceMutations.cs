@@ -15,25 +15,25 @@ public class ServiceMutations(ITestOutputHelper output)
 
     [Fact]
     public void Dropping_a_copy_without_verifying_the_remaining_ones_is_detected() =>
-        AssertDetected("good copies of", firstSeed: 598, message =>
+        AssertDetected("good copies of", firstSeed: 602, message =>
             message is ReplicaOrder { Kind: OrderKind.Verify } order ? order with { Kind = OrderKind.Look } : message
         );
 
     [Fact]
     public void Attaching_a_copy_regardless_of_changes_by_other_masters_is_detected() =>
-        AssertDetected("twice", firstSeed: 858, message =>
+        AssertDetected("twice", firstSeed: 1354, message =>
             message is FstProtocol.AttachReplica copy ? copy with { Condition = null } : message
         );
 
     [Fact]
     public void Accepting_a_late_attachment_after_a_drop_is_detected() =>
-        AssertDetected("has not the bytes", firstSeed: 626, message =>
+        AssertDetected("has not the bytes", firstSeed: 1622, message =>
             message is FstProtocol.AttachReplica copy ? copy with { Drops = null } : message
         );
 
     [Fact]
     public void A_removal_that_ignores_concurrent_writes_is_detected() =>
-        AssertDetected("undoes a write", firstSeed: 850, message =>
+        AssertDetected("undoes a write", firstSeed: 982, message =>
             message is DirectoryProtocol.RemoveFile removal ? removal with { Unwritten = null } : message
         );
 

@@ -50,7 +50,7 @@ internal sealed partial record TotalsRead(
     [Field(7)] TreeTotals Summed
 ) : IReply
 {
-    /// <summary>The directory's link to its parent, or null if the sender runs an earlier release.</summary>
+    /// <summary>The directory's link to its parent. Every node sends it.</summary>
     [Field(8, 9, 10, As = nameof(ParentageField))]
     public Parentage? Parentage { get; init; }
 
@@ -110,7 +110,7 @@ internal sealed partial record ReportRead(DirectoryId Directory, OpId Op, [Field
     [Field(4)]
     public ImmutableArray<ChildReport> Others { get; init; } = [];
 
-    /// <summary>Whether the child's move to another parent is unfinished. Null from earlier releases.</summary>
+    /// <summary>Whether the child's move to another parent is unfinished. Every node sends it.</summary>
     [Field(5)]
     public bool? IsLeaving { get; init; }
 }
