@@ -23,7 +23,7 @@ public sealed record Candidate(
     /// <summary>The free space beyond the headroom, in bytes.</summary>
     public ulong Usable => Free > Headroom ? Free - Headroom : 0;
 
-    /// <summary>Whether the filesystem would be writable if its node were running.</summary>
+    /// <summary>Whether the filesystem would be writable if its node were running and had booted it.</summary>
     internal bool IsDown { get; init; }
 
     /// <summary>Whether the disk fails or its node is about to restart, so that uploads prefer fewer copies.</summary>

@@ -23,6 +23,7 @@ internal readonly record struct PlacementEntry(
     bool IsReachable,
     bool AllowsNewFiles,
     bool IsBooted,
+    bool IsBooting,
     Suspicion Suspicion,
     uint PendingCalls,
     bool IsHere
@@ -42,6 +43,7 @@ internal readonly record struct PlacementEntry(
             IsReachable: fs.At is not null && !fs.IsLost,
             AllowsNewFiles: fs.IsOn && ViewRules.AcceptsWrites(fs),
             IsBooted: fs.Report.Health.Boot == FstProtocol.BootStatus.Booted,
+            IsBooting: fs.Report.Health.Boot == FstProtocol.BootStatus.Booting,
             fs.Report.Health.Suspicion,
             PendingCalls: fs.Report.Load.Running + fs.Report.Load.Queued,
             fs.IsHere
@@ -73,7 +75,7 @@ internal sealed class CandidateRules(ViewConfiguration configuration, Instant no
             _last = (space, Strategies.Parse(configuration.SpaceKeys(space).GetValueOrDefault("scheduler.type", "")));
         return new Candidate(seat.Fs, seat.Node, seat.Geotag, space, group, isWritable, seat.Free, seat.Headroom)
         {
-            IsDown = isWanted && !isHeard,
+            IsDown = isWanted && (!isHeard || seat.IsBooting),
             IsAvoided =
                 configuration.Drained.Contains(seat.Node) || seat.Suspicion is not (Suspicion.None or Suspicion.Slow),
             IsSuspect = seat.Suspicion != Suspicion.None,

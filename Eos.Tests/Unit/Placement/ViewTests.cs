@@ -2,6 +2,7 @@ using Eos.Api;
 using Eos.Fst;
 using Eos.Instance;
 using Eos.Kernel;
+using Eos.Scheduling;
 using Eos.Services;
 using Eos.Views;
 
@@ -64,6 +65,18 @@ public class ViewTests
         var more = _three.Apply(Report(4), last);
         Assert.Equal(4, facts.Candidates(more, last).Length);
         Assert.True(facts.Spaces(more.Apply(Configured(Space("default", "nominalsize", "1"))), last)["default"].IsFull);
+    }
+
+    [Fact]
+    public void An_upload_gets_fewer_replicas_while_a_restarted_node_boots_its_filesystem()
+    {
+        var booting = Report(3, sequence: 2) with { Health = new(FstProtocol.BootStatus.Booting, Errno.None, "") };
+        var candidates = ViewRules.Candidates(_three.Apply(booting, Now), Now, Silence);
+
+        var (chosen, error) = UploadPlacement.Choose(new("default", Replicas: 3, Size: 1, Turn: 0), candidates, []);
+
+        Assert.Null(error);
+        Assert.Equal([1u, 2u], chosen.Select(fs => fs.Value).Order());
     }
 
     [Fact]
