@@ -18,6 +18,9 @@ internal static class Program
             case ["streams", var remoting, var keytab]:
                 await Chaos.StreamServer.RunAsync(remoting, keytab);
                 return 0;
+            case ["client", var socket, var endpoints, var authority, var token]:
+                await Deaths.ClientAgent.ListenAsync(socket, endpoints, authority, token);
+                return 0;
             case ["embedded", var folder]:
                 await Application.RunWithoutHostAsync(folder);
                 return 0;

@@ -16,6 +16,7 @@ public sealed class SiteFactAttribute : FactAttribute
 public sealed partial class SiteNetwork : IAsyncLifetime
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan ScriptLimit = TimeSpan.FromMinutes(9);
 
     private readonly TemporaryFolder _folder = new();
     private NodeProcess? _shell;
@@ -67,7 +68,7 @@ public sealed partial class SiteNetwork : IAsyncLifetime
             Links[user.Groups[1].Value] = user.Groups[2].Value;
         await RunAsync(
             """
-            openssl x509 -in host1/lib/eos/authority.pem -out ca.pem
+            on host1 openssl x509 -in /var/lib/eos/authority.pem -out /mnt/ca.pem
             three() { [ "$(admin fs ls -m | grep -c 'stat.active=online')" = 3 ]; }
             soon three
             for host in host1 host2 host3; do soon web https://$host:8445/minio/health/ready; done
@@ -120,11 +121,21 @@ public sealed partial class SiteNetwork : IAsyncLifetime
     }
 
     /// <summary>Runs bash commands on the laptop. All of them must succeed.</summary>
-    public async Task<string> RunAsync(string lines)
+    public Task<string> RunAsync(string lines) => RunAsync(lines, ScriptLimit, _ => { });
+
+    /// <summary>Runs bash commands on the laptop, and passes on the lines that they write to descriptor 3.</summary>
+    public async Task<string> RunAsync(string lines, TimeSpan limit, Action<string> progress)
     {
         var script = $"script{++_scripts}";
         await File.WriteAllTextAsync(_folder.Of(script), lines + "\n");
-        var done = await _shell!.Ask(script, "done", Limit);
+        await _shell!.SendLine($"{script} {(int)limit.TotalSeconds}");
+        var done = await NextLineAsync();
+        while (!done.StartsWith("done ", StringComparison.Ordinal))
+        {
+            progress(done);
+            done = await NextLineAsync();
+        }
+
         var output = await File.ReadAllTextAsync(_folder.Of($"{script}.out"));
         if (done == "done 0")
             return output;
@@ -137,6 +148,8 @@ public sealed partial class SiteNetwork : IAsyncLifetime
             $"{done}: {await File.ReadAllTextAsync(_folder.Of($"{script}.err"))}\n{output}\n{string.Join('\n', logs)}"
         );
         return "";
+
+        Task<string> NextLineAsync() => _shell.WaitForLine(_ => true, limit + TimeSpan.FromMinutes(1), script);
     }
 
     private static bool CanMakeNamespaces() =>

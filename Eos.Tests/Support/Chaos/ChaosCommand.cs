@@ -18,6 +18,7 @@ internal static class ChaosCommand
                ./eos chaos --upgrade [PROGRAM.dll]           three nodes are upgraded one by one while users work: does a request fail?
                ./eos chaos --disaster [ROUNDS [SEED]]        a stored file or folder is deleted, rolled back or damaged: does the runbook save every file?
                ./eos chaos --soak [MINUTES]                  steady work on three first-day nodes: does their use of resources level off?
+               ./eos chaos --power-loss [OPTION...]          one of three first-day machines dies: how long does each kind of writer stall?
                ./eos chaos --sim [--minutes N | --seeds A..B | --failover KILLS]
                ./eos chaos --sim --files [MINUTES | --seeds A..B]   open files on simulated disks
                ./eos chaos --failover [KILLS [PRESET]]
@@ -41,6 +42,8 @@ internal static class ChaosCommand
             return await ProtocolModel.SearchAsync(modelled, SeedOf(args.ElementAtOrDefault(2)));
         if (args is ["--soak"] or ["--soak", _] && MinutesOf(args.ElementAtOrDefault(1) ?? "45") is { } soaked)
             return await Soak.RunAsync(soaked);
+        if (args is ["--power-loss", ..])
+            return await Deaths.DeathTable.MeasureAsync([.. args.Skip(1)]);
         if (args is ["--catch-up", var size] && int.TryParse(size, out var mebibytes) && mebibytes > 0)
             return await CatchUp.RunAsync(mebibytes, Console.WriteLine);
         if (

@@ -28,14 +28,17 @@ internal sealed class DiskNemesis(EosClient client, SimulatedHardDisks hardDisks
     {
         foreach (var node in nodes.All)
             await node.KillAsync();
-        foreach (var folder in nodes.All.SelectMany(node => Directory.GetDirectories(Path.Combine(node.Data, "fst"))))
+        foreach (var node in nodes.All)
+        foreach (var folder in Directory.GetDirectories(Path.Combine(node.Data, "fst")))
         {
-            var mount = new TinyMount(Megabytes);
+            // A tmpfs cannot lose only what was not synced.
+            var mount = node.Machine is null ? new TinyMount(Megabytes) : TinyMount.Disk(Megabytes);
             _disks.Add((new FsId(uint.Parse(Path.GetFileName(folder), CultureInfo.InvariantCulture)), mount));
             TinyMount.Must(TinyMount.Run("cp", "-a", $"{folder}/.", mount.Path));
             Directory.Delete(folder, recursive: true);
             Directory.CreateSymbolicLink(folder, mount.Path);
             hardDisks.Add(mount.Path);
+            node.Machine?.AddDisk(mount.Path);
         }
 
         await nodes.StartAsync([.. Enumerable.Range(0, nodes.All.Count)]);

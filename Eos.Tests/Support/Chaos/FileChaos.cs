@@ -1,6 +1,8 @@
+using Eos.Tests.Support.Deaths;
+
 namespace Eos.Tests.Support.Chaos;
 
-/// <summary><c>./eos chaos --files</c>: XRootD clients write while nodes are killed and paused.</summary>
+/// <summary><c>./eos chaos --files</c>: XRootD clients write while nodes are killed, paused and silenced.</summary>
 internal static class FileChaos
 {
     public static async Task<int> RunAsync(TimeSpan time, int seed)
@@ -26,12 +28,7 @@ internal static class FileChaos
         for (var end = DateTime.UtcNow + time; DateTime.UtcNow < end; )
         {
             await DelayAsync(TimeSpan.FromSeconds(chance.Next(5, 15)));
-            await HarmAsync(
-                nodes,
-                chance.Next(1, 3),
-                kills: chance.Next(4) > 0,
-                TimeSpan.FromSeconds(chance.Next(1, 6))
-            );
+            await HarmAsync(nodes, chance);
         }
         writers.StandardInput.Close();
         await writers.WaitForExitAsync();
@@ -48,9 +45,19 @@ internal static class FileChaos
         await timer.WaitForNextTickAsync();
     }
 
-    /// <param name="node">Any node but the first, which serves the clients' namespace requests.</param>
-    private static async Task HarmAsync(EosNodes nodes, int node, bool kills, TimeSpan pause)
+    /// <summary>Harms any node but the first, which serves the clients' namespace requests.</summary>
+    private static async Task HarmAsync(EosNodes nodes, Random chance)
     {
+        var node = chance.Next(1, 3);
+        var pause = TimeSpan.FromSeconds(chance.Next(1, 6));
+        if (SilentFault.ChooseSometimes(chance) is { } silent)
+        {
+            Console.WriteLine($"{silent.Name} of {nodes[node].Name} for {pause.TotalSeconds} s");
+            await silent.InjectAsync(nodes, node, () => DelayAsync(pause));
+            return;
+        }
+
+        var kills = chance.Next(4) > 0;
         Console.WriteLine($"{(kills ? "kill -9" : "SIGSTOP")} {nodes[node].Name} for {pause.TotalSeconds} s");
         await (kills ? nodes[node].KillAsync() : nodes[node].PauseAsync());
         await DelayAsync(pause);

@@ -1,12 +1,13 @@
 using System.Globalization;
 using Eos.Kernel;
+using Eos.Tests.Support.Deaths;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
 /// Kills the nodes of an instance one at a time while files are created. Measures the outage in directories on the
-/// killed node and elsewhere, and checks that no acknowledged file is lost.
+/// killed node and elsewhere, and checks that no acknowledged file is lost. As many silent faults follow the kills.
 /// </summary>
 internal sealed class NamespaceFailover(Action<string> tell)
 {
@@ -53,16 +54,24 @@ internal sealed class NamespaceFailover(Action<string> tell)
         using var writer = new HistoryClient(history, nodes.Ports, KvWork);
         var writes = writer.RunAsync(end.Token);
         for (var kill = 0; kill < kills; kill++)
-            await KillAsync(nodes, kill, load, homes, ids, history);
+            await KillAsync(nodes, null, load, homes, ids, history);
+        ReportGaps($"{kills} kills");
+        if (SilentFault.Available is [_, ..] faults)
+        {
+            for (var kill = 0; kill < kills; kill++)
+                await KillAsync(nodes, faults[kill % faults.Count], load, homes, ids, history);
+            ReportGaps($"{kills} silent faults");
+        }
         await end.CancelAsync();
         await writes;
         await load.CloseAllAsync();
-        return Report(kills, books, await load.FaultsAsync());
+        return Report(books, await load.FaultsAsync());
     }
 
+    /// <param name="fault">The way in which the node dies, or null for SIGKILL.</param>
     private async Task KillAsync(
         QdbProcesses nodes,
-        int kill,
+        SilentFault? fault,
         CreateLoad load,
         DirectoryHostFinder homes,
         Dictionary<DirectoryId, CreateLedger> ids,
@@ -83,11 +92,36 @@ internal sealed class NamespaceFailover(Action<string> tell)
             book.TakeLongestGap();
         history.TakeLongestGap();
 
-        await nodes.Nodes[victim].KillAsync();
+        var node = nodes.Nodes[victim];
+        var harm = $"{fault?.Name ?? "kill -9"} of {node.Name}{(leads ? ", which led the group" : "")}";
+        if (fault is null)
+        {
+            await node.KillAsync();
+            await MeasureGapsAsync(harm, home, ids.Values, history);
+            node.Start();
+        }
+        else
+        {
+            await fault.InjectAsync(node, () => MeasureGapsAsync(harm, home, ids.Values, history));
+        }
+
+        await nodes.ServesAsync(victim);
+        await load.CloseAsync(victim);
+        load.Open(victim);
+    }
+
+    /// <param name="home">The directories that were on the node that has just died.</param>
+    private async Task MeasureGapsAsync(
+        string harm,
+        List<CreateLedger> home,
+        IReadOnlyCollection<CreateLedger> all,
+        History history
+    )
+    {
         await WaitForCreatesAsync(home);
-        await WaitForCreatesAsync(ids.Values);
+        await WaitForCreatesAsync(all);
         var there = home.Select(b => b.TakeLongestGap()).ToList();
-        var elsewhere = ids.Values.Except(home).Select(b => b.TakeLongestGap()).ToList();
+        var elsewhere = all.Except(home).Select(b => b.TakeLongestGap()).ToList();
         var kv = history.TakeLongestGap();
         _gapsOnKilledNode.AddRange(there);
         _gapsElsewhere.AddRange(elsewhere);
@@ -95,22 +129,26 @@ internal sealed class NamespaceFailover(Action<string> tell)
         tell(
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"{kill + 1}: {nodes.Nodes[victim].Name} killed{(leads ? ", which led the group" : "")}: {Line($"{there.Count} directories there", there)}; {Line("elsewhere", elsewhere)}; KV {kv.TotalSeconds:0.00} s"
+                $"{_kv.Count}: {harm}: {Line($"{there.Count} directories there", there)}; {Line("elsewhere", elsewhere)}; KV {kv.TotalSeconds:0.00} s"
             )
         );
-
-        nodes.Nodes[victim].Start();
-        await nodes.ServesAsync(victim);
-        await load.CloseAsync(victim);
-        load.Open(victim);
     }
 
-    private int Report(int kills, IReadOnlyList<CreateLedger> books, IReadOnlyList<string> faults)
+    /// <summary>Prints the gaps since the last call.</summary>
+    private void ReportGaps(string harms)
     {
-        tell($"{kills} kills, {books.Sum(b => b.Acknowledged)} creates acknowledged; without one:");
+        tell($"the time without an acknowledged write in {harms}:");
         tell(Line("directories that lived on the killed node (aim: 4.5 s)", _gapsOnKilledNode));
         tell(Line("directories elsewhere", _gapsElsewhere));
         tell(Line("the KV", _kv));
+        _gapsOnKilledNode.Clear();
+        _gapsElsewhere.Clear();
+        _kv.Clear();
+    }
+
+    private int Report(IReadOnlyList<CreateLedger> books, IReadOnlyList<string> faults)
+    {
+        tell($"{books.Sum(b => b.Acknowledged)} creates acknowledged");
         tell(
             faults.Count == 0
                 ? "lost: 0; every acknowledged file is there, and none that was refused"

@@ -1,9 +1,10 @@
 using System.Diagnostics;
+using Eos.Tests.Support.Deaths;
 
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
-/// Injects faults into real nodes. One loop kills and pauses nodes and fills disks; another cuts links.
+/// Injects faults into real nodes. One loop kills, pauses and silences nodes and fills disks; another cuts links.
 /// </summary>
 /// <param name="seed">Determines the order and duration of the faults, but not which node leads.</param>
 internal sealed class ProcessNemesis(QdbProcesses group, int seed, Action<string> tell)
@@ -42,6 +43,14 @@ internal sealed class ProcessNemesis(QdbProcesses group, int seed, Action<string
         var victim = _nodeRandom.Next(2) == 0 && leader >= 0 ? leader : any;
         var node = group.Nodes[victim];
         var role = victim == leader ? "leader" : "node";
+        if (SilentFault.ChooseSometimes(_nodeRandom) is { } silent)
+        {
+            Note($"{silent.Name} of the {role}", node.Name);
+            await silent.InjectAsync(node, () => WaitAsync(_nodeRandom.Next(500, 8000), end));
+            Ended("the nodes run");
+            return;
+        }
+
         switch (_nodeRandom.Next(group.SmallDisk is null ? 2 : 3))
         {
             case 0:

@@ -1,3 +1,5 @@
+using Eos.Tests.Support.Deaths;
+
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
@@ -19,15 +21,20 @@ internal sealed class QdbProcess(string name, string folder, int redis, IReadOnl
 
     public bool Paused { get; private set; }
 
+    public int Pid => _process!.Id;
+
+    /// <summary>The machine for silent faults, or null outside of a chaos run that has them.</summary>
+    public LoopbackMachine? Machine { get; init; }
+
     public void Start()
     {
         if (Up)
             return;
-        _process = NodeProcess.Start(
-            name,
-            Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") ?? "dotnet",
-            [Child.PathOf("Eos.Host.dll"), "--data", folder, "--name", name, .. args]
-        );
+        var dotnet = Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") ?? "dotnet";
+        string[] arguments = [Child.PathOf("Eos.Host.dll"), "--data", folder, "--name", name, .. args];
+        _process = Machine is null
+            ? NodeProcess.Start(name, dotnet, arguments)
+            : NodeProcess.Start(name, LoopbackMachine.Launcher, Machine.ArgumentsToRun([dotnet, .. arguments]));
         _runs.Add(_process.OutputLines);
     }
 
@@ -118,5 +125,9 @@ internal sealed class QdbProcess(string name, string folder, int redis, IReadOnl
     /// <summary>Returns the node's most recent output.</summary>
     public string Transcript() => _process?.Transcript() ?? "";
 
-    public ValueTask DisposeAsync() => _process?.DisposeAsync() ?? ValueTask.CompletedTask;
+    public async ValueTask DisposeAsync()
+    {
+        await KillAsync();
+        Machine?.Dispose();
+    }
 }

@@ -1,5 +1,6 @@
 using Eos.Client;
 using Eos.Gateway;
+using Eos.Tests.Support.Deaths;
 
 namespace Eos.Tests.Support.Chaos;
 
@@ -41,10 +42,8 @@ internal sealed class QdbProcesses : IAsyncDisposable
                 .Range(0, count)
                 .Select(i =>
                 {
-                    var folder =
-                        i == count - 1 && _small is not null
-                            ? Path.Combine(_small.Path, "node")
-                            : _folder.Of($"node{i + 1}");
+                    var disk = i == count - 1 ? _small?.Path : null;
+                    var folder = disk is null ? _folder.Of($"node{i + 1}") : Path.Combine(disk, "node");
                     Directory.CreateDirectory(folder);
                     File.Copy(_folder.Of("keytab"), Path.Combine(folder, "keytab"));
                     IEnumerable<string> all =
@@ -65,7 +64,10 @@ internal sealed class QdbProcesses : IAsyncDisposable
                         folder,
                         ports[2 * i + 1],
                         ["--roles", roles, .. members, .. all.SelectMany(s => new[] { "--set", s })]
-                    );
+                    )
+                    {
+                        Machine = LoopbackMachine.InstallIfPossible(disk ?? folder),
+                    };
                 }),
         ];
     }

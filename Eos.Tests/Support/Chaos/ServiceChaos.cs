@@ -4,14 +4,15 @@ using Eos.Benchmarks;
 using Eos.Client;
 using Eos.Gateway;
 using Eos.Kernel;
+using Eos.Tests.Support.Deaths;
 
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
-/// <c>./eos chaos --services</c>: users change files while nodes and masters are killed, disk-only nodes are also
-/// paused and partitioned, and disks are damaged, filled and emptied, or slow down, hang and fail. No administrator
-/// intervenes, except to drain disks. Repairs and drains must finish beside writers that never pause. In the end every
-/// acknowledged file must be intact with all its copies, and no change may have failed outside a fault.
+/// <c>./eos chaos --services</c>: users change files while nodes and masters are killed or go silent, disk-only
+/// nodes are also paused and partitioned, and disks are damaged, filled and emptied, or slow down, hang and fail. No
+/// administrator intervenes, except to drain disks. Repairs and drains must finish beside writers that never pause. In
+/// the end every acknowledged file must be intact with all its copies, and no change may have failed outside a fault.
 /// </summary>
 internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis disks, Random chance)
 {
@@ -254,6 +255,7 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
             ("disk slow", () => disks.SlowDownAsync(HoldFaultAsync)),
             ("disk hanging", () => disks.BreakAsync(DiskCondition.Hanging, HoldFaultAsync)),
             ("disk failing", () => disks.BreakAsync(DiskCondition.Failing, HoldFaultAsync)),
+            .. SilentFault.Available.Select(fault => (fault.Name, (Func<Task>)(() => SilenceAsync(fault)))),
         ];
         if (_round.Count == 0)
             _round.AddRange(Enumerable.Range(0, harms.Length).OrderBy(_ => chance.Next()));
@@ -296,6 +298,12 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
         await nodes[node].KillAsync();
         await HoldFaultAsync($"kill -9 {nodes[node].Name}");
         await nodes.StartAsync(node);
+    }
+
+    private Task SilenceAsync(SilentFault fault)
+    {
+        var node = chance.Next(nodes.All.Count);
+        return fault.InjectAsync(nodes, node, () => HoldFaultAsync($"{fault.Name} of {nodes[node].Name}"));
     }
 
     private async Task StopAsync(int node)

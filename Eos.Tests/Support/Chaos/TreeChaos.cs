@@ -1,3 +1,4 @@
+using Eos.Tests.Support.Deaths;
 using Eos.Tests.Support.Posix;
 using FsCheck;
 using FsCheck.Fluent;
@@ -8,7 +9,7 @@ namespace Eos.Tests.Support.Chaos;
 /// Runs random commands on small trees while the nodes are killed in turn. In each round, one node is killed after a
 /// third of the commands and restarted after two thirds. Clients continue through the other nodes, including tree walks
 /// that the killed node was running. Acknowledged changes must persist, each tree must match its model, and the
-/// namespace must be consistent.
+/// namespace must be consistent. Where silent faults are available, they replace the kill in every second round.
 /// </summary>
 internal sealed class TreeChaos(ulong seed, Action<string> tell)
 {
@@ -52,7 +53,6 @@ internal sealed class TreeChaos(ulong seed, Action<string> tell)
         int round
     )
     {
-        var victim = round % Nodes;
         var answered = 0;
         var kill = new TaskCompletionSource();
         var start = new TaskCompletionSource();
@@ -71,14 +71,9 @@ internal sealed class TreeChaos(ulong seed, Action<string> tell)
         await walked.MakeAsync();
         await Task.WhenAny(runs, kill.Task);
         var walks = walked.WalkAsync();
-        await nodes[victim].KillAsync();
-        await Task.WhenAny(runs, start.Task);
-        await nodes.StartAsync(victim);
+        var harm = await HarmAsync(nodes, round, () => Task.WhenAny(runs, start.Task));
         var told = await runs;
-        tell(
-            $"round {round + 1}: {nodes[victim].Name} killed; {answered} commands, {told.Sum(t => t.Unknown)} of "
-                + "them without answer"
-        );
+        tell($"round {round + 1}: {harm}; {answered} commands, {told.Sum(t => t.Unknown)} of them without answer");
         return
         [
             .. told.Select(t => t.Fault)
@@ -86,6 +81,23 @@ internal sealed class TreeChaos(ulong seed, Action<string> tell)
                 .Concat(await walks)
                 .Select(fault => $"seed {seed}, round {round + 1}: {fault}"),
         ];
+    }
+
+    /// <returns>A description of the fault.</returns>
+    private static async Task<string> HarmAsync(EosNodes nodes, int round, Func<Task> hold)
+    {
+        var victim = round % Nodes;
+        if (round % 2 == 1 && SilentFault.Available is [_, ..] faults)
+        {
+            var fault = faults[round / 2 % faults.Count];
+            await fault.InjectAsync(nodes, victim, hold);
+            return $"{fault.Name} of {nodes[victim].Name}";
+        }
+
+        await nodes[victim].KillAsync();
+        await hold();
+        await nodes.StartAsync(victim);
+        return $"{nodes[victim].Name} killed";
     }
 
     private static async Task<(string? Fault, int Unknown)> RunAsync(

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Eos.Tests.Support.Deaths;
 
 namespace Eos.Tests.Support;
 
@@ -28,6 +29,9 @@ internal sealed class EosProcess(string name = "node1") : IAsyncDisposable
 
     public int Pid => _process!.Id;
 
+    /// <summary>The machine for silent faults, or null outside of a chaos run that has them.</summary>
+    public LoopbackMachine? Machine { get; private set; }
+
     /// <summary>Returns the path of a scratch file next to the node's data folder.</summary>
     public string Scratch(string file) => Path.Combine(_folder.Path, file);
 
@@ -43,6 +47,7 @@ internal sealed class EosProcess(string name = "node1") : IAsyncDisposable
     {
         await CloseCliAsync();
         Directory.CreateDirectory(Data);
+        Machine ??= LoopbackMachine.InstallIfPossible(Data);
         var status = Path.Combine(Data, "node.status");
         File.Delete(status);
         var up = new TaskCompletionSource<NodeStatus>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -69,7 +74,14 @@ internal sealed class EosProcess(string name = "node1") : IAsyncDisposable
         ];
         var ports = keys.Where(key => !more.Any(arg => arg.StartsWith($"{key}=", StringComparison.Ordinal)))
             .SelectMany(key => new[] { "--set", $"{key}=0" });
-        _process = Child.Start(Program, ["--data", Data, "--name", name, .. ports, .. more], Environment);
+        string[] args = ["--data", Data, "--name", name, .. ports, .. more];
+        _process = Machine is null
+            ? Child.Start(Program, args, Environment)
+            : Child.Start(
+                LoopbackMachine.Launcher,
+                Machine.ArgumentsToRun(["dotnet", Child.PathOf(Program), .. args]),
+                Environment
+            );
         _process.EnableRaisingEvents = true;
         _process.Exited += (_, _) =>
             up.TrySetException(new InvalidOperationException($"the node ended with {_process.ExitCode}\n{Log}"));
@@ -128,6 +140,7 @@ internal sealed class EosProcess(string name = "node1") : IAsyncDisposable
         if (_process is { HasExited: false })
             await KillAsync();
         _process?.Dispose();
+        Machine?.Dispose();
         _folder.Dispose();
     }
 

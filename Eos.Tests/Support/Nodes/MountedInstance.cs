@@ -79,6 +79,8 @@ public sealed class MountedInstance : IAsyncLifetime
         await _script.RunAsync(
             "grep -o \"$PWD/[^ ]* fuse.eos\" /proc/mounts | while read -r at _; do fusermount3 -uz $at; done; eos down"
         );
+        if (Deaths.LoopbackMachine.IsPossible)
+            await _script.RunAsync("umount --lazy data/node?");
         _script.Dispose();
         _script = null;
     }

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # site.sh FOLDER PROGRAM REPOSITORY, in new network, mount and process namespaces: a network of machines without a way out.
 # Runs each script that standard input names, and answers with "done STATUS". This shell's own machine is the users' laptop.
+# A time limit in seconds may follow the name. A script reports its progress on descriptor 3.
 set -eu
 mount --make-rprivate /
 umount --all --lazy -c -t fuse.eos || true # Copies of other tests' mounts would keep their workers running.
@@ -40,22 +41,25 @@ cp -a /etc etc && cp --remove-destination passwd group hosts nsswitch.conf etc &
 mknod -m 666 fuse c 10 229 && mount --bind fuse /dev/fuse
 mount -t tmpfs run /run
 ip link set lo up
-ip link add site up type bridge
+ip link add site up address 02:00:00:00:00:fe type bridge
 ip addr add 10.9.0.254/24 dev site
 ip addr add 10.9.0.253/24 dev site
 
-number=0
+# A machine starts with a network stack that knows no connection. Its MAC address stays the same.
+program new-machine 'set -e; cd /mnt; name=$1 address=$(sed -n "s/ $1\$//p" hosts)
+unshare -nmu sleep infinity >/dev/null 2>&1 &
+echo $! >$name/pid
+until [ "$(cat /proc/$!/comm)" = sleep ]; do :; done
+ip link add $name up master site type veth peer eth0 address 02:00:00:00:00:0${address##*.} netns $!
+on $name umount --all --lazy -c -t fuse.eos
+on $name sh -ec "hostname $name; ip link set lo up; ip link set eth0 up; ip addr add $address/24 dev eth0; cd /mnt
+  mount --bind $name/hosts /etc/hosts; mount --bind $name/lib /var/lib; mount --bind $name/srv /srv; mount -t tmpfs run /run"'
+
 for name in host1 host2 host3 box; do
-  number=$((number + 1))
   mkdir -p $name/{lib,srv} root
-  unshare -nmu sleep infinity &
-  echo $! >$name/pid
-  until [ "$(cat /proc/$!/comm)" = sleep ]; do :; done
-  ip link add $name up master site type veth peer eth0 netns $!
   # as on Debian, a machine's own name has a loopback address
   sed "s/.* $name\$/127.0.1.1 $name/" hosts >$name/hosts
-  on $name sh -ec "hostname $name; ip link set lo up; ip link set eth0 up; ip addr add 10.9.0.$number/24 dev eth0
-    mount --bind $name/hosts /etc/hosts; mount --bind $name/lib /var/lib; mount --bind $name/srv /srv; mount -t tmpfs run /run"
+  new-machine $name
   cat repository/deploy/eos.conf - >$name/eos.conf <<CONF
 eos.raft.presets.default { election-timeout-min = 3s, election-timeout-max = 4s }
 eos.journal.session.duration = 8s
@@ -86,8 +90,8 @@ enroll() { echo "$1's password" | as "$1" eos login "$(admin user add "$@")"; ke
 LINES
 
 echo ready
-while read -r script; do
+while read -r script limit; do
   status=0
-  BASH_ENV='' timeout -s KILL 540 bash -c ". ./prelude; . ./$script" >"$script.out" 2>"$script.err" </dev/null || status=$?
+  BASH_ENV='' timeout -s KILL "${limit:-540}" bash -c ". ./prelude; . ./$script" 3>&1 >"$script.out" 2>"$script.err" </dev/null || status=$?
   echo "done $status"
 done

@@ -1,0 +1,24 @@
+using Eos.Tests.Support;
+using Eos.Tests.Support.Deaths;
+using Xunit.Abstractions;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>
+/// Lets one of three machines die beside clients that live on. The nodes have their default timers, so nothing else
+/// may run. <c>./eos chaos --power-loss</c> measures the stalls.
+/// </summary>
+[Collection(AloneCollection.Name)]
+public sealed class MachineDeathTests(ITestOutputHelper output)
+{
+    /// <summary>With the setup, this stays below the time after which the test runner gives up.</summary>
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(13);
+
+    [MortalSiteFact]
+    public Task Every_kind_of_writer_and_reader_goes_on_through_every_kind_of_death() =>
+        DeathTable.RunAsync([], Limit, output.WriteLine);
+
+    [MortalSiteFact("pgbench")]
+    public Task PostgreSQL_on_a_mount_loses_no_transaction_while_each_machine_loses_power() =>
+        MortalSite.RunAsync(". repository/Eos.Tests/Support/Deaths/database.sh", Limit, output.WriteLine);
+}
