@@ -165,6 +165,8 @@ public class UpdateSeriesSimulation
     [InlineData("immutable")]
     [InlineData("file ACL")]
     [InlineData("application lock")]
+    [InlineData("unknown attribute")]
+    [InlineData("unknown user attribute")]
     [InlineData("versioning")]
     [InlineData("delay")]
     public void A_follow_up_is_not_committed_after_a_change_that_a_gateway_would_notice(string change) =>
@@ -176,9 +178,12 @@ public class UpdateSeriesSimulation
                     "immutable" => (InlineWorld.Folder, EntryAcl.SysKey, "z:i"),
                     "file ACL" => (Path, EntryAcl.SysKey, "z:i"),
                     "application lock" => (Path, LockRules.Key, "expires:2000000000,type:shared,owner:7:*"),
-                    _ => (Path, "user.unrelated", "1"),
+                    "unknown attribute" => (Path, "sys.future.rule", "1"),
+                    "unknown user attribute" => (Path, "user.future.rule", "1"),
+                    _ => ("", "", ""),
                 };
-                world.Set(path, key, value);
+                if (key.Length > 0)
+                    world.Set(path, key, value);
                 if (change == "versioning")
                     BucketInMemory.MakeVersioned(world.Eos, InlineWorld.Folder);
                 if (change == "configuration")
@@ -196,11 +201,30 @@ public class UpdateSeriesSimulation
         );
 
     [Fact]
-    public void An_unrelated_attribute_does_not_end_a_series() =>
+    public void A_changed_digest_ends_the_series_without_failing_a_write() =>
         Run(
             async (world, mount) =>
             {
-                world.Set(Path, "user.unrelated", "1");
+                world.Set(Path, "sys.future.rule", "1");
+
+                await WriteAsync(mount, isAppend: true, 0, "ab");
+
+                Assert.Equal([Errno.Busy], mount.Errors);
+                Assert.Equal($"{Begun}ab", Read(world));
+            }
+        );
+
+    [Fact]
+    public void The_locks_of_a_database_do_not_end_a_series() =>
+        Run(
+            async (world, mount) =>
+            {
+                var claim = new LockClaim(1, [new RangeLock(LockKind.Write, 0, 9)], IsRenewal: false);
+                var inode = world.Servers.Find(Path)!.Inode;
+                Assert.IsType<Done>(
+                    world.Servers.Ask(h => new MountProtocol.HoldLocks(h, Path, inode, claim), FirstDay.User)
+                );
+                Assert.Contains(RangeLockRules.Key, world.Servers.Find(Path)!.Attributes.Keys);
 
                 Assert.Null(await mount.TryFollowUpAsync("a"u8.ToArray()));
             }

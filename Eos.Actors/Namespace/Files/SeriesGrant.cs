@@ -19,27 +19,25 @@ internal sealed partial record SeriesGrant(
     [Field(3)] ulong Digest
 )
 {
-    private static readonly string[] FileKeys =
-    [
-        EntryAcl.SysKey,
-        EntryAcl.UserKey,
-        EntryAcl.OwnerKey,
-        EntryAcl.EvaluateKey,
-        LockRules.Key,
-    ];
+    /// <summary>
+    /// The only attributes that a series outlasts. Each update removes those that describe the contents. A database
+    /// changes its locks between commits, and a mount that loses them is fenced.
+    /// </summary>
+    private static readonly string[] ExemptKeys = [.. ObjectAttributes.ContentKeys, RangeLockRules.Key];
 
     /// <summary>Whether a commit has made the open, and not the gateway.</summary>
     [Field(4)]
     public bool IsFollowUp { get; init; }
 
     /// <summary>Hashes the settings of a directory and a file that decide whether and how it is updated.</summary>
+    /// <remarks>Releases may hash differently. That only ends a series, and the mount then asks a gateway.</remarks>
     public static ulong DigestOf(DirectoryRecord directory, FileRecord file)
     {
         var fields = new FieldWriter();
         fields.UInt(1, directory.Parent.Value);
         fields.Map(2, directory.Attributes);
         fields.Value(3, RecordShapes.Owner, file.Owner);
-        fields.Map(4, file.Attributes.RemoveRange(file.Attributes.Keys.Except(FileKeys)));
+        fields.Map(4, file.Attributes.RemoveRange(ExemptKeys));
         return XxHash64.HashToUInt64(fields.Written.Span);
     }
 
