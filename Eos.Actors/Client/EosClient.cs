@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using Eos.Kernel;
+using Eos.Transfers;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;

@@ -15,10 +15,8 @@ namespace Eos.Client;
 /// </summary>
 public sealed class OpenedFile : IAsyncDisposable
 {
-    private const int MaxTries = 8;
     private const string NoReplay =
         "; the changes since the last sync are too large to be resent, so open the file and write them again";
-    private static readonly TimeSpan FirstRetryDelay = TimeSpan.FromMilliseconds(50);
 
     private readonly EosClient _client;
     private readonly Transfer _transfer;
@@ -40,9 +38,6 @@ public sealed class OpenedFile : IAsyncDisposable
 
     /// <summary>The changes since the last sync, kept for a retry, or null if they exceed the limit.</summary>
     private MemoryStream? _replay = new();
-
-    /// <summary>The filesystems that have failed to take the changes since the last sync.</summary>
-    private UpdateFaults _faults = new();
 
     /// <summary>The error that discarded changes. Later calls rethrow it to prevent a partial file.</summary>
     private ExceptionDispatchInfo? _failure;
@@ -142,64 +137,8 @@ public sealed class OpenedFile : IAsyncDisposable
             await SyncAsync(_tokens.FirstOrDefault(token => token.IsCancellationRequested));
     }
 
-    private async Task CommitAsync(CancellationToken cancel)
-    {
-        ImmutableArray<FsId> failed = [];
-        var unanswered = default(UpdateAttempt);
-        for (var tries = 1; ; tries++)
-        {
-            var mayTryAgain = _replay is not null && tries < MaxTries;
-            try
-            {
-                if (tries > 1)
-                {
-                    var redirect = await OpenAsync(failed, cancel);
-                    if (unanswered is not null && WasCommitted(unanswered, redirect))
-                        return;
-                    await ResendAsync(redirect, cancel);
-                }
-                _capability = await _changes!.CommitAsync(cancel) ?? _capability;
-                _newFileOptions = null;
-                return;
-            }
-            catch (TransferFault fault)
-            {
-                var mayMove = _newFileOptions is null && _faults.Add(fault.Fs, fault.Why, SystemClock.Instance.Now);
-                if (!mayTryAgain || !(mayMove || IsTransient(fault.Why)))
-                    throw fault.ToEosException(
-                        _replay is null && (mayMove || IsTransient(fault.Why)) ? NoReplay : _faults.Explanation
-                    );
-                unanswered = fault.MayBeCommitted ? _changes!.Attempt : null;
-                // Only the server knows the id of a new file, so a resend requires that the name has not changed.
-                if (fault.MayBeCommitted && _newFileOptions is { } options && _changes!.Terms is { } terms)
-                    _newFileOptions = options with { Overwrite = !terms.IsNew, Replaces = terms.Replaces };
-                failed = fault.Why is Errno.Communication or Errno.TimedOut ? [fault.Fs] : [];
-            }
-            catch (EosException refusal) when (mayTryAgain && _faults.StopAvoidingAfter(refusal))
-            {
-                continue;
-            }
-            catch (EosException taken)
-                when (taken.Why == Errno.Exists || (taken.Why == Errno.Stale && _newFileOptions is not null))
-            {
-                throw new EosException(
-                    Errno.Communication,
-                    $"{taken.Message}; this upload may have created the file before its server failed"
-                );
-            }
-            catch (EosException refusal) when (mayTryAgain && refusal.Why != Errno.Stale && IsTransient(refusal.Why))
-            {
-                failed = [];
-            }
-            var spread = 0.5 + ((uint)HashCode.Combine(this, tries) % 100 / 100.0);
-            await Task.Delay(FirstRetryDelay * (1 << tries) * spread, cancel);
-        }
-    }
-
-    /// <summary>Checks whether changes whose response was lost are stored, and must not undo later ones.</summary>
-    private bool WasCommitted(UpdateAttempt attempt, Redirect next) =>
-        attempt.WasCommittedBefore(SignedCapability.Peek(next.Capability)!)
-        ?? (_isResized ? throw new EosException(Errno.InputOutput, $"{_path}: {UpdateAttempt.UnknownResize}") : false);
+    private Task CommitAsync(CancellationToken cancel) =>
+        new UpdateCommit(new Writer(this, cancel), ClientRetries.For(_client, cancel)).RunAsync();
 
     /// <summary>Opens the file immediately, so that errors are reported before the first write.</summary>
     internal async Task BeginAsync(OpenIntent intent, CancellationToken cancel)
@@ -217,11 +156,8 @@ public sealed class OpenedFile : IAsyncDisposable
             Mode = intent.Mode,
             Opening = Opening.HandleAllOrNothing,
         };
-        _changes = new ChangeStream(_transfer, await OpenAsync([], cancel));
+        _changes = new ChangeStream(_transfer, await OpenAsync(cancel));
     }
-
-    private static bool IsTransient(Errno why) =>
-        why is Errno.Busy or Errno.Stale or Errno.TryAgain or Errno.Communication or Errno.TimedOut;
 
     private async Task ChangeAsync(Func<Stream, ValueTask> write, long offset, int bytes, CancellationToken cancel)
     {
@@ -230,14 +166,14 @@ public sealed class OpenedFile : IAsyncDisposable
         var canResend = _replay?.Length + bytes <= _maxReplayed;
         // Changes that cannot be sent again need an update that allows any offset.
         _firstOffset = canResend ? Math.Clamp(offset, 0, _firstOffset) : 0;
-        _changes ??= new ChangeStream(_transfer, await OpenAsync([], cancel));
+        _changes ??= new ChangeStream(_transfer, await OpenAsync(cancel));
         _tokens.Add(cancel);
         try
         {
             if (_firstOffset < _changes.MinOffset)
             {
                 await _changes.AbortAsync();
-                await ResendAsync(await OpenAsync([], cancel), cancel);
+                await ResendAsync(await OpenAsync(cancel), cancel);
             }
 
             if (canResend)
@@ -270,16 +206,98 @@ public sealed class OpenedFile : IAsyncDisposable
         _replay = new MemoryStream();
         _firstOffset = long.MaxValue;
         _isResized = false;
-        _faults = new();
         _tokens.Clear();
     }
 
-    /// <param name="failed">The filesystems to avoid for a new file.</param>
-    private async Task<Redirect> OpenAsync(ImmutableArray<FsId> failed, CancellationToken cancel) =>
-        _newFileOptions is { } whole
-            ? await _client.OpenWriteAsync(_path, whole, failed, cancel)
-            : await _client.UpdateHeldAsync(await GetCapabilityAsync(cancel), _firstOffset, _faults.Avoided, cancel);
+    private Task<Redirect> OpenAsync(CancellationToken cancel) => OpenAsync(new([], []), default, cancel);
+
+    /// <param name="resends">See <see cref="EarlierUploads.Resends"/>.</param>
+    private async Task<Redirect> OpenAsync(AvoidedFilesystems avoided, FileId resends, CancellationToken cancel)
+    {
+        if (_newFileOptions is not { } whole)
+            return await _client.UpdateHeldAsync(
+                await GetCapabilityAsync(cancel),
+                _firstOffset,
+                avoided.ByUpdate,
+                cancel
+            );
+
+        // The head of an unanswered attempt may have opened an upload of its own, which this open must end.
+        var earlier = new EarlierUploads { IsConcurrent = resends == default, Resends = resends };
+        return await _client.OpenWriteAsync(
+            head => whole.ToRequest(head, _path) with { Excluded = avoided.ByUpload, Earlier = earlier },
+            cancel
+        );
+    }
 
     private async Task<string> GetCapabilityAsync(CancellationToken cancel) =>
         _capability ??= (await _client.OpenUpdateAsync(_path, Opening.Handle, cancel)).Capability;
+
+    /// <summary>Commits the stream of changes that is open, and resends them for a retry.</summary>
+    private sealed class Writer(OpenedFile file, CancellationToken cancel) : IUpdateWriter
+    {
+        private bool _isRetry;
+
+        /// <summary>The id of the last attempt that may have stored a new file, or 0.</summary>
+        private FileId _unansweredUpload;
+
+        public UpdateKind Kind => file._isResized ? UpdateKind.Resize : UpdateKind.Write;
+
+        public CommitAttempt? LastAttempt { get; set; }
+
+        public async Task<OpenedAttempt?> OpenAsync(AvoidedFilesystems avoided)
+        {
+            var open = _isRetry ? await file.OpenAsync(avoided, _unansweredUpload, cancel) : file._changes!.Open;
+            return OpenedAttempt.Of(open, () => SendAsync(open));
+        }
+
+        public ValueTask<bool> TryRecoverAsync(Exception failure) =>
+            failure switch
+            {
+                EosException { Why: Errno.Exists or Errno.Stale } when _unansweredUpload != default =>
+                    throw new EosException(
+                        Errno.Communication,
+                        $"{failure.Message}; this upload may have created the file before its server failed"
+                    ),
+                EosException { Why: Errno.Stale } removed => throw removed,
+                _ => new(false),
+            };
+
+        public Task PrepareRetryAsync(EosException error)
+        {
+            _isRetry = true;
+            return file._replay is null
+                ? throw new EosException(error.Why, error.Message + NoReplay)
+                : Task.CompletedTask;
+        }
+
+        public EosException UnknownOutcomeError(string text) => new(Errno.InputOutput, $"{file._path}: {text}");
+
+        private async Task SendAsync(Redirect open)
+        {
+            try
+            {
+                if (_isRetry)
+                    await file.ResendAsync(open, cancel);
+                file._capability = await file._changes!.CommitAsync(cancel) ?? file._capability;
+                file._newFileOptions = null;
+            }
+            catch (TransferFault fault) when (fault is { MayBeCommitted: true, Why: not Errno.Exists })
+            {
+                RequireUnchangedName(open);
+                throw;
+            }
+        }
+
+        /// <summary>Only the server knows the id of a new file, so a resend must find the name as it was.</summary>
+        private void RequireUnchangedName(Redirect unanswered)
+        {
+            if (file._newFileOptions is not { } options)
+                return;
+
+            _unansweredUpload = unanswered.File;
+            if (SignedCapability.Peek(unanswered.Capability)?.Handle is { } terms)
+                file._newFileOptions = options with { Overwrite = !terms.IsNew, Replaces = terms.Replaces };
+        }
+    }
 }

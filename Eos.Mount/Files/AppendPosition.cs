@@ -1,5 +1,6 @@
 using Eos.Client;
 using Eos.Kernel;
+using Eos.Transfers;
 
 namespace Eos.Mount;
 
@@ -59,7 +60,7 @@ internal sealed class AppendPosition(OpenFile file, MountContext mount)
             try
             {
                 using var reader = new StoredReader(node, client);
-                await reader.ReadAsync((long)version.Size - 1, last, new TransferRetryPolicy(client));
+                await reader.ReadAsync((long)version.Size - 1, last, MountRetries.For(client));
             }
             catch (Exception failure) when (failure is EosException or TransferFault)
             {

@@ -1,6 +1,7 @@
 using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
+using Eos.Transfers;
 using Eos.Wire;
 
 namespace Eos.Mount;

@@ -1,5 +1,3 @@
-using System.Buffers;
-using System.IO.Pipelines;
 using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
@@ -12,36 +10,43 @@ namespace Eos.Mount;
 /// Commits the changes of a file: as an upload if no stored data remains, otherwise as an in-place update. Both can be
 /// retried, so a server failure only causes a delay.
 /// </summary>
-internal sealed class FileCommit(OpenFile file, MountContext mount, Changes changes)
+internal sealed class FileCommit(OpenFile file, MountContext mount, Changes changes) : IUpdateWriter
 {
-    private const int ChunkSize = 1 << 20;
-
     /// <summary>The max number of bytes of holes to upload as zeros. Sparser files are written by an update.</summary>
     private const long MaxZeros = 16 << 20;
 
     private readonly Node _node = file.Node;
     private readonly EosClient _client = changes.Writer;
-    private readonly TransferRetryPolicy _retries = new(changes.Writer);
+    private readonly ChangeSender _sender = new(file, changes);
 
     /// <summary>The ids of the uploads that were tried. A small one may commit even after the next has begun.</summary>
     private readonly HashSet<FileId> _uploads = changes.PendingAttempt is { Upload: { Value: > 0 } id } ? [id] : [];
 
+    private Address _at;
+    private AvoidedFilesystems _avoided;
+    private bool _isRetry;
     private bool _isSendingInline;
 
-    /// <summary>The open that the previous commit has made for the first attempt, or null.</summary>
-    private Redirect? _followUp;
+    /// <summary>Whether the node's entry comes from the server instead of being computed locally.</summary>
+    private bool _isExact;
 
-    /// <summary>Whether a follow-up has failed for a reason that a new open may remove, such as an old quota.</summary>
-    private bool _isFollowUpOutdated;
+    /// <summary>The part of this commit in the file's series.</summary>
+    public SeriesCommit Series { get; private set; } = new(null, wantsNext: false);
 
-    /// <summary>Whether a small update should ask for a follow-up, and so keep the delegation.</summary>
-    public required bool WantsNext { get; init; }
+    UpdateKind IUpdateWriter.Kind =>
+        changes switch
+        {
+            { AreAppends: true } => UpdateKind.Append,
+            { RetainedLength: not null } => UpdateKind.Resize,
+            _ => UpdateKind.Write,
+        };
 
-    /// <summary>Whether any attempt has asked for that.</summary>
-    public bool HasAskedForNext { get; private set; }
-
-    /// <summary>The follow-up that this commit has got, or null.</summary>
-    public FollowUp? Next { get; private set; }
+    /// <remarks>An upload is recognized by <see cref="WasUploaded"/> instead, because it may need an update.</remarks>
+    CommitAttempt? IUpdateWriter.LastAttempt
+    {
+        get => changes.PendingAttempt is { Upload.Value: 0 } update ? update : null;
+        set => changes.SetPendingAttempt(value);
+    }
 
     /// <inheritdoc cref="OpenUpdate.FirstOffset"/>
     private ulong FirstOffset =>
@@ -63,31 +68,66 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
         && changes.ResultingLength(0) is > 0 and <= Fst.Capability.SmallBytes;
 
     /// <summary>Completes when the changes are on stable storage.</summary>
+    /// <param name="wantsNext">Whether a small update should ask for a follow-up.</param>
     /// <returns>Whether the node's entry now comes from the server instead of being computed locally.</returns>
-    public async Task<bool> RunAsync()
+    public async Task<bool> RunAsync(bool wantsNext)
     {
         var followUp = file.Series.Take(_client, changes.AreAppends, FirstOffset);
-        _followUp = file.Hold.IsDelegated && changes.PendingAttempt is null ? followUp : null;
-        var at = file.Hold.AddressFor(_client, MountProtocol.Rights.Write)
-            ?? (NodeTable.PathOf(_node) is null ? await LocateAsync() : new(Address.Of(_node).Path, null));
-        var isFirst = true;
-        return await _retries.RunAsync(
-            async () =>
-            {
-                // An inline upload has no lookup after its open, which would find the data of an earlier one.
-                if (isFirst && IsSmallAndNew && !file.Hold.MayHaveData && mount.InlineUploads.ShouldInline())
-                    return await UploadInlineAsync(at);
+        Series = new(file.Hold.IsDelegated && changes.PendingAttempt is null ? followUp : null, wantsNext);
+        file.Commit = this;
+        try
+        {
+            _at = file.Hold.AddressFor(_client, MountProtocol.Rights.Write)
+                ?? (NodeTable.PathOf(_node) is null ? await LocateAsync() : new(Address.Of(_node).Path, null));
+            await new UpdateCommit(this, MountRetries.For(_client)).RunAsync();
+            return _isExact;
+        }
+        finally
+        {
+            file.Commit = null;
+            file.DataServer = null;
+        }
+    }
 
-                await AttemptAsync(at);
-                return false;
-            },
-            async () =>
-            {
-                (isFirst, _isSendingInline, _isFollowUpOutdated, _followUp) = (false, false, false, null);
-                at = await LocateAsync();
-            },
-            isExcused: () => _isSendingInline || _isFollowUpOutdated // A regular open may succeed.
-        );
+    async Task<OpenedAttempt?> IUpdateWriter.OpenAsync(AvoidedFilesystems avoided)
+    {
+        _avoided = avoided;
+        var followUp = Series.TakeFollowUp();
+
+        // An inline upload has no lookup after its open, which would find the data of an earlier one.
+        if (!_isRetry && IsSmallAndNew && !file.Hold.MayHaveData && mount.InlineUploads.ShouldInline())
+        {
+            _isExact = await UploadInlineAsync(_at);
+            return null;
+        }
+
+        if (_node.Stored.Replicas > 0 && WasUploaded(new FileId(_node.Stored.Id)))
+            return null;
+        if (!RetainsNoData())
+            return AttemptOf(followUp ?? await OpenUpdateAsync(_at));
+
+        if (IsSparse)
+            await TryUploadAsync(_at, 0, 0);
+        else if (await TryUploadAsync(_at, UploadStart, changes.ResultingLength(0) - UploadStart))
+            return null;
+        changes.ClearTruncation();
+        return AttemptOf(await OpenUpdateAsync(_at));
+    }
+
+    Task IUpdateWriter.OnAlreadyStoredAsync(Fst.Capability next)
+    {
+        OnAlreadyStored(next.Content.Size ?? 0);
+        return Task.CompletedTask;
+    }
+
+    /// <remarks>A regular open may succeed after an inline upload has failed.</remarks>
+    ValueTask<bool> IUpdateWriter.TryRecoverAsync(Exception failure) => new(_isSendingInline);
+
+    async Task IUpdateWriter.PrepareRetryAsync(EosException error)
+    {
+        _isRetry = true;
+        _isSendingInline = false;
+        _at = await LocateAsync();
     }
 
     private async Task<Address> LocateAsync()
@@ -99,7 +139,7 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
     private OpenWrite CreateUploadRequest(Address at, Head head, PutOptions options) =>
         options.ToRequest(WithMetadata(at, mayKeepId: IsSmallAndNew).ApplyTo(head), at.Path) with
         {
-            Excluded = _retries.Avoided,
+            Excluded = _avoided.ByUpload,
         };
 
     /// <summary>Adds the deferred attributes and the holes to the open handle of an address.</summary>
@@ -146,24 +186,12 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
         return answer is Status;
     }
 
-    private async Task AttemptAsync(Address at)
+    /// <summary>Checks whether the changes replace all stored data, so that an upload can store them.</summary>
+    private bool RetainsNoData()
     {
-        if (_node.Stored.Replicas > 0 && WasUploaded(new FileId(_node.Stored.Id)))
-            return;
-
         // Another writer may have emptied the file after an update of this commit, which only an update finds out.
         var mayBeStored = _node.Stored.Replicas > 0 && changes.PendingAttempt is { Upload.Value: 0, HasFailed: false };
-        if (changes.RetainedLength == 0 || (_node.Stored.Size == 0 && !mayBeStored))
-        {
-            if (IsSparse)
-                await TryUploadAsync(at, 0, 0);
-            else if (await TryUploadAsync(at, UploadStart, changes.ResultingLength(0) - UploadStart))
-                return;
-            changes.ClearTruncation();
-            _followUp = null;
-        }
-
-        await UpdateAsync(at);
+        return changes.RetainedLength == 0 || (_node.Stored.Size == 0 && !mayBeStored);
     }
 
     /// <summary>Checks whether a file that has data is this commit's upload, whose response was lost.</summary>
@@ -196,11 +224,24 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
     {
         mount.Nodes.SetSuccessor(_node, redirect.File);
         _uploads.Add(redirect.File);
-        await SendAsync(
-            new CommitAttempt(0, 0, redirect.File),
-            to => CopyAsync(start, start + length, (_, piece) => to.WriteAsync(piece)),
-            body => _client.DataPorts.PutAsync(redirect, body, (ulong)length, null, default)
-        );
+
+        // The open of a small upload is not persisted, so an earlier upload may still commit and make this one fail.
+        var earlier = changes.PendingAttempt is { Offset: 0 } ? changes.PendingAttempt : null;
+        changes.SetPendingAttempt(new CommitAttempt(0, 0, redirect.File));
+        try
+        {
+            await _sender.SendAsync(
+                redirect,
+                to => _sender.CopyAsync(start, start + length, (_, piece) => to.WriteAsync(piece)),
+                body => _client.DataPorts.PutAsync(redirect, body, (ulong)length, null, default)
+            );
+        }
+        catch (TransferFault refused) when (!refused.MayBeCommitted)
+        {
+            changes.SetPendingAttempt(earlier);
+            throw;
+        }
+
         var origin = new FileId(Node.FileInodeOf(_node.Stored));
         CacheResult(
             _node.Stored with
@@ -220,27 +261,37 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
             {
                 Modified = changes.Modified,
                 IsAppend = changes.AreAppends,
-                Avoided = _retries.AvoidedByUpdate,
+                Avoided = _avoided.ByUpdate,
                 FirstOffset = FirstOffset,
             },
             default
         );
 
-    private async Task UpdateAsync(Address at)
+    /// <returns>Null if the open shows that an upload of this commit has stored the changes.</returns>
+    private OpenedAttempt? AttemptOf(Redirect update)
     {
-        var redirect = _followUp ?? await OpenUpdateAsync(at);
-        if (redirect.File.Value != _node.Stored.Id)
+        if (update.File.Value != _node.Stored.Id)
             throw NodeTable.StaleError();
-        if (WasUploaded(redirect.File) || WasUpdated(redirect, hasTicket: at.Handle is not null))
-        {
-            _node.Pages.Reset(); // Other writers may have followed.
-            CacheResult(_node.Stored with { Size = redirect.Size });
-            return;
-        }
+        if (!WasUploaded(update.File))
+            return OpenedAttempt.Of(update, () => UpdateAsync(update)) with
+            {
+                Mount = _at.Handle is null ? null : mount.MountId,
+            };
 
+        OnAlreadyStored(update.Size);
+        return null;
+    }
+
+    private void OnAlreadyStored(ulong size)
+    {
+        _node.Pages.Reset(); // Other writers may have followed.
+        CacheResult(_node.Stored with { Size = size });
+    }
+
+    private async Task UpdateAsync(Redirect redirect)
+    {
         var shift = changes.AreAppends ? (long)redirect.Size - changes.Written.All[0].Start : 0;
         var length = changes.AreAppends ? changes.Written.End + shift : changes.ResultingLength(redirect.Size);
-        var attempt = CommitAttempt.OfUpdate(redirect);
         var result = ResultOf(_node.Stored with { Size = (ulong)length });
         var isOwn = IsBasedOnStored(redirect);
         if (isOwn)
@@ -252,7 +303,9 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
         var cutsAt = changes.RetainedLength < (long)redirect.Size ? changes.RetainedLength : null;
         var frames = changes.Written.All.Count + (cutsAt is null ? 0 : 1) + (changes.HasLength ? 1 : 0);
         var bodyLength = UpdateFrames.LengthOf(frames, changes.Written.Bytes);
-        await SendAsync(attempt, WriteAsync, async body => checksum = await PatchAsync(redirect, body, bodyLength));
+        await _sender.SendAsync(redirect, WriteAsync, async body =>
+            checksum = await PatchAsync(redirect, body, bodyLength)
+        );
         CacheResult(
             _node.Stored with
             {
@@ -268,7 +321,7 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
             if (cutsAt is { } kept)
                 await UpdateFrames.WriteLengthAsync(to, kept, default);
             foreach (var (start, end) in changes.Written.All)
-                await CopyAsync(start, end, (offset, piece) =>
+                await _sender.CopyAsync(start, end, (offset, piece) =>
                     UpdateFrames.WriteAsync(to, offset + shift, piece, default)
                 );
             if (changes.HasLength)
@@ -281,22 +334,10 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
     private async Task<Checksum> PatchAsync(Redirect redirect, Stream body, long length)
     {
         var smallLength = length <= UpdateFrames.MaxSmallLength ? (ulong?)length : null;
-        var wantsNext = WantsNext && smallLength is not null && FollowUp.MayFollow(redirect);
-        var series = _followUp is null
-            ? new SeriesRequest(wantsNext, "")
-            : new SeriesRequest(wantsNext, changes.Unwritten) { Modified = changes.Modified };
-        HasAskedForNext |= wantsNext;
-        try
-        {
-            var (checksum, next) = await _client.DataPorts.PatchAsync(redirect, body, smallLength, series, default);
-            Next = next is null ? null : new(FollowUp.RedirectAfter(redirect, next), _client, changes.AreAppends);
-            return checksum;
-        }
-        catch (TransferFault fault) when (_followUp is not null && !fault.IsServerFault)
-        {
-            _isFollowUpOutdated = true;
-            throw;
-        }
+        var series = Series.RequestFor(redirect, smallLength is not null, changes.Unwritten, changes.Modified);
+        var (checksum, next) = await _client.DataPorts.PatchAsync(redirect, body, smallLength, series, default);
+        Series.OnStored(redirect, next, _client, changes.AreAppends);
+        return checksum;
     }
 
     /// <summary>Checks whether an update changes the version that this mount knows, and not a newer one.</summary>
@@ -304,78 +345,6 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
         update.Size == _node.Stored.Size
         && Fst.SignedCapability.Peek(update.Capability)?.Content.Checksum == _node.Stored.Checksum
         && (file.Hold.IsDelegated || _node.Stored.Checksum.Hex.Length > 0);
-
-    /// <summary>Checks whether an update whose response was lost is stored, and must not be repeated.</summary>
-    private bool WasUpdated(Redirect next, bool hasTicket)
-    {
-        if (changes.PendingAttempt is not { Upload.Value: 0 } attempt)
-            return false;
-
-        var ownId = hasTicket ? mount.MountId : default(ulong?);
-        return changes.AreAppends
-            ? attempt.WasAppended(next, ownId)
-            : attempt.WasWritten(next, ownId, mayCut: changes.RetainedLength is not null);
-    }
-
-    private async Task SendAsync(CommitAttempt attempt, Func<Stream, Task> write, Func<Stream, Task> send)
-    {
-        var pipe = new Pipe(
-            new PipeOptions(
-                pauseWriterThreshold: ChunkSize,
-                resumeWriterThreshold: ChunkSize / 2,
-                minimumSegmentSize: 64 << 10
-            )
-        );
-
-        // The open of a small upload is not persisted, so an earlier upload may still commit and make this one fail.
-        var earlierUpload =
-            attempt.Upload != default && changes.PendingAttempt is { Offset: 0 } ? changes.PendingAttempt : null;
-        changes.SetPendingAttempt(attempt);
-        var writing = WriteAllAsync();
-        try
-        {
-            await send(pipe.Reader.AsStream(leaveOpen: true));
-        }
-        catch (TransferFault refused) when (!refused.MayBeCommitted)
-        {
-            changes.SetPendingAttempt(attempt.Upload == default ? attempt with { HasFailed = true } : earlierUpload);
-            throw;
-        }
-        finally
-        {
-            await pipe.Reader.CompleteAsync();
-            await writing;
-        }
-
-        async Task WriteAllAsync()
-        {
-            try
-            {
-                await write(pipe.Writer.AsStream(leaveOpen: true));
-                await pipe.Writer.CompleteAsync();
-            }
-            catch (IOException unreadable)
-            {
-                await pipe.Writer.CompleteAsync(unreadable); // This aborts the transfer, so nothing is committed.
-                throw;
-            }
-        }
-    }
-
-    /// <summary>Passes a range of the changes to a callback in chunks, with zeros for unwritten bytes.</summary>
-    private async Task CopyAsync(long start, long end, Func<long, ReadOnlyMemory<byte>, ValueTask> take)
-    {
-        var buffer = ArrayPool<byte>.Shared.Rent(ChunkSize);
-        for (var at = start; at < end; at += ChunkSize)
-        {
-            var piece = buffer.AsMemory(0, (int)Math.Min(ChunkSize, end - at));
-            piece.Span.Clear();
-            changes.Overlay(at, piece.Span);
-            await take(at, piece);
-        }
-
-        ArrayPool<byte>.Shared.Return(buffer);
-    }
 
     /// <summary>Caches the expected result of the commit until the entry is next fetched.</summary>
     private void CacheResult(Entry stored) => mount.Nodes.Update(_node, ResultOf(stored), mount.Nodes.Tick());

@@ -223,7 +223,7 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
     }
 
     /// <summary>Records a commit, which ends the delegation unless it opens a follow-up.</summary>
-    public void OnCommitted(FileCommit commit)
+    public void OnCommitted(SeriesCommit commit)
     {
         _quota.CommittedAt = BootClock.Instance.Now;
         file.Series.OnCommitted(commit.Next);

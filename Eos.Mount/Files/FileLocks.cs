@@ -297,7 +297,7 @@ internal sealed partial class FileLocks(OpenFile file, MountContext mount)
         _delegation.MayBeStored |= !claim.Delegation.IsEmpty;
         var sentAt = SystemClock.Instance.Now;
         var path = file.Node.IsRemoved ? null : await PathAsync();
-        var retries = new TransferRetryPolicy(_holder!);
+        var retries = MountRetries.For(_holder!);
         while (path is not null)
         {
             try

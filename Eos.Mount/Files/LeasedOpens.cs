@@ -1,6 +1,7 @@
 using Eos.Client;
 using Eos.Fst;
 using Eos.Kernel;
+using Eos.Transfers;
 using static Eos.Api.PrefetchProtocol;
 using static Eos.Gateway.GatewayProtocol;
 

@@ -65,6 +65,12 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
     /// <summary>The uncommitted changes, or null if there are none.</summary>
     public Changes? Changes { get; private set; }
 
+    /// <summary>The commit that is running, or null.</summary>
+    public FileCommit? Commit { get; set; }
+
+    /// <summary>The data server that an unfinished read or commit has used last, or null.</summary>
+    public GatewayProtocol.Redirect? DataServer { get; set; }
+
     /// <summary>Whether all data is available without the server.</summary>
     public bool HasAllBytes => _localCopy is not null || node.Stored.Size == 0 || Changes?.RetainedLength == 0;
 
@@ -103,7 +109,7 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
     public async Task<int> ReadAsync(StoredReader reader, long offset, Memory<byte> into)
     {
         var count = 0;
-        await RetryAsync(reader.Client, async retries =>
+        await MountRetries.ReadAsync(this, reader.Client, async retries =>
         {
             count = (int)Math.Clamp(Length - offset, 0, into.Length);
             var kept = Math.Min((long)node.Stored.Size, Changes?.RetainedLength ?? long.MaxValue);
@@ -124,7 +130,7 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
     /// Opens the data. Unless the server holds the file open, this starts the download, so that the reader gets this
     /// version even if the file is replaced soon.
     /// </summary>
-    public Task BeginReadingAsync(StoredReader reader) => RetryAsync(reader.Client, retries =>
+    public Task BeginReadingAsync(StoredReader reader) => MountRetries.ReadAsync(this, reader.Client, retries =>
         {
             var isHeld = node.Stored.Size > Fst.Capability.SmallBytes && Hold.TicketOf(reader.Client) is not null;
             return node.Stored.Size > 0 ? reader.BeginAsync(retries, downloads: !isHeld) : Task.CompletedTask;
@@ -263,8 +269,8 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
 
         Position.KernelSize = Length;
         await Locks.ConfirmAsync();
-        var run = new FileCommit(this, mount, changes) { WantsNext = Series.Count(isSync) && !Hold.WritesThrough };
-        var commit = run.RunAsync();
+        var run = new FileCommit(this, mount, changes);
+        var commit = run.RunAsync(wantsNext: Series.Count(isSync) && !Hold.WritesThrough);
         try
         {
             await mount.Leases.TrackChangeAsync(node, commit);
@@ -274,7 +280,7 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
             return; // As on a local disk, programs continue to use the unlinked file.
         }
 
-        Hold.OnCommitted(run);
+        Hold.OnCommitted(run.Series);
         var isExact = await commit;
         if (isExact)
         {
@@ -305,7 +311,7 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
             var length = 0;
             for (var at = 0L; at < (long)node.Stored.Size; at += length)
             {
-                await RetryAsync(reader.Client, retries =>
+                await MountRetries.ReadAsync(this, reader.Client, retries =>
                 {
                     length = (int)Math.Clamp((long)node.Stored.Size - at, 0, buffer.Length);
                     return reader.ReadAsync(at, buffer.AsMemory(0, length), retries);
@@ -327,19 +333,6 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
     {
         AbandonChanges();
         DropLocalCopy();
-    }
-
-    private Task<bool> RetryAsync(EosClient client, Func<TransferRetryPolicy, Task> attempt)
-    {
-        var retries = new TransferRetryPolicy(client);
-        return retries.RunAsync(
-            async () =>
-            {
-                await attempt(retries);
-                return true;
-            },
-            () => Hold.LocateAsync(client, MountProtocol.Rights.Read)
-        );
     }
 
     /// <summary>Sends the deferred attributes that the commit did not apply.</summary>

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Eos.Client;
 using Eos.Kernel;
+using Eos.Transfers;
 
 namespace Eos.Mount;
 

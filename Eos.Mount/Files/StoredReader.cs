@@ -3,6 +3,7 @@ using System.Net;
 using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
+using Eos.Transfers;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
@@ -153,7 +154,7 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
         var known = Node.IsSameVersion(_version, version) ? _redirect : null;
         var redirect = known
             ?? await OpenAsync(
-                retries.Avoided,
+                retries.Excluded,
                 node.Open?.Hold.AddressFor(client, MountProtocol.Rights.Read) ?? new(Address.Of(node).Path, null)
             );
         _version = version;
@@ -165,6 +166,7 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
     {
         var redirect = source.Redirect;
         var ports = client.DataPorts;
+        node.Open?.DataServer = redirect;
         HttpResponseMessage response;
         try
         {
@@ -194,6 +196,7 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
     /// <returns>The number of bytes read, or 0 if the download must be restarted.</returns>
     private async Task<int> ReceiveAsync(ReadStream stream, long offset, Memory<byte> into, bool isFresh)
     {
+        node.Open?.DataServer = _redirect;
         try
         {
             return await stream.ReadAsync(offset, into);

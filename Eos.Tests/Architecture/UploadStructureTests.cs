@@ -179,6 +179,13 @@ public sealed class UploadStructureTests
         Assert.Equal(callers.Split(' '), AllCallersOf(type, method));
 
     [Fact]
+    public void Only_the_commit_loop_avoids_filesystems_and_resolves_a_lost_response()
+    {
+        Assert.Equal(["UpdateCommit..ctor"], AllCallersOf(typeof(UpdateFaults), ".ctor"));
+        Assert.Equal(["UpdateCommit.WasStoredBefore"], AllCallersOf(typeof(CommitAttempt), "WasCommittedBefore"));
+    }
+
+    [Fact]
     public void No_other_loop_surrounds_an_upload()
     {
         Type[] senders =

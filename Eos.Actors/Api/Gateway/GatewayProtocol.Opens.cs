@@ -124,6 +124,7 @@ public static partial class GatewayProtocol
         /// <summary>
         /// The file of an earlier attempt whose outcome is unknown, or 0. The open fails with
         /// <see cref="OpenWrite.ResentError"/> if the directory knows that it was stored, whatever has become of it.
+        /// Otherwise the open ends that attempt.
         /// </summary>
         public FileId Resends { get; init; }
     }

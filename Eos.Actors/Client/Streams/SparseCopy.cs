@@ -10,43 +10,15 @@ internal static class SparseCopy
 {
     private const int BufferSize = 1 << 20;
 
-    /// <summary>Starts over without a disk that fails. No other writer may change the file meanwhile.</summary>
+    /// <summary>Starts over after a transient error. No other writer may change the file meanwhile.</summary>
     /// <param name="empty">The file that must be at the path.</param>
-    public static async Task RunAsync(
+    public static Task RunAsync(
         EosClient client,
         Stream data,
         string holes,
         (string Path, FileId Id) empty,
         CancellationToken cancel
-    )
-    {
-        var faults = new UpdateFaults();
-        while (true)
-        {
-            try
-            {
-                var update = await client.AskAsync<Redirect>(
-                    head => new OpenUpdate(head, empty.Path) { Avoided = faults.Avoided },
-                    cancel
-                );
-                // The open would follow a link that another user has put at the path.
-                if (update.File != empty.Id)
-                    throw new EosException(Errno.Stale, $"{empty.Path}: was replaced");
-
-                await SendAsync(data, new ChangeStream(client.DataPorts, update), holes, cancel);
-                return;
-            }
-            catch (TransferFault fault)
-            {
-                if (!faults.Add(fault.Fs, fault.Why, SystemClock.Instance.Now))
-                    throw fault.ToEosException(faults.Explanation);
-            }
-            catch (EosException refusal) when (faults.StopAvoidingAfter(refusal))
-            {
-                continue;
-            }
-        }
-    }
+    ) => new UpdateCommit(new Writer(client, data, holes, empty, cancel), ClientRetries.For(client, cancel)).RunAsync();
 
     private static async Task SendAsync(Stream data, ChangeStream changes, string holes, CancellationToken cancel)
     {
@@ -84,5 +56,37 @@ internal static class SparseCopy
             data.Position = Math.Min(end, size);
         }
         await changes.WriteAsync(to => UpdateFrames.WriteLengthAsync(to, size, cancel), cancel);
+    }
+
+    private sealed class Writer(
+        EosClient client,
+        Stream data,
+        string holes,
+        (string Path, FileId Id) empty,
+        CancellationToken cancel
+    ) : IUpdateWriter
+    {
+        public UpdateKind Kind => UpdateKind.Resize;
+
+        public CommitAttempt? LastAttempt { get; set; }
+
+        public async Task<OpenedAttempt?> OpenAsync(AvoidedFilesystems avoided)
+        {
+            var update = await client.AskAsync<Redirect>(
+                head => new OpenUpdate(head, empty.Path) { Avoided = avoided.ByUpdate },
+                cancel
+            );
+
+            // The open would follow a link that another user has put at the path.
+            if (update.File != empty.Id)
+                throw new EosException(Errno.Stale, $"{empty.Path}: was replaced");
+
+            return OpenedAttempt.Of(update, () =>
+                SendAsync(data, new ChangeStream(client.DataPorts, update), holes, cancel)
+            );
+        }
+
+        public ValueTask<bool> TryRecoverAsync(Exception failure) =>
+            failure is EosException { Why: Errno.Stale } replaced ? throw replaced : new(false);
     }
 }

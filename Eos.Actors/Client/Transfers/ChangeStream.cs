@@ -19,10 +19,8 @@ internal sealed class ChangeStream
 
     public ChangeStream(Transfer transfer, Gateway.GatewayProtocol.Redirect redirect)
     {
-        var capability = SignedCapability.Peek(redirect.Capability);
-        MinOffset = capability?.Lineage is null ? 0 : (long)redirect.Size;
-        Attempt = capability?.Updates is null ? null : UpdateAttempt.Of(capability);
-        Terms = capability?.Handle;
+        Open = redirect;
+        MinOffset = SignedCapability.Peek(redirect.Capability)?.Lineage is null ? 0 : (long)redirect.Size;
         _sent = SendAsync(transfer, redirect);
         _ = KeepAliveAsync();
     }
@@ -30,10 +28,8 @@ internal sealed class ChangeStream
     /// <summary>The lowest offset that the server lets this request change.</summary>
     public long MinOffset { get; }
 
-    /// <summary>The update that this request commits, or null if it stores a new file.</summary>
-    public UpdateAttempt? Attempt { get; }
-
-    public HandleTerms? Terms { get; }
+    /// <summary>The update or new file that this request commits.</summary>
+    public Gateway.GatewayProtocol.Redirect Open { get; }
 
     /// <summary>Whether the request has failed. If so, <see cref="CommitAsync"/> throws the error.</summary>
     public bool HasFailed => _sent.IsFaulted;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Eos.Fst;
 using Eos.Kernel;
+using Eos.Transfers;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;

@@ -1,4 +1,5 @@
 using Eos.Kernel;
+using Eos.Transfers;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;

@@ -4,6 +4,7 @@ using System.Net.Http.Headers;
 using Eos.Fst;
 using Eos.Gateway;
 using Eos.Kernel;
+using Eos.Transfers;
 
 namespace Eos.Client;
 

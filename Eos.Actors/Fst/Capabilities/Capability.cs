@@ -290,6 +290,10 @@ internal sealed partial record HandleTerms(
     /// <summary>The file that an upload found under its name, or null if there was none or it is not known.</summary>
     [Field(140)]
     public FileId? Replaces { get; init; }
+
+    /// <summary>Whether an upload may replace any file of its name. Gateways of older releases do not set it.</summary>
+    [Field(141)]
+    public bool Overwrites { get; init; }
 }
 
 /// <summary>A filesystem that holds or will hold a file's data, and the address of its data port.</summary>

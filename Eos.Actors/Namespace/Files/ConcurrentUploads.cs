@@ -25,6 +25,13 @@ internal static class ConcurrentUploads
             : [.. s.Opens.Values.Where(open => open.Name == name).OrderBy(open => open.Rank)];
     }
 
+    /// <summary>Ends the attempt that an open repeats, whose head could otherwise store the file again.</summary>
+    /// <returns>Null if the open repeats none, or that attempt has ended.</returns>
+    public static OpensEnded? EndResent(DirectoryState s, OpenFile c, Facts facts) =>
+        c.Resends != default && OpensOf(s, c.Name).FirstOrDefault(open => open.File == c.Resends) is { } resent
+            ? new OpensEnded(c.StampAt(facts), [resent.Id])
+            : null;
+
     /// <summary>Ranks a new open after the running uploads of its name, or leaves it to end them.</summary>
     /// <param name="mayReplace">Checks whether the caller could have opened the name if it had this entry.</param>
     public static OpenRecord Rank(DirectoryState s, OpenRecord open, Facts facts, Func<FileEntry, bool> mayReplace)

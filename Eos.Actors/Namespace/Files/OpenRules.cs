@@ -63,10 +63,18 @@ public static class OpenRules
             Fresh: !c.Overwrite,
             facts.Now + facts.Settings.OpenExpiry
         );
-        if (c.IsConcurrent)
-            open = ConcurrentUploads.Rank(s, open, facts, stored => ValidateOpening(s, c, stored, facts) is null);
-        return Decision.Accept(new OpenStored(c.StampAt(facts), open), new FileOpened(c.Directory, c.Call.Op, open));
+        if (!c.IsConcurrent)
+            return Grant(c, open, facts);
+
+        var resent = ConcurrentUploads.EndResent(s, c, facts);
+        var rest = resent is null ? s : s.Apply(resent);
+        open = ConcurrentUploads.Rank(rest, open, facts, stored => ValidateOpening(s, c, stored, facts) is null);
+        var decision = Grant(c, open, facts);
+        return resent is null ? decision : decision with { Events = decision.Events.Insert(0, resent) };
     }
+
+    private static Decision Grant(OpenFile c, OpenRecord open, Facts facts) =>
+        Decision.Accept(new OpenStored(c.StampAt(facts), open), new FileOpened(c.Directory, c.Call.Op, open));
 
     /// <summary>Checks the name, any existing entry and the caller's permissions.</summary>
     private static Refusal? ValidateOpening(DirectoryState s, OpenFile c, DirectoryEntry? entry, Facts facts)

@@ -21,12 +21,19 @@ internal sealed partial class UnstoredOpens(long recoveredAt, ulong epoch)
 {
     private const int MaxWaiting = 256;
     private const int MaxDisowned = 4096;
+    private const int MaxResent = 4096;
 
     /// <summary>The opens with a receipt valid for this activation that it has granted or restored.</summary>
     private readonly HashSet<OpenId> _known = [];
 
     /// <summary>The opens reported to filesystems as unknown, whose data may have been dropped.</summary>
     private readonly HashSet<(FileId File, OpenId Open)> _disowned = [];
+
+    /// <summary>
+    /// The uploads that their clients have given up and repeated. A frozen head may still present the receipt of one,
+    /// or open the name for its draft.
+    /// </summary>
+    private readonly HashSet<(string Name, FileId File)> _resent = [];
     private List<object> _waiting = [];
     private long _journaledCount;
     private bool _hasHandoverSteps;
@@ -52,11 +59,13 @@ internal sealed partial class UnstoredOpens(long recoveredAt, ulong epoch)
                 Errno.Stale,
                 "the open has expired or was closed"
             ),
-            OpenFile { IsSmall: true } c when _waiting.Count < MaxWaiting && !IsBeginningBuffered => OpenWithReceipt(
-                s,
-                c,
-                facts
+            OpenFile c when _resent.Contains((c.Name, c.DraftOf)) => c.Refuse(
+                Errno.Exists,
+                "the client has repeated this upload"
             ),
+            // A repetition is stored at once, which invalidates the earlier receipt for later activations too.
+            OpenFile { IsSmall: true, Resends.Value: 0 } c when _waiting.Count < MaxWaiting && !IsBeginningBuffered =>
+                OpenWithReceipt(s, c, facts),
             FstProtocol.CommitFile c when FindLost(s, c) is { } open => RestoreAndCommit(s, c, open, facts),
             FstProtocol.WhoOwns q => DecideOwnership(s, q, facts),
             _ => DirectoryTurn.Decide(s, message, facts),
@@ -67,6 +76,8 @@ internal sealed partial class UnstoredOpens(long recoveredAt, ulong epoch)
     {
         var decision = turn.Decision;
         var events = turn.Stored;
+        if (turn.Message is OpenFile { Resends.Value: > 0 } repeated && decision.Reply is FileOpened)
+            RecordResent(repeated);
         switch (turn.Message, decision.Reply)
         {
             case (OpenFile, FileOpened { Receipt.Length: > 0 } opened):
@@ -114,6 +125,13 @@ internal sealed partial class UnstoredOpens(long recoveredAt, ulong epoch)
         return events;
     }
 
+    private void RecordResent(OpenFile repeated)
+    {
+        if (_resent.Count == MaxResent)
+            _resent.Clear();
+        _resent.Add((repeated.Name, repeated.Resends));
+    }
+
     private static IEnumerable<(FileId, OpenId)> UnknownAmong(FstProtocol.WhoOwns question, FstProtocol.Owned answer) =>
         question
             .Replicas.Zip(answer.Verdicts)
@@ -157,7 +175,10 @@ internal sealed partial class UnstoredOpens(long recoveredAt, ulong epoch)
         if (_known.Contains(c.Open) || _disowned.Contains((c.File, c.Open)) || _disowned.Count == MaxDisowned)
             return null;
         var (open, after) = Receipt.Codec.Decode(Base64Url.DecodeFromChars(c.Receipt));
-        return after == recoveredAt && open.Id == c.Open && !s.Current.ContainsKey(open.Name) ? open : null;
+
+        // The upload of a draft has another file id than its client knows, so only the name is compared.
+        var isSuperseded = s.Current.ContainsKey(open.Name) || _resent.Any(resent => resent.Name == open.Name);
+        return after == recoveredAt && open.Id == c.Open && !isSuperseded ? open : null;
     }
 
     private Decision DecideOwnership(DirectoryState s, FstProtocol.WhoOwns question, Facts facts)

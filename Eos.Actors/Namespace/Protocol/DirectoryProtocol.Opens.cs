@@ -39,6 +39,10 @@ public static partial class DirectoryProtocol
         [Field(140)]
         internal FileId Resends { get; init; }
 
+        /// <summary>The file id with which a client opened the draft that this upload stores, or 0.</summary>
+        [Field(141)]
+        internal FileId DraftOf { get; init; }
+
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForNewEntries;
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => OpenRules.OpenFile(directory, this, facts);

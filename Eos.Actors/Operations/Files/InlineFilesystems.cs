@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
-using Eos.Client;
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Roster;
 using Eos.Scheduling;
+using Eos.Transfers;
 
 namespace Eos.Operations;
 

@@ -26,6 +26,9 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
     /// <summary>The time at which a draft's data was written, or null if a client sends the data.</summary>
     internal Instant? Modified { get; init; }
 
+    /// <inheritdoc cref="DirectoryProtocol.OpenFile.DraftOf"/>
+    internal FileId DraftOf { get; init; }
+
     /// <summary>The filesystems that must take the data, with no space reserved; empty to choose freely.</summary>
     internal ImmutableArray<FsId> InPlace { get; init; } = [];
 
@@ -165,6 +168,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
                 MustExist = upload.At.MustExist,
                 Inline = commit,
                 Resends = request.Earlier.Resends,
+                DraftOf = DraftOf,
             },
             upload.At.Links
         );

@@ -57,6 +57,7 @@ internal sealed class ReopenOperation(HandleProtocol.Reopen request, VirtualIden
         var upload = new OpenWrite(request.Head, path.ToString(), size, overwrites, null)
         {
             Options = holder.Options,
+            Excluded = request.Avoided,
             Replaces = replaces,
             Earlier = new() { Resends = request.File == Opened.File ? default : request.File },
             Intent = new() { Mode = holder.Mode, Beside = mayTakeDraft ? Opened.Locations : [] },
@@ -64,6 +65,7 @@ internal sealed class ReopenOperation(HandleProtocol.Reopen request, VirtualIden
         var operation = new OpenWriteOperation(upload, who, Facts)
         {
             Modified = request.Modified,
+            DraftOf = Opened.File,
             InPlace = request.IsInPlace ? Opened.Locations : [],
         };
         var answer = await operation.RunAsync(Context);

@@ -112,6 +112,10 @@ internal sealed class UploadRedirect(OpenWrite request, VirtualIdentity who, Ope
             request.Intent.Opening == Opening.HandleAllOrNothing
             || options.TargetSize is not null
             || options.Checksum.Length > 0;
-        return new HandleTerms(holder.Write(), isAllOrNothing, IsNew: Replaced is null) { Replaces = Replaced };
+        return new HandleTerms(holder.Write(), isAllOrNothing, IsNew: Replaced is null)
+        {
+            Replaces = Replaced,
+            Overwrites = request.Overwrite,
+        };
     }
 }

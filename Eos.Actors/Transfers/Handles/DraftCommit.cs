@@ -6,24 +6,16 @@ namespace Eos.Transfers;
 
 /// <summary>
 /// Commits a draft: applies the written ranges to the file's newest generation as an update, or uploads the file if it
-/// is not stored yet. A commit is retried if it conflicts with another writer. After a lost response, the next open
-/// tells whether it has succeeded, because the same changes could then undo those of another writer.
+/// is not stored yet.
 /// </summary>
 internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, DiskLane lane, Capability opened)
+    : IUpdateWriter
 {
-    /// <summary>The max attempts for a missing file. A file being moved is briefly in neither directory.</summary>
-    private const int MaxAttemptsIfMissing = 5;
-    private const int MinAttempts = 3;
+    /// <summary>When the client disconnected, or null if it has requested the commit.</summary>
+    private Instant? _goneSince;
 
-    /// <summary>The timeout multiplier when waiting for other writers or for replicas being created.</summary>
-    private const int ConflictTimeoutFactor = 30;
-    private static readonly TimeSpan InitialRetryDelay = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan MaxRetryDelay = TimeSpan.FromSeconds(2);
-
-    private readonly UpdateFaults _faults = new();
-
-    /// <summary>Whether the last attempt failed on a filesystem that the next one can do without.</summary>
-    private bool _mayMove;
+    /// <summary>Whether the last error is from a data server, and not from the gateway.</summary>
+    private bool _isPeerError;
 
     /// <summary>
     /// Whether the draft's space is freed as it is sent, because a second copy doesn't fit on the disk.
@@ -36,14 +28,24 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
     /// <summary>Whether freeing the draft has begun, which rules out a retry.</summary>
     public bool IsConsumed { get; private set; }
 
-    /// <summary>The last attempt if it was sent completely and may have succeeded, or null.</summary>
-    public Capability? Unanswered { get; set; }
+    public CommitAttempt? LastAttempt { get; set; }
+
+    /// <inheritdoc cref="DraftWriter.IsOneRequest"/>
+    public bool IsOneRequest { get; init; }
 
     /// <summary>
     /// The time of the last change if an earlier connection or process may have stored a new length, or null. The
     /// commit fails if another writer has modified the file since, because it could cut off that writer's data.
     /// </summary>
     public Instant? MayBeCutSince { get; init; }
+
+    UpdateKind IUpdateWriter.Kind => draft.MinLength is null ? UpdateKind.Write : UpdateKind.Resize;
+
+    /// <summary>
+    /// Whether the client may have given up on this server and stored the new file through another. The file then
+    /// overwrites only what had its name at the open, as after a disconnect.
+    /// </summary>
+    private bool MayBeResent => IsOneRequest && !draft.Basis.IsStored && opened.Handle is { Overwrites: true };
 
     private Instant Modified => opened.Modified ?? draft.Modified;
 
@@ -54,73 +56,71 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
     /// <exception cref="EosException">ESTALE if the file was removed; EAGAIN if the outcome may be unknown.</exception>
     public async Task RunAsync(Instant? goneSince)
     {
-        var clock = dependencies.Server.Clock;
-        var began = clock.Now;
+        _goneSince = goneSince;
         _mayOffer = await (draft.Bytes > DiskLane.TurnBytes ? lane : lane.Express).RunAsync(draft.TrySeal);
         await lane.Express.RunAsync(() =>
         {
             if (draft.Space.IsReserved || IsLowOnSpace)
                 draft.Space.Release();
         });
-        for (var tries = 1; ; tries++)
+        var retries = new TransferRetryPolicy(dependencies.Timeout)
         {
-            var tried = clock.Now;
-            var turn = TimeSpan.Zero;
-            var grant = default(ChainGrant);
-            try
-            {
-                var size = draft.Basis.IsStored ? default(ulong?) : (ulong)draft.Length;
-                var ask = new DraftReopenRequest(draft.Capability, draft.Basis.File, Modified, size)
-                {
-                    DisconnectedAt = MayBeCutSince ?? goneSince,
-                    IsInPlace = _isInPlace,
-                    Avoided = _faults.Avoided,
-                    FirstOffset = Math.Min(
-                        draft.MinLength ?? long.MaxValue,
-                        draft.Extents is [var first, ..] ? first.Start : long.MaxValue
-                    ),
-                };
-                grant = DraftReopenRequest.GrantOf(await dependencies.Reopen(ask, CancellationToken.None));
-                if (WasCommittedBefore(grant.Capability))
-                    await RestartAsync(grant.Capability.File, grant.Capability.Content.Size ?? 0);
-                else
-                    await StoreAsync(grant);
-                return;
-            }
-            catch (EosException failure) when (IsConsumed)
-            {
-                throw IsTransient(failure.Why) ? new EosException(Errno.TryAgain, failure.Message) : failure;
-            }
-            catch (EosException failure) when (_mayMove || (grant is null && _faults.StopAvoidingAfter(failure)))
-            {
-                _mayMove = false;
-            }
-            catch (EosException full) when (full.Why == Errno.NoSpace)
-            {
-                if (!await lane.Express.RunAsync(() => MayGoInPlace(goneSince)))
-                    throw;
-                _isInPlace = true;
-            }
-            catch (EosException failure) when (failure.Why == Errno.NoEntry)
-            {
-                if (tries >= MaxAttemptsIfMissing)
-                    throw new EosException(Errno.Stale, failure.Message);
-            }
-            catch (EosException failure) when (IsTransient(failure.Why))
-            {
-                var hasMet = failure.Why is Errno.Busy or Errno.Stale;
-                turn = hasMet ? clock.Now - tried : TimeSpan.Zero;
-                if (
-                    tries >= MinAttempts
-                    && clock.Now - began > (hasMet ? ConflictTimeoutFactor : 1) * dependencies.Timeout
-                )
-                    throw new EosException(Errno.TryAgain, failure.Message);
-            }
-            await dependencies.Pause(RetryDelay(tries, turn));
+            ConflictTimeout = dependencies.ConflictTimeout,
+            TimeoutErrno = Errno.TryAgain,
+            Clock = dependencies.Server.Clock,
+            Pause = dependencies.Pause,
+        };
+        try
+        {
+            await new UpdateCommit(this, retries).RunAsync();
+        }
+        catch (EosException error) when (ErrnoOf(error.Why) != error.Why)
+        {
+            throw new EosException(ErrnoOf(error.Why), error.Message);
         }
     }
 
+    async Task<OpenedAttempt?> IUpdateWriter.OpenAsync(AvoidedFilesystems avoided)
+    {
+        _isPeerError = false;
+        var size = draft.Basis.IsStored ? default(ulong?) : (ulong)draft.Length;
+        var byUpload = _isInPlace ? [] : avoided.ByUpload;
+        var ask = new DraftReopenRequest(draft.Capability, draft.Basis.File, Modified, size)
+        {
+            DisconnectedAt = MayBeCutSince ?? _goneSince ?? (MayBeResent ? dependencies.Server.Clock.Now : null),
+            IsInPlace = _isInPlace,
+            Avoided = draft.Basis.IsStored ? avoided.ByUpdate : byUpload,
+            FirstOffset = Math.Min(
+                draft.MinLength ?? long.MaxValue,
+                draft.Extents is [var first, ..] ? first.Start : long.MaxValue
+            ),
+        };
+        var grant = DraftReopenRequest.GrantOf(await dependencies.Reopen(ask, CancellationToken.None));
+        return new(grant.Capability, () => StoreAsync(grant));
+    }
+
+    Task IUpdateWriter.OnAlreadyStoredAsync(Capability next) => RestartAsync(next.File, next.Content.Size ?? 0);
+
+    async ValueTask<bool> IUpdateWriter.TryRecoverAsync(Exception failure)
+    {
+        var isFull = failure is EosException { Why: Errno.NoSpace } or TransferFault { Why: Errno.NoSpace };
+        if (!isFull || !await lane.Express.RunAsync(MayGoInPlace))
+            return false;
+
+        _isInPlace = true;
+        return true;
+    }
+
+    Task IUpdateWriter.PrepareRetryAsync(EosException error) =>
+        IsConsumed
+            ? throw new EosException(error.Why == Errno.NoSpace ? Errno.NoSpace : Errno.TryAgain, error.Message)
+            : Task.CompletedTask;
+
+    /// <remarks>EEXIST ends the draft.</remarks>
+    EosException IUpdateWriter.UnknownOutcomeError(string text) => new(Errno.Exists, text);
+
     /// <summary>Makes one commit attempt with a capability from the gateway.</summary>
+    /// <exception cref="TransferFault">A data server has failed or rejected the attempt.</exception>
     public async Task StoreAsync(ChainGrant to)
     {
         var file = to.Capability.File;
@@ -132,7 +132,7 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
         var isEncodedOnTheWay = isWhole && to.Capability.Content.Layout.IsCoded;
         var offer = _mayOffer && !_isInPlace && !isEncodedOnTheWay ? draft.Offer(to.Capability.Open) : null;
         _mayOffer = false;
-        Unanswered = null;
+        var isSent = false;
         PeerReplica stored;
         try
         {
@@ -141,12 +141,10 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
         }
         catch (PeerFault fault)
         {
-            if (fault.Why is Errno.Busy or Errno.Stale)
-                Unanswered = null;
             if (damage is not null)
                 throw damage;
-            _mayMove = !isWhole && _faults.Add(fault.Fs, fault.Why, dependencies.Server.Clock.Now);
-            throw new EosException(ErrnoOf(fault), fault.Message + _faults.Explanation);
+            _isPeerError = true;
+            throw new TransferFault(fault.Fs, fault.Why, fault.Message) { IsIncomplete = !isSent };
         }
         finally
         {
@@ -160,7 +158,7 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
             try
             {
                 await (isWhole ? SendWholeAsync(into, buffer, cancel) : SendChangesAsync(into, buffer, cancel));
-                Unanswered = to.Capability;
+                isSent = true;
             }
             catch (DiskFault fault)
             {
@@ -174,59 +172,29 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
         }
     }
 
-    /// <exception cref="EosException">EEXIST, which ends the draft, if a new length may be stored already.</exception>
-    private bool WasCommittedBefore(Capability next)
-    {
-        if (Unanswered is not { } sent || next.Updates is null)
-            return false;
-        if (sent.Updates is null)
-            return sent.File == next.File;
-
-        return UpdateAttempt.Of(sent).WasCommittedBefore(next)
-            ?? (draft.MinLength is null ? false : throw new EosException(Errno.Exists, UpdateAttempt.UnknownResize));
-    }
-
     private async Task RestartAsync(FileId file, ulong size)
     {
         await lane.Express.RunAsync(() => draft.Restart(new DraftBasis(file, (long)size, IsStored: true)));
-        Unanswered = null;
+        LastAttempt = null;
     }
 
     /// <summary>Checks whether to commit in place. Not after a disconnect: a failure would go unnoticed.</summary>
-    private bool MayGoInPlace(Instant? goneSince) =>
-        !_isInPlace && !draft.Basis.IsStored && goneSince is null && IsLowOnSpace;
+    private bool MayGoInPlace() => !_isInPlace && !draft.Basis.IsStored && _goneSince is null && IsLowOnSpace;
 
-    /// <summary>
-    /// Maps a peer's error. Only the gateway may report a file as missing or forbidden: a server may lack another
-    /// writer's changes, or have taken over another server's port.
-    /// </summary>
-    private static Errno ErrnoOf(PeerFault fault) =>
-        fault.Why switch
+    /// <summary>Maps the error that has ended the commit to the one for the client.</summary>
+    private Errno ErrnoOf(Errno why) =>
+        why switch
         {
-            Errno.NoEntry or Errno.Exists => Errno.Stale, // The gateway decides on the retry.
-            Errno.AccessDenied or Errno.NotPermitted or Errno.KeyExpired or Errno.NoDevice => Errno.TryAgain,
-            Errno.ReadOnly => Errno.TryAgain, // The gateway chooses other filesystems.
-            var why => why,
+            // Only the gateway may report a file as missing or forbidden, because that ends the draft.
+            Errno.NoEntry or Errno.Exists or Errno.ReadOnly or Errno.NoDevice when _isPeerError => Errno.TryAgain,
+            Errno.AccessDenied or Errno.NotPermitted or Errno.KeyExpired when _isPeerError => Errno.TryAgain,
+            Errno.NoEntry => Errno.Stale,
+
+            // The client resends the file after a conflict, and EBUSY means "not stored".
+            Errno.Exists when MayBeResent && LastAttempt is { HasFailed: false } => Errno.TryAgain,
+            Errno.Exists when MayBeResent => Errno.Busy,
+            _ => why,
         };
-
-    private static bool IsTransient(Errno why) =>
-        why
-            is Errno.Busy
-                or Errno.Stale
-                or Errno.TryAgain
-                or Errno.InputOutput
-                or Errno.TimedOut
-                or Errno.Communication
-                or Errno.NoNetwork
-                or Errno.NetworkUnreachable;
-
-    /// <summary>Returns a jittered delay, long enough for one of the conflicting writers to finish.</summary>
-    private TimeSpan RetryDelay(int tries, TimeSpan took)
-    {
-        var max =
-            TimeSpan.FromTicks(Math.Min(InitialRetryDelay.Ticks << Math.Min(tries, 10), MaxRetryDelay.Ticks)) + took;
-        return max * (0.5 + ((uint)HashCode.Combine(opened.Open, tries) % 100 / 100.0));
-    }
 
     private DiskLane LaneFor(DraftExtent extent) => lane.ForPiece(extent.Record, extent.Length);
 

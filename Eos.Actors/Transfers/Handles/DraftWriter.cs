@@ -36,8 +36,8 @@ internal sealed class DraftWriter
     /// </summary>
     private Instant? _commitFailedAt;
 
-    /// <inheritdoc cref="DraftCommit.Unanswered"/>
-    private Capability? _unanswered;
+    /// <inheritdoc cref="IUpdateWriter.LastAttempt"/>
+    private CommitAttempt? _lastAttempt;
 
     /// <inheritdoc cref="DraftCommit.MayBeCutSince"/>
     private Instant? _mayBeCutSince;
@@ -87,6 +87,9 @@ internal sealed class DraftWriter
     /// <summary>The file id and size at the last commit, or null if never committed.</summary>
     public (FileId File, ulong Size)? Stored => _draft.Basis.IsStored ? (File, (ulong)_draft.Basis.Length) : null;
 
+    /// <summary>Whether all changes come in one request, which the client resends if it gets no response.</summary>
+    public bool IsOneRequest { get; set; }
+
     public bool HasCheckpoint => _draft.Basis.HasCheckpoint;
 
     public bool IsChanged => _draft.Bytes > 0;
@@ -120,7 +123,7 @@ internal sealed class DraftWriter
             );
             _hasCommitted = true;
         }
-        catch (EosException)
+        catch (Exception failure) when (failure is EosException or TransferFault)
         {
             await CommitAsync();
         }
@@ -290,7 +293,7 @@ internal sealed class DraftWriter
     private Task<TransferRefusal?> ChangeAsync(int bytes, Action<Instant> change) =>
         StepAsync(async () =>
         {
-            _unanswered = null; // That attempt lacks this change.
+            _lastAttempt = null; // That attempt lacks this change.
             await _lane.ForPiece(_draft.Bytes, bytes).RunAsync(() => change(_dependencies.Server.Clock.Now));
             var isLarge =
                 _draft.Extents.Count >= AutoCommitExtents
@@ -336,7 +339,8 @@ internal sealed class DraftWriter
         await _reader.DisposeAsync();
         var commit = new DraftCommit(_dependencies, _draft, _lane, _capability)
         {
-            Unanswered = _unanswered,
+            LastAttempt = _lastAttempt,
+            IsOneRequest = IsOneRequest,
             MayBeCutSince = _mayBeCutSince,
         };
         try
@@ -350,7 +354,7 @@ internal sealed class DraftWriter
         }
         finally
         {
-            _unanswered = commit.Unanswered;
+            _lastAttempt = commit.LastAttempt;
         }
         _mayBeCutSince = null;
         _hasCommitted = true;

@@ -16,6 +16,9 @@ internal sealed record HandleDependencies(
     TimeSpan Timeout
 )
 {
+    /// <summary>How long a commit is retried while it conflicts with other writers.</summary>
+    public TimeSpan ConflictTimeout { get; init; } = TimeSpan.FromMinutes(4);
+
     public DeletionGate Deletion { get; init; } = new();
 
     public RenewFile Renew { get; init; } = (_, _, _) => Task.CompletedTask;
@@ -65,7 +68,7 @@ internal sealed record DraftReopenRequest(string Capability, FileId File, Instan
     /// <inheritdoc cref="Gateway.GatewayProtocol.OpenUpdate.FirstOffset"/>
     public long FirstOffset { get; init; }
 
-    /// <inheritdoc cref="Gateway.GatewayProtocol.OpenUpdate.Avoided"/>
+    /// <summary>The filesystems that the update or upload should do without.</summary>
     public ImmutableArray<FsId> Avoided { get; init; } = [];
 
     public static ChainGrant GrantOf(string answer) => new(SignedCapability.Peek(answer)!, answer, 0);

@@ -10,6 +10,8 @@ namespace Eos.Transfers;
 /// <param name="current">Returns the capability of the open, and its file.</param>
 internal sealed class HandleLease(HandleDependencies dependencies, Func<(Capability Capability, FileId File)> current)
 {
+    private static readonly TimeSpan RenewalTimeout = TimeSpan.FromSeconds(8);
+
     /// <summary>How long the gateway's last response stays valid.</summary>
     private static readonly TimeSpan ResponseLifetime = TimeSpan.FromMilliseconds(100);
 
@@ -31,7 +33,7 @@ internal sealed class HandleLease(HandleDependencies dependencies, Func<(Capabil
         Volatile.Write(ref _renewedAt, dependencies.Server.Clock.Now.Nanoseconds);
         try
         {
-            using var limit = new CancellationTokenSource(dependencies.Timeout);
+            using var limit = new CancellationTokenSource(RenewalTimeout);
             await dependencies.Renew(
                 SignedCapability.Sign(capability, dependencies.Server.Keys().Current),
                 file,

@@ -40,6 +40,7 @@ internal sealed class WriteHandle(DraftWriter writer, HandleTable writers, TimeS
 
     public override async Task<TransferRefusal?> ReceiveChangesAsync(PipeReader source, CancellationToken cancel)
     {
+        writer.IsOneRequest = true;
         using var changes = new IdleTimeoutReader(source, clientTimeout, cancel);
         var applied = UpdateFrames.ApplyAsync(
             changes,

@@ -23,11 +23,12 @@ internal sealed class UpdateFaults
     public string Explanation => _lacksTakeover ? $"; {OpenUpdate.NoTakeover}" : "";
 
     /// <summary>Records a failed attempt. Returns true if the next one is likely to get another filesystem.</summary>
-    public bool Add(FsId fs, Errno why, Instant now)
+    /// <param name="silence">How long the attempt has waited for the filesystem, which is part of its outage.</param>
+    public bool Add(FsId fs, Errno why, Instant now, TimeSpan silence = default)
     {
         // An avoided filesystem gets an attempt only if no other can take over.
         _lacksTakeover |= Avoided.Contains(fs);
-        if (Avoided.Contains(fs) || !(IsDiskFault(why) || IsLongOutage(fs, why, now)))
+        if (Avoided.Contains(fs) || !(IsDiskFault(why) || IsLongOutage(fs, why, now, silence)))
             return false;
 
         Avoided = Avoided.Add(fs);
@@ -51,8 +52,12 @@ internal sealed class UpdateFaults
     private static bool IsDiskFault(Errno why) =>
         why is Errno.InputOutput or Errno.NoSpace or Errno.ReadOnly or Errno.NoDevice;
 
-    private bool IsLongOutage(FsId fs, Errno why, Instant now) =>
-        why is Errno.Communication or Errno.TimedOut or Errno.TryAgain
-        && !_outagesBegan.TryAdd(fs, now)
-        && now - _outagesBegan[fs] >= MaxOutage;
+    private bool IsLongOutage(FsId fs, Errno why, Instant now, TimeSpan silence)
+    {
+        if (why is not (Errno.Communication or Errno.TimedOut or Errno.TryAgain))
+            return false;
+
+        _outagesBegan.TryAdd(fs, now);
+        return silence >= MaxOutage || now - _outagesBegan[fs] >= MaxOutage;
+    }
 }

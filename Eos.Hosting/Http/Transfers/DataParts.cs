@@ -13,8 +13,6 @@ namespace Eos.Host.Http;
 /// <param name="Keys">A function that returns the current capability signing keys.</param>
 public sealed record DataParts(Func<FsId, IFilesystemGate?> Find, Func<CapabilityKeys> Keys, IClock Clock)
 {
-    private static readonly TimeSpan CommitTimeout = TimeSpan.FromSeconds(8);
-
     /// <summary>
     /// Returns the client that open files use to reach a gateway. Without one, <see cref="EosClient.OpenAsync"/> cannot
     /// create files, and running transfers ignore bans and cannot outlast <c>open-expiry</c>.
@@ -42,7 +40,7 @@ public sealed record DataParts(Func<FsId, IFilesystemGate?> Find, Func<Capabilit
         };
 
     internal HandleDependencies ForHandles(DataServerParts server, Transfers.TransferSettings settings) =>
-        new(server, settings, server.Reopen, Task.Delay, CommitTimeout)
+        new(server, settings, server.Reopen, Task.Delay, TransferRetryPolicy.DefaultTimeout)
         {
             Deletion = Deletion,
             Renew = (capability, file, cancel) => Gateway().RenewAsync(capability, file, cancel),

@@ -1,5 +1,6 @@
 using Eos.Kernel;
 using Eos.Tests.Support;
+using Eos.Transfers;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Cluster;
@@ -23,7 +24,7 @@ public sealed class CarriedUploadTests(ServiceInstance instance) : ServiceTest(i
         volume.IsFull = why == Errno.NoSpace;
         volume.FailsSyncs = why == Errno.InputOutput;
         var redirect = Assert.IsType<Redirect>(await CarryAsync());
-        var refusal = await Assert.ThrowsAsync<Client.TransferFault>(() =>
+        var refusal = await Assert.ThrowsAsync<TransferFault>(() =>
             Instance.Client.DataPorts.PutAsync(redirect, new MemoryStream(bytes), (ulong)bytes.Length, null, default)
         );
         volume.IsFull = volume.FailsSyncs = false;

@@ -236,9 +236,12 @@ internal sealed class FileNemesis
         var item = node.Inspector.Locate(file.Id);
         var victim = item?.Path ?? path + Chances.Pick(["", "", "", ".rec", ".pages"]);
         victim = node.Disk.Names.Keys.LastOrDefault(segment => SimDisk.IsIn(segment, victim)) ?? victim;
+
+        // The tail of a running update is being written too, and has no checksum yet.
+        var tail = victim == path && !content.Layout.IsCoded ? (long?)content.Size : null;
         if (item is null && Chances.Chance(0.2) && node.Disk.Names.ContainsKey(victim))
             node.Disk.Remove(victim);
-        else if (!node.Disk.Flip(victim, item?.Place))
+        else if (!node.Disk.Flip(victim, item?.Place, tail))
             return;
         node.Disk.SyncFolder(SimDisk.Replicas);
         file.Damaged = node.Id;

@@ -110,12 +110,13 @@ internal sealed class SimDisk(SimRandom chances, IClock clock)
 
     /// <summary>Corrupts a random byte of a file. Returns false if the file is missing or empty.</summary>
     /// <param name="item">The range to corrupt, or null for the whole file.</param>
-    public bool Flip(string path, Eos.Fst.ItemPlace? item = null)
+    /// <param name="sparedFrom">The offset from which a byte is left intact, or null for none.</param>
+    public bool Flip(string path, Eos.Fst.ItemPlace? item = null, long? sparedFrom = null)
     {
         if (_names.GetValueOrDefault(path) is not { Length: > 0 } inode)
             return false;
         var at = (item?.Offset ?? 0) + chances.Below(item?.Length ?? (int)inode.Length);
-        if (!inode.HasSector(at))
+        if (!inode.HasSector(at) || at >= sparedFrom)
             return false;
         inode.Flip(at);
         Changes++;

@@ -184,6 +184,7 @@ internal sealed class SimFilesystem : IFilesystemGate
 
     private async Task<object> AskAsync(object question)
     {
+        await _world.Freezer.StepAsync(Id);
         await _world.Loop.LagAsync();
         return Handle(question) ?? throw new EosException(Errno.TryAgain, "the process is dead");
     }
@@ -197,7 +198,9 @@ internal sealed class SimFilesystem : IFilesystemGate
                     endpoint.TrySetResult(x.Message);
                 break;
             case FilesystemEffect.ToDirectory x:
-                _world.TellDirectory(x.Message, answer => Handle(answer));
+                _world.Freezer.Step(Id, () =>
+                    _world.TellDirectory(x.Message, answer => _world.Freezer.Step(Id, () => Handle(answer)))
+                );
                 break;
             case FilesystemEffect.ToRestorer x:
                 _restorer.Take(x.Message);

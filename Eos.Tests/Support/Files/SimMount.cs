@@ -9,7 +9,10 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Support.Files;
 
-/// <summary>Sends the requests of a mount that writes to one open file and syncs after each write.</summary>
+/// <summary>
+/// Does the I/O of a mount that writes to one open file and syncs after each write. The product's
+/// <see cref="UpdateCommit"/> and <see cref="SeriesCommit"/> decide what is sent.
+/// </summary>
 internal sealed class SimMount(SimServers world, string path, ulong id)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
@@ -33,6 +36,10 @@ internal sealed class SimMount(SimServers world, string path, ulong id)
     /// <summary>Returns true to lose the response to an update that was stored.</summary>
     public Func<bool> LosesResponse { get; set; } = () => false;
 
+    private SimServers World => world;
+
+    private ulong Id => id;
+
     /// <summary>Creates the file with its first data, as its owner.</summary>
     public async Task CreateAsync(byte[] bytes)
     {
@@ -44,49 +51,18 @@ internal sealed class SimMount(SimServers world, string path, ulong id)
         await peers.StoreAsync(head, null, (body, end) => body.WriteAsync(bytes, end).AsTask(), world.Eos.Now, default);
     }
 
-    /// <summary>Writes and syncs, and repeats the commit until it is known to be stored.</summary>
+    /// <summary>Writes and syncs.</summary>
     /// <param name="at">The offset, or null for an append.</param>
-    public async Task SyncAsync(long? at, byte[] bytes)
-    {
-        _held ??= await HoldAsync(HoldKind.Open);
-        if (!_isDelegated)
-            _isDelegated = (_held = await HoldAsync(HoldKind.Delegate)).IsDelegated;
+    public Task SyncAsync(long? at, byte[] bytes) =>
+        SyncAsync(at is null ? UpdateKind.Append : UpdateKind.Write, at ?? 0, bytes);
 
-        var unwritten = at is { } start ? Holes.Between([(start, start + bytes.Length)]) : "";
-        var series = new SeriesRequest(_series.Count(isSync: true) && _isDelegated, unwritten);
-        Redirect? open = _series.Take(null!, isAppend: at is null, (ulong)(at ?? 0));
-        var next = default(FollowUp);
-        var deadline = world.Eos.Now + TimeSpan.FromMinutes(5);
-        for (CommitAttempt? attempt = null; ; open = null)
-        {
-            open ??= Open(at, unwritten);
-            if (open is not null)
-            {
-                if ((at is null ? attempt?.WasAppended(open, id) : attempt?.WasWritten(open, id, false)) == true)
-                    break;
-                attempt = CommitAttempt.OfUpdate(open);
-                var (capability, error) = await SendAsync(open, series, at ?? (long)open.Size, bytes);
-                if (error is null)
-                {
-                    next = capability is null ? null : new(FollowUp.RedirectAfter(open, capability), null!, at is null);
-                    break;
-                }
-                Errors.Add(error.Why);
-            }
-            Assert.True(world.Eos.Now < deadline, $"the write keeps failing: {string.Join(' ', Errors.Distinct())}");
-            Retrying();
-            await world.Loop.PauseAsync(RetryDelay);
-        }
-
-        _series.OnCommitted(next);
-        _isDelegated = HasFollowUp = next is not null;
-    }
+    public Task TruncateAsync(long length) => SyncAsync(UpdateKind.Resize, length, []);
 
     /// <summary>Sends an append as a follow-up, once. Returns its error, or null if it was stored.</summary>
     public async Task<Errno?> TryFollowUpAsync(byte[] bytes)
     {
         var open = _series.Take(null!, isAppend: true, 0)!;
-        return (await SendAsync(open, new(true, ""), (long)open.Size, bytes)).Refusal?.Why;
+        return (await TransferAsync(open, new(true, ""), (long)open.Size, bytes)).Refusal?.Why;
     }
 
     /// <summary>Returns the delegation, as a mount does when a series has ended.</summary>
@@ -119,19 +95,53 @@ internal sealed class SimMount(SimServers world, string path, ulong id)
         }
     }
 
-    private Redirect? Open(long? at, string unwritten) =>
-        world.Ask(
+    private async Task SyncAsync(UpdateKind kind, long at, byte[] bytes)
+    {
+        _held ??= await HoldAsync(HoldKind.Open);
+        if (!_isDelegated)
+            _isDelegated = (_held = await HoldAsync(HoldKind.Delegate)).IsDelegated;
+
+        var wantsNext = _series.Count(isSync: true) && _isDelegated;
+        var series = new SeriesCommit(_series.Take(null!, kind == UpdateKind.Append, (ulong)at), wantsNext);
+        await world.CommitAsync(new Writer(this, series, kind, at, bytes));
+        _series.OnCommitted(series.Next);
+        _isDelegated = HasFollowUp = series.Next is not null;
+    }
+
+    private Redirect Open(UpdateKind kind, long at, string unwritten, AvoidedFilesystems avoided) =>
+        world.Open(
             h => new OpenUpdate(HeadOf(h, unwritten), path)
             {
                 Modified = world.Eos.Now,
-                IsAppend = at is null,
-                FirstOffset = (ulong)(at ?? 0),
+                IsAppend = kind == UpdateKind.Append,
+                FirstOffset = (ulong)at,
+                Avoided = avoided.ByUpdate,
             },
             FirstDay.User
-        ) as Redirect;
+        );
 
     /// <returns>The capability of the follow-up, if any.</returns>
-    private async Task<TransferOutcome<string>> SendAsync(Redirect open, SeriesRequest series, long at, byte[] bytes)
+    private async Task<string?> SendAsync(Redirect open, SeriesRequest series, long at, byte[] bytes)
+    {
+        var head = open.Locations[0];
+        var (next, error) = await SimClientCommits.AsClientAsync(
+            world.Freezer.SendAsync(head, () => TransferAsync(open, series, at, bytes))
+        );
+        if (error is null)
+            return next;
+
+        Errors.Add(error.Why);
+        throw new TransferFault(error.Failed ?? head, error.Why, error.Text);
+    }
+
+    /// <param name="bytes">The data, or empty to set the length.</param>
+    /// <returns>The capability of the follow-up, if any.</returns>
+    private async Task<TransferOutcome<string>> TransferAsync(
+        Redirect open,
+        SeriesRequest series,
+        long at,
+        byte[] bytes
+    )
     {
         Transfers++;
         var process = world[open.Locations[0]].Process;
@@ -141,12 +151,49 @@ internal sealed class SimMount(SimServers world, string path, ulong id)
         {
             await using (file)
             {
-                error = await file.WriteAsync(at, new ReadOnlySequence<byte>(bytes), default);
+                error = await (
+                    bytes.Length == 0
+                        ? file.SetLengthAsync(at, default)
+                        : file.WriteAsync(at, new ReadOnlySequence<byte>(bytes), default)
+                );
                 error ??= (await file.CloseAsync(default)).Refusal;
             }
         }
+        await world.Freezer.StepAsync(open.Locations[0]);
         return process.IsDead || (error is null && LosesResponse())
             ? new(null, new TransferRefusal(Errno.Communication, "the response is lost"))
             : new(file?.FollowUp, error);
+    }
+
+    private sealed class Writer(SimMount mount, SeriesCommit series, UpdateKind kind, long at, byte[] bytes)
+        : IUpdateWriter
+    {
+        public UpdateKind Kind => kind;
+
+        public CommitAttempt? LastAttempt { get; set; }
+
+        private string Unwritten => kind == UpdateKind.Write ? Holes.Between([(at, at + bytes.Length)]) : "";
+
+        public async Task<OpenedAttempt?> OpenAsync(AvoidedFilesystems avoided)
+        {
+            await mount.World.Freezer.PassWakePointAsync();
+            var open = series.TakeFollowUp() ?? mount.Open(kind, at, Unwritten, avoided);
+            await mount.World.Freezer.PassWakePointAsync();
+            return OpenedAttempt.Of(open, () => SendAsync(open)) with { Mount = mount.Id };
+        }
+
+        public Task PrepareRetryAsync(EosException error)
+        {
+            mount.Retrying();
+            return Task.CompletedTask;
+        }
+
+        private async Task SendAsync(Redirect open)
+        {
+            var isAppend = kind == UpdateKind.Append;
+            var request = series.RequestFor(open, isSmall: true, Unwritten, mount.World.Eos.Now);
+            var next = await mount.SendAsync(open, request, isAppend ? (long)open.Size : at, bytes);
+            series.OnStored(open, next, null!, isAppend);
+        }
     }
 }

@@ -94,10 +94,13 @@ internal sealed class SimProcess
         Volume = new SimVolume(node.Disk, node.Kill);
         Gate = new SimFilesystem(world, node, Volume);
         var keys = new CapabilityKeys(NamespaceInMemory.Key, null);
-        var peers = new SimPeers(world, () => IsDead);
+        var peers = new SimPeers(world, () => IsDead) { Sender = node.Id };
         var server = new DataServerParts(id => id == node.Id ? Gate : null, () => keys, peers, world.Eos, world.Note);
         Server = new DataServer(server, Settings);
-        Parts = new HandleDependencies(server, Settings, ReopenAsync, PauseAsync, TimeSpan.FromSeconds(2));
+        Parts = new HandleDependencies(server, Settings, ReopenAsync, PauseAsync, TimeSpan.FromSeconds(2))
+        {
+            ConflictTimeout = TimeSpan.FromMinutes(1),
+        };
         Handles = new OpenHandles(Parts, ResumeTimeout);
     }
 
@@ -150,7 +153,8 @@ internal sealed class SimProcess
         {
             if (IsDead)
                 return;
-            act();
+            if (!_world.Freezer.IsFrozen(Gate.Id))
+                act();
             Every(interval, act);
         });
 
@@ -159,6 +163,8 @@ internal sealed class SimProcess
 
     private async Task<string> ReopenAsync(DraftReopenRequest ask, CancellationToken cancel)
     {
+        await _world.Freezer.StepAsync(Gate.Id);
+        await _world.Freezer.PassWakePointAsync();
         await _world.Loop.LagAsync();
         if (HasLostGateway)
             throw new EosException(Errno.NoNetwork, "the connection to the gateway was closed");

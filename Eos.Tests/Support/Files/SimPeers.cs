@@ -17,7 +17,21 @@ internal sealed class SimPeers(SimServers world, Func<bool> isDead) : IPeers
 
     public TimeSpan Patience => TimeSpan.FromHours(1);
 
-    public async Task<PeerReplica> StoreAsync(
+    /// <summary>The filesystem of the sending process, or null for a client.</summary>
+    public FsId? Sender { get; init; }
+
+    public Task<PeerReplica> StoreAsync(
+        ChainGrant to,
+        ulong? size,
+        Func<Stream, CancellationToken, Task> write,
+        Instant modified,
+        CancellationToken cancel
+    ) =>
+        to.Position == 0 && to.Place.Fs != Sender
+            ? world.Freezer.SendAsync(to.Place.Fs, () => TransferAsync(to, size, write, modified, cancel))
+            : TransferAsync(to, size, write, modified, cancel);
+
+    private async Task<PeerReplica> TransferAsync(
         ChainGrant to,
         ulong? size,
         Func<Stream, CancellationToken, Task> write,
@@ -102,7 +116,7 @@ internal sealed class SimPeers(SimServers world, Func<bool> isDead) : IPeers
     private async Task<(Link Link, Admission Admission)> ConnectAsync(ChainGrant to, CapabilityOperation operation)
     {
         world.PeerRequests++;
-        var link = new Link(world, world[to.Place.Fs].Process, isDead);
+        var link = new Link(world, world[to.Place.Fs].Process, isDead, Sender);
         await link.CrossAsync();
         return (link, link.ValueOf(link.Process.Server.Admit(to.Text, operation, to.Position)));
     }
@@ -136,12 +150,14 @@ internal sealed class SimPeers(SimServers world, Func<bool> isDead) : IPeers
             throw link.FaultOf(refusal);
     }
 
-    private sealed class Link(SimServers world, SimProcess process, Func<bool> isDead)
+    private sealed class Link(SimServers world, SimProcess process, Func<bool> isDead, FsId? sender)
     {
         public SimProcess Process => process;
 
         public async Task CrossAsync()
         {
+            await world.Freezer.StepAsync(sender);
+            await world.Freezer.StepAsync(process.Gate.Id);
             await world.Loop.LagAsync();
             if (isDead() || process.IsDead || world.Chances.Chance(world.LossProbability))
                 throw FaultOf(new TransferRefusal(world.Loss, "the simulated link breaks"));

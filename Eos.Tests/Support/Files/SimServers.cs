@@ -27,6 +27,7 @@ internal sealed class SimServers
         ItemBytes = itemBytes;
         Chances = chances;
         Loop = new SimLoop(Eos, chances);
+        Freezer = new SimFreezer(Loop);
         Eos.View = global::Eos.Views.ViewState.Empty;
         Eos.Deleting = hasServices ? order => Loop.After(TimeSpan.Zero, () => Order(order)) : Order;
         Eos.StripeOf = FindStripe;
@@ -67,6 +68,8 @@ internal sealed class SimServers
     public SimRandom Chances { get; }
 
     public SimLoop Loop { get; }
+
+    public SimFreezer Freezer { get; }
 
     public IReadOnlyList<SimNode> Nodes { get; }
 
@@ -190,7 +193,7 @@ internal sealed class SimServers
     public void Order(FstProtocol.IOrder order)
     {
         var gate = this[order.Fs].Process.Gate;
-        Send(() => gate.Handle(order));
+        Send(() => Freezer.WhenAwake(order.Fs, () => gate.Handle(order)));
     }
 
     private void Deliver(IForDirectory message, Action<object> answered) =>

@@ -1,8 +1,8 @@
 using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
-using Eos.Mount;
 using Eos.Tests.Support;
+using Eos.Transfers;
 using static Eos.Api.HoldProtocol;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -76,7 +76,10 @@ public sealed class LostCommitTests
             Commit(update);
         Append(B, others);
 
-        Assert.Equal(isStored, CommitAttempt.OfUpdate(update).WasWritten(Open(A, isAppend: false), A, mayCut: true));
+        Assert.Equal(
+            isStored,
+            AttemptOf(update).WasCommittedBefore(Opened(Open(A, isAppend: false)), UpdateKind.Resize)
+        );
     }
 
     [Fact]
@@ -93,8 +96,17 @@ public sealed class LostCommitTests
 
         var next = Assert.IsType<Redirect>(_eos.Do(h => new OpenUpdate(h, F) { IsAppend = true }));
 
-        Assert.True((CommitAttempt.OfUpdate(append) with { HasFailed = true }).WasAppended(next, A));
+        Assert.True((AttemptOf(append) with { HasFailed = true }).WasCommittedBefore(Opened(next), UpdateKind.Append));
     }
+
+    private static OpenedAttempt Opened(Redirect open) =>
+        OpenedAttempt.Of(open, () => Task.CompletedTask) with
+        {
+            Mount = A,
+        };
+
+    /// <summary>Returns the attempt as the next worker of a mount reads it from the journal.</summary>
+    private static CommitAttempt AttemptOf(Redirect update) => CommitAttempt.Of(Opened(update)) with { Open = null };
 
     private Head HeadOf(ulong mount)
     {

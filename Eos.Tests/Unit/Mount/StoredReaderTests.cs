@@ -52,7 +52,7 @@ public sealed class StoredReaderTests : IAsyncLifetime
     [Fact]
     public async Task An_open_and_reads_of_a_header_and_a_footer_transfer_nothing_else()
     {
-        await _reader.BeginAsync(new TransferRetryPolicy(_reader.Client), downloads: false);
+        await _reader.BeginAsync(MountRetries.For(_reader.Client), downloads: false);
         await ReadAsync(0, 4096);
         await ReadAsync(Bytes.Length - 8192, 8192);
 
@@ -117,7 +117,7 @@ public sealed class StoredReaderTests : IAsyncLifetime
     private async Task ReadAsync(int at, int count)
     {
         var read = new byte[count];
-        await _reader.ReadAsync(at, read, new TransferRetryPolicy(_reader.Client));
+        await _reader.ReadAsync(at, read, MountRetries.For(_reader.Client));
         Assert.True(read.AsSpan().SequenceEqual(Bytes.AsSpan(at, count)), $"wrong bytes at {at}");
     }
 }

@@ -1,6 +1,6 @@
 using Eos.Kernel;
 
-namespace Eos.Client;
+namespace Eos.Transfers;
 
 /// <summary>The failure of a transfer to or from one filesystem.</summary>
 internal sealed class TransferFault(FsId fs, Errno why, string text) : Exception(text)

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Eos.Kernel;
 
-namespace Eos.Client;
+namespace Eos.Transfers;
 
 /// <summary>Tracks recently failed filesystems, which transfers avoid. Thread-safe.</summary>
 internal sealed class SuspectFilesystems(TimeSpan avoid, IClock clock)
