@@ -8,6 +8,7 @@ internal sealed class FileSystem
     private readonly MountContext _mount;
     private readonly OpenFiles _files;
     private readonly NodeEvictor _evictor;
+    private readonly KilledCallers _killed;
     private readonly TopFolderRequests? _top;
     private readonly Dictionary<Opcode, Func<FuseRequest, Task>> _handlers;
     private readonly HashSet<Task> _work = [];
@@ -21,6 +22,8 @@ internal sealed class FileSystem
         _evictor = new NodeEvictor(parts);
         _top = parts.Top is { } top ? new TopFolderRequests(parts, top) : null;
         _files = new OpenFiles(parts);
+        _killed = new KilledCallers(parts.PendingRequests);
+        Waits = new LongWaits(parts, _files);
         var opens = new FileRequests(parts, _files);
         var lookups = new LookupRequests(parts);
         var names = new NameRequests(parts, _files, opens, lookups);
@@ -67,6 +70,8 @@ internal sealed class FileSystem
         };
     }
 
+    public LongWaits Waits { get; }
+
     /// <summary>Resumes from the state of the previous worker.</summary>
     public void TakeOver()
     {
@@ -99,21 +104,17 @@ internal sealed class FileSystem
                 break;
             default:
                 Track(ServeAsync(request));
+                _killed.OnStarted(request);
                 return;
         }
 
         request.Dispose();
     }
 
-    /// <summary>Runs periodic work. The calls of killed programs return at once, but their requests continue.</summary>
     public void Tick()
     {
-        foreach (
-            var request in _mount.PendingRequests.Running.Where(one =>
-                one is { IsInterrupted: true, IsAnswered: false, IsCallerKilled: true }
-            )
-        )
-            request.Fail(Errno.Interrupted);
+        _killed.Tick();
+        Waits.Tick();
         foreach (var task in _files.StartDueWork())
             Track(task);
         Track(_mount.Callers.CloseUnusedAsync());

@@ -7,7 +7,7 @@ namespace Eos.Mount;
 /// <summary>Renews leases one request at a time: on every tick while the mount is in use, rarely when idle.</summary>
 /// <param name="evicted">Called with the reason when an administrator evicts the mount.</param>
 /// <param name="reportOpens">Called before the end of leases is confirmed to the server.</param>
-internal sealed class LeaseRenewals(MountContext mount, Func<Task> reportOpens, Action<string> evicted)
+internal sealed class LeaseRenewals(MountContext mount, LongWaits waits, Func<Task> reportOpens, Action<string> evicted)
 {
     private static readonly TimeSpan IdleAfter = TimeSpan.FromSeconds(30),
         IdleInterval = TimeSpan.FromSeconds(5);
@@ -49,8 +49,12 @@ internal sealed class LeaseRenewals(MountContext mount, Func<Task> reportOpens, 
             var renewal = mount.Leases.NextRenewal(mount.MountId, DescribeMount(mount.Options)) with
             {
                 Binds = !IsIdle,
+                Wait = waits.Longest.Time,
+                AwaitedNode = waits.Longest.Node,
             };
+            waits.OnRenewalSent();
             var renewed = await SendRenewalAsync(mount.Client, renewal);
+            waits.OnRenewed(renewed);
             terms = renewed.Terms;
             mount.Leases.HasOpenState |= renewed.HasOpenState;
             if (terms.Epoch != 0 && !mount.Callers.HasOwnLogins) // A process with its own login may be anybody.

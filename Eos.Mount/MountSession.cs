@@ -98,7 +98,9 @@ internal sealed partial class MountSession(
     private async Task ServeAsync(MountContext parts, FileSystem system, Task toldToLeave)
     {
         var evicted = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var renewals = new LeaseRenewals(parts, system.ReportOpensAsync, reason => evicted.TrySetResult(reason));
+        var renewals = new LeaseRenewals(parts, system.Waits, system.ReportOpensAsync, reason =>
+            evicted.TrySetResult(reason)
+        );
         parts.Leases.RequestRenewal = () => _ = renewals.RenewAsync();
         var receiving = RunOnDedicatedThread(ReceiveAll);
         await using var timer = new Timer(_ => _scheduler.Tasks.StartNew(Tick), null, 0, 250);

@@ -174,7 +174,8 @@ internal sealed class LeaseManagerActor : ReceiveActor, IWithTimers
         foreach (var holder in meant)
         {
             var row = RowOf(holder, order.Deed == Deed.ListLeases ? room / 16 : 0);
-            room -= 48 + Encoding.UTF8.GetByteCount(row.Host + row.Place) + (8 * row.Directories.Length);
+            room -=
+                64 + Encoding.UTF8.GetByteCount(row.Host + row.Place + row.AwaitedNode) + (8 * row.Directories.Length);
             if (room >= 0)
                 rows.Add(row);
             if (order.Deed == Deed.DropLeases)
@@ -195,7 +196,11 @@ internal sealed class LeaseManagerActor : ReceiveActor, IWithTimers
             _clock.Now - holder.RenewedAt,
             (ulong)holder.Leases.Count,
             [.. holder.Leases.Take(maxLeases).Order()]
-        );
+        )
+        {
+            Wait = holder.Wait.Time,
+            AwaitedNode = holder.Wait.Node,
+        };
 
     private sealed record Tick;
 }

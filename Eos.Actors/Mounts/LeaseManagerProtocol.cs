@@ -88,7 +88,16 @@ internal static partial class LeaseManagerProtocol
         [Field(5)] TimeSpan Idle,
         [Field(6)] ulong Leases,
         [Field(7)] ImmutableArray<ulong> Directories
-    );
+    )
+    {
+        /// <inheritdoc cref="LeaseProtocol.Renewal.Wait"/>
+        [Field(8)]
+        public TimeSpan Wait { get; init; }
+
+        /// <inheritdoc cref="LeaseProtocol.Renewal.AwaitedNode"/>
+        [Field(9)]
+        public string AwaitedNode { get; init; } = "";
+    }
 
     /// <param name="LeftOut">The number of mounts that did not fit in the message.</param>
     [Message("mounts.mounts")]

@@ -15,6 +15,9 @@ internal sealed class LeaseHolder(ulong mount, uint uid)
 
     public string Location { get; set; } = "";
 
+    /// <summary>The long wait that the last renewal has reported, or zero and an empty name.</summary>
+    public (TimeSpan Time, string Node) Wait { get; set; } = (TimeSpan.Zero, "");
+
     public Instant RenewedAt { get; set; }
 
     /// <summary>The time between the mount's last two renewals.</summary>
@@ -129,6 +132,7 @@ internal sealed class MountLeaseTable
 
         holder.RenewalInterval = now - holder.RenewedAt;
         (holder.Host, holder.Location, holder.RenewedAt) = (host, renewal.Place, now);
+        holder.Wait = (renewal.Wait, renewal.AwaitedNode);
         if (knownAt is not { } known)
             return Terms.None with { Eviction = holder.EvictionReason };
 

@@ -48,6 +48,8 @@ internal sealed partial class OpenFiles(MountContext mount)
 
     public Handle this[ulong id] => _handles[id];
 
+    public IEnumerable<OpenFile> All => _files;
+
     public static Rights RightsOf(OpenFlags flags) =>
         (flags.HasFlag(OpenFlags.WriteOnly) ? default : Rights.Read)
         | ((flags & (OpenFlags.WriteOnly | OpenFlags.ReadWrite | OpenFlags.Truncate)) == 0 ? default : Rights.Write);

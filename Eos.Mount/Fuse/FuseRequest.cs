@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Globalization;
 using System.Runtime.InteropServices;
 using Eos.Client;
 using Eos.Kernel;
@@ -9,8 +8,6 @@ namespace Eos.Mount;
 /// <summary>Parses a FUSE request. Fields are read in the order of <c>linux/fuse.h</c>.</summary>
 internal sealed class FuseRequest : IDisposable
 {
-    private const ulong KillSignal = 1 << 8;
-
     private readonly FuseChannel _channel;
     private readonly byte[] _bytes;
     private readonly int _length;
@@ -64,25 +61,8 @@ internal sealed class FuseRequest : IDisposable
     /// <summary>Whether the calling process has received a signal.</summary>
     public bool IsInterrupted { get; set; }
 
-    /// <summary>Whether the calling process is being killed. A FUSE interrupt does not identify the signal.</summary>
-    public bool IsCallerKilled
-    {
-        get
-        {
-            try
-            {
-                return File.ReadLines($"/proc/{Pid}/status")
-                    .Any(line =>
-                        line.Split(":\t") is ["SigPnd", var mask]
-                        && (ulong.Parse(mask, NumberStyles.HexNumber, CultureInfo.InvariantCulture) & KillSignal) != 0
-                    );
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                return false; // The process has exited or is not visible.
-            }
-        }
-    }
+    /// <summary>The number of the mount's ticks that have found the request unanswered.</summary>
+    public int Ticks { get; set; }
 
     public uint U32() => MemoryMarshal.Read<uint>(ReadBytes(4).Span);
 

@@ -55,20 +55,27 @@ internal static class FusexVerbs
         });
     }
 
-    private static AdminVerdict FormatMounts(AdminFacts f, List<(string Node, Row Row)> mounts, ulong leftOut) =>
-        Rows(
-            mounts.Select(one =>
-                AdminRecord
-                    .Empty.Add("id", $"{one.Row.Mount:x16}")
-                    .Add("host", one.Row.Host)
-                    .Add("user", f.Users.User(one.Row.Uid))
-                    .Add("node", one.Node)
-                    .Add("caps", one.Row.Leases)
-                    .Add("idle", (ulong)one.Row.Idle.TotalSeconds)
-                    .Add("mount", one.Row.Place)
-            ),
-            TruncationNotice(leftOut, "mounts")
-        );
+    /// <summary>Lists the mounts. The columns for waits appear only while a mount reports one.</summary>
+    private static AdminVerdict FormatMounts(AdminFacts f, List<(string Node, Row Row)> mounts, ulong leftOut)
+    {
+        var hasWaits = mounts.Exists(one => one.Row.Wait > TimeSpan.Zero);
+        return Rows(mounts.Select(one => Format(one.Node, one.Row)), TruncationNotice(leftOut, "mounts"));
+
+        AdminRecord Format(string node, Row row)
+        {
+            var record = AdminRecord
+                .Empty.Add("id", $"{row.Mount:x16}")
+                .Add("host", row.Host)
+                .Add("user", f.Users.User(row.Uid))
+                .Add("node", node)
+                .Add("caps", row.Leases)
+                .Add("idle", (ulong)row.Idle.TotalSeconds)
+                .Add("mount", row.Place);
+            return hasWaits
+                ? record.Add("wait", (ulong)row.Wait.TotalSeconds).Add("waitsfor", row.AwaitedNode)
+                : record;
+        }
+    }
 
     private static AdminVerdict FormatLeases(AdminFacts f, List<(string Node, Row Row)> mounts, ulong leftOut) =>
         Rows(

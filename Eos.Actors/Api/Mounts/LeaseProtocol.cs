@@ -37,6 +37,12 @@ internal static partial class LeaseProtocol
     {
         /// <summary>Whether the mount confirms recalls at once and requests <see cref="Terms.IsBinding"/>.</summary>
         public bool Binds { get; init; }
+
+        /// <summary>The length of the mount's longest wait for a node, or zero if none is unusually long.</summary>
+        public TimeSpan Wait { get; init; }
+
+        /// <summary>The node that the mount waits for, or empty.</summary>
+        public string AwaitedNode { get; init; } = "";
     }
 
     /// <param name="Epoch">The lease epoch. A new epoch ends all leases; 0 means that none are granted.</param>
@@ -57,7 +63,7 @@ internal static partial class LeaseProtocol
 
     /// <summary>Renews a mount's leases. The response is <see cref="Renewed"/>.</summary>
     [Message("gw.renew-leases")]
-    public sealed partial record Renew(Head Head, [Field(2, 3, 4, 5, 6, 7, 8)] Renewal Renewal) : ILook
+    public sealed partial record Renew(Head Head, [Field(2, 3, 4, 5, 6, 7, 8, 9, 10)] Renewal Renewal) : ILook
     {
         string IRequest.Command => "Leases";
 
@@ -83,5 +89,9 @@ internal static partial class LeaseProtocol
         /// <summary>The caller's <see cref="RightsLeases"/>, or empty if the mount must do without them.</summary>
         [Field(10)]
         public ImmutableArray<ulong> Rights { get; init; } = [];
+
+        /// <summary>The name of the gateway's node, or empty if it is of an older release or did not respond.</summary>
+        [Field(11)]
+        public string Node { get; init; } = "";
     }
 }

@@ -20,26 +20,30 @@ internal sealed class LeaseOperation(Renew request, VirtualIdentity who, Operati
         if (renewal.Taken.Length > MaxInMessage || renewal.GivenUp.Length > MaxInMessage)
             return Refuse(Errno.TooBig, $"a renewal can have at most {MaxInMessage} leases");
 
-        var place = string.Concat(renewal.Place.EnumerateRunes().Take(MaxLocationLength));
+        renewal = renewal with { Place = Shorten(renewal.Place), AwaitedNode = Shorten(renewal.AwaitedNode) };
 
         // A listing does not show mapped and routed names.
         var binds =
             renewal.Binds
             && Facts.Instance().Section(PathMap.Section).IsEmpty
             && Facts.Instance().Section(Endpoint.Section).IsEmpty;
-        var grant = new LeaseManagerProtocol.Grant(renewal with { Place = place, Binds = binds }, Who.Uid, Who.Host);
+        var grant = new LeaseManagerProtocol.Grant(renewal with { Binds = binds }, Who.Uid, Who.Host);
         var replies = await Context.AskNodesAsync(
             LeaseManagerProtocol.Name,
             grant,
             Facts.Settings.NodePatience,
             onlyHere: true
         );
-        return new Renewed(Op, replies is [LeaseManagerProtocol.Granted granted] ? granted.Terms : Terms.None)
+        var granted = replies is [LeaseManagerProtocol.Granted only] ? only : null;
+        return new Renewed(Op, granted?.Terms ?? Terms.None)
         {
+            Node = granted?.Node ?? "",
             HasOpenState = true,
             Rights = RightsOf(Who),
         };
     }
+
+    private static string Shorten(string text) => string.Concat(text.EnumerateRunes().Take(MaxLocationLength));
 
     /// <summary>Returns the leases on a caller's rights, or none if they depend on a token or a link.</summary>
     internal static ImmutableArray<ulong> RightsOf(VirtualIdentity who) =>
