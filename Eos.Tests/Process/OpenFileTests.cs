@@ -63,6 +63,22 @@ public sealed class OpenFileTests(OneNode one) : IClassFixture<OneNode>, IAsyncL
     }
 
     [Fact]
+    public async Task Of_two_new_files_whose_name_is_taken_before_their_sync_only_a_replacement_is_stored()
+    {
+        const string path = "/eos/dev/taken";
+        await using var created = await _root.OpenAsync(path, OpenIntent.Create);
+        await using var replacement = await _root.OpenAsync(path, OpenIntent.Replace);
+        await created.WriteAsync("created"u8.ToArray(), 0);
+        await replacement.WriteAsync("replacement"u8.ToArray(), 0);
+        await _root.PutAsync(path, new MemoryStream("other"u8.ToArray()));
+
+        Assert.Equal(Errno.Exists, await ErrnoOfAsync(created.SyncAsync()));
+        Assert.Equal("other", await CatAsync(path));
+        await replacement.SyncAsync();
+        Assert.Equal("replacement", await CatAsync(path));
+    }
+
+    [Fact]
     public async Task A_create_only_user_can_keep_writing_after_a_sync_and_cannot_use_another_handle()
     {
         var folder = await FolderAsync("once");
