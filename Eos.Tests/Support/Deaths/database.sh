@@ -3,21 +3,23 @@
 unset EOS_TIMEOUT "${!PG@}"
 home=/eos/dev/home/una folder=/mnt/home/una
 programs=$(printf '%s\n' /usr/lib/postgresql/*/bin | sort -V | tail -1)
-export PGDATA=$folder/m/data PGHOST=$folder PGDATABASE=postgres PGUSER=bench
+export PGDATA=$folder/data PGHOST=$folder PGDATABASE=postgres PGUSER=bench
 
 pg() { as una "$programs/$1" "${@:2}"; }
 sql() { pg psql -XAtc "$1"; }
 mount_home() { as una eos mount m --path "$home" --spool "$folder"; }
 start_database() { pg pg_ctl start --timeout=120 --log="$folder/log" --options="-h '' -k $PGHOST"; }
 
-# The whole data directory is on the mount, and so is the write-ahead log.
+# The tables, their indexes and the write-ahead log are on the mount.
 create_database() {
   enroll una
   as una mkdir m
   mount_home
-  pg initdb --username=bench --auth=trust --no-sync --no-locale --data-checksums --wal-segsize=1
+  as una mkdir -m 700 m/tables m/wal
+  pg initdb --username=bench --auth=trust --no-sync --no-locale --data-checksums --waldir="$folder/m/wal"
   start_database
-  pg pgbench --initialize --quiet
+  sql "CREATE TABLESPACE bench LOCATION '$folder/m/tables'"
+  pg pgbench --initialize --quiet --tablespace=bench --index-tablespace=bench
 }
 
 # Runs batches of ten transactions until the file "stop" exists. Any error ends the loop.
