@@ -151,7 +151,7 @@ public sealed class AdminOperation(Administer request, AdminVerdict verdict, Vir
             if (decided is not AdminVerdict.Amend amend)
                 return decided;
             if (amend.Check is { } check && await check(Facts).RunAsync(Context) is Refused refused)
-                return AdminVerdict.Refuse(refused.Why, refused.Text);
+                return AdminVerdict.Refuse(refused.Refusal);
 
             var stale = Revision.Refuse(Errno.Stale, "the roster has changed");
             var change = new InstanceProtocol.Change(Op, now => now.Version == roster.Version ? amend.Revision : stale);

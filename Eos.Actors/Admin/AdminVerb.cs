@@ -66,6 +66,8 @@ public abstract record AdminVerdict
 
     public static AdminVerdict Refuse(Errno why, string text) => new No(new Refusal(why, text));
 
+    internal static AdminVerdict Refuse(Refusal error) => new No(error);
+
     /// <summary>
     /// Changes the configuration, then prints the lines. <c>revise</c> is pure and gets the latest state.
     /// </summary>

@@ -14,6 +14,9 @@ public static partial class FstProtocol
     /// <summary>The error response header that holds the decimal errno. The body holds the message.</summary>
     public const string ErrnoHeader = "X-Eos-Errno";
 
+    /// <summary>The header with the numeric <see cref="ErrorReason"/> of an error that has one.</summary>
+    internal const string ReasonHeader = "X-Eos-Reason";
+
     /// <summary>The error response header that names the failed filesystem, if it is not the responder.</summary>
     public const string FailedHeader = "X-Eos-Failed-Filesystem";
 

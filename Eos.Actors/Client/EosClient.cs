@@ -323,9 +323,9 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
             }
             throw new EosException(Errno.NoNetwork, "the connection to the gateway was closed");
         }
-        catch (EosException rejected) when (rejected.Reason == ErrorReason.Credentials)
+        catch (EosException rejected) when (rejected.RejectsCredentials)
         {
-            _rejection = new(rejected.Why, rejected.Message);
+            _rejection = new(rejected.Why, rejected.Message) { Reason = rejected.Reason };
             throw;
         }
         catch (OperationCanceledException) when (either.IsCancellationRequested && !cancel.IsCancellationRequested)

@@ -57,16 +57,10 @@ internal static class RequestRetries
 
     /// <summary>
     /// A request that is resent after a failover has the ticket of the previous connection. That may have expired, or
-    /// name another protocol or client address. Nodes of all releases report this only in the error's text.
+    /// name another protocol or client address.
     /// </summary>
     private static bool IsTicketOutdated(IReply reply) =>
-        reply
-            is Refused { Why: Errno.KeyExpired, Text: Identity.SignedTicket.Expired }
-                or Refused { Why: Errno.NotPermitted, Text: SocketFrames.OtherCaller }
-        || (
-            reply is Refused { Why: Errno.NotPermitted } refused
-            && refused.Text.EndsWith(SocketFrames.OtherProtocol, StringComparison.Ordinal)
-        );
+        reply is Refused { Refusal.Reason: ErrorReason.TicketOutdated };
 
     private static Task WaitAsync(EosClient client, Stalled stalled, CancellationToken cancel)
     {

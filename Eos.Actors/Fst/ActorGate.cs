@@ -35,7 +35,7 @@ public sealed class ActorGate(
         return await AskAsync(new Begin(capability), answerTimeout, cancel) switch
         {
             Begun begun => begun.Transfer,
-            NotBegun refused => throw new EosException(refused.Refusal.Why, refused.Refusal.Text),
+            NotBegun refused => throw refused.Refusal.ToException(),
             var other => throw new InvalidOperationException($"unexpected response {other.GetType().Name}"),
         };
     }
@@ -45,9 +45,7 @@ public sealed class ActorGate(
     async Task<bool> IFilesystemGate.CommitWriteAsync(Finish upload)
     {
         var answer = await AskAsync(upload, commitTimeout, CancellationToken.None);
-        return answer is NotStored refused
-            ? throw new EosException(refused.Refusal.Why, refused.Refusal.Text)
-            : answer is Stored { HasNext: true };
+        return answer is NotStored refused ? throw refused.Refusal.ToException() : answer is Stored { HasNext: true };
     }
 
     /// <summary>
@@ -82,7 +80,7 @@ public sealed class ActorGate(
     public async Task HoldAsync(TransferId transfer, ReplicaRecord record)
     {
         if (await AskAsync(new Hold(transfer, record), answerTimeout, CancellationToken.None) is NotStored refused)
-            throw new EosException(refused.Refusal.Why, refused.Refusal.Text);
+            throw refused.Refusal.ToException();
     }
 
     async Task<bool> IFilesystemGate.StoreInlineAsync(InlineProtocol.StoreReplica order) =>

@@ -15,11 +15,15 @@ namespace Eos.Gateway;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ClaimRules
 {
-    internal const string NeedsLogin = "this instance serves nobody without a login";
+    internal static readonly Refusal AnonymousError = new(
+        Errno.AccessDenied,
+        "this instance serves nobody without a login"
+    )
+    {
+        Reason = ErrorReason.AnonymousCaller,
+    };
 
     internal static readonly Refusal LoginRequired = new(Errno.NotPermitted, "this needs a login");
-
-    internal const string WrongPassword = Admin.LoginVerbs.WrongPassword;
 
     /// <param name="key">The key that signs tickets.</param>
     public static (Credentials Credentials, Refusal? Refusal) Proved(
@@ -51,7 +55,7 @@ public static class ClaimRules
             return new Mapped(who, refusal);
         var isAnonymous = (who.Principal ?? who).Uid == VirtualIdentity.NobodyId && who is { Token: null, Link: null };
         if (book.RefusesAnonymous && isAnonymous)
-            return new Mapped(who, new Refusal(Errno.AccessDenied, NeedsLogin));
+            return new Mapped(who, AnonymousError);
 
         var instance = facts.Instance();
         var lineage = who.Lineage.Length > 0 ? who.Lineage : Lineage.OfUser((who.Principal ?? who).Uid, instance);
@@ -62,7 +66,9 @@ public static class ClaimRules
 
     /// <summary>Admits an anonymous request that runs as a <see cref="GrantOperation"/>, which then decides.</summary>
     internal static Mapped AdmitToPublicBuckets(Mapped caller, GatewayProtocol.IRequest request, VidBook book) =>
-        book.AllowsPublicBuckets && caller.Refusal?.Text == NeedsLogin && Routes.UsesGrant(request, caller.Who)
+        book.AllowsPublicBuckets
+        && caller.Refusal?.Reason == ErrorReason.AnonymousCaller
+        && Routes.UsesGrant(request, caller.Who)
             ? caller with
             {
                 Refusal = null,
@@ -105,7 +111,7 @@ public static class ClaimRules
         {
             var session = ConsoleSession.Find(c.Login, instance.Section(ConsoleSession.Section), facts.Now);
             return session is null
-                ? No(new Refusal(Errno.AccessDenied, ConsoleSession.Ended))
+                ? No(ConsoleSession.EndedError)
                 : Stored(
                     Mapping.Map(credentials, Proof.Console, (session.Uid, session.Gid), book, users),
                     ConsoleSession.CredentialOf(ConsoleSession.IdOf(c.Login)),
@@ -134,7 +140,7 @@ public static class ClaimRules
         if (c.Login.Length > 0)
         {
             if (PasswordRow.Find(c.Login, instance.Section(PasswordRow.Section), users) is not { } row)
-                return No(new Refusal(Errno.AccessDenied, WrongPassword));
+                return No(Admin.LoginVerbs.WrongPassword);
             var name = users.User(row.Uid);
             credentials = credentials with
             {

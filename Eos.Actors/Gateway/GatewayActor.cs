@@ -214,7 +214,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         if (refusal is not null)
         {
             _accountLog.Reject(request.Head.Claim, refusal, _operationContext.Users());
-            client.Tell(Refused.For(request.Head.Op, refusal with { Reason = ErrorReason.Credentials }));
+            client.Tell(Refused.For(request.Head.Op, refusal with { RejectsCredentials = true }));
             Finished(new GatewaySignals.Finished(request.Head.Op, Routes.NameOf(request), TimeSpan.Zero, false));
             return;
         }

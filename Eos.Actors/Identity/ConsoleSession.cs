@@ -17,6 +17,8 @@ internal sealed record ConsoleSession(uint Uid, uint Gid, long Ends, string Dige
     public const string Ended = "the login has ended: log in again, or run 'eos console' for a new link";
     public const long LifeSeconds = 12 * 3600;
 
+    internal static readonly Refusal EndedError = new(Errno.AccessDenied, Ended) { Reason = ErrorReason.SessionEnded };
+
     private const string Prefix = "console.";
     private const string NoDigest = "-";
 

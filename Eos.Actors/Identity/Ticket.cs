@@ -52,10 +52,12 @@ public sealed class TicketSigner(Func<byte[]> key, TimeSpan life, IClock clock)
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class SignedTicket
 {
-    /// <summary>Clients recognize this text, and retry with a new ticket.</summary>
-    internal const string Expired = "the ticket has expired";
-
     private const int MaxText = 16 * 1024;
+
+    internal static readonly Refusal ExpiredError = new(Errno.KeyExpired, "the ticket has expired")
+    {
+        Reason = ErrorReason.TicketOutdated,
+    };
 
     /// <summary>Caches the derived keys, because every request with a ticket needs one.</summary>
     private static readonly System.Runtime.CompilerServices.ConditionalWeakTable<CapabilityKey, byte[]> Secrets = [];
@@ -83,7 +85,7 @@ public static partial class SignedTicket
             if (!CryptographicOperations.FixedTimeEquals(Hmac.Sha256(key, body.Span), mac.Span))
                 return Reject(Errno.NotPermitted, "the ticket has a bad signature");
             var ticket = Ticket.Codec.Decode(body);
-            return ticket.Expires <= now ? Reject(Errno.KeyExpired, Expired) : new TicketCheck(ticket, null);
+            return ticket.Expires <= now ? new TicketCheck(null, ExpiredError) : new TicketCheck(ticket, null);
         }
         catch (InvalidDataException)
         {

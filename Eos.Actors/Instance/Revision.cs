@@ -34,6 +34,8 @@ public sealed record Revision(
 
     public static Revision Refuse(Errno why, string text) => None with { Refusal = new Refusal(why, text) };
 
+    internal static Revision Refuse(Refusal error) => None with { Refusal = error };
+
     public static Revision Set(string section, string key, string value) => None.And(section, key, value);
 
     public static Revision Remove(string section, string key) => None.And(section, key, null);

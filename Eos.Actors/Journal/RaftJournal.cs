@@ -285,9 +285,7 @@ public sealed class RaftJournal : WriteJournalBase
     internal static Exception ToException(string id, IAnswer answer) =>
         answer switch
         {
-            Refused { Why: Errno.Stale } x
-                when x.Text.StartsWith(TreeChangedException.TextPrefix, StringComparison.Ordinal) =>
-                new TreeChangedException($"{id}: {x.Text}"),
+            Refused { Reason: ErrorReason.TreeChanged } x => new TreeChangedException($"{id}: {x.Text}"),
             Refused { Why: Errno.Stale } x => new StaleWriterException($"{id}: {x.Text}"),
             Refused x => new InvalidOperationException($"{id}: {x.Why.Text()}: {x.Text}"),
             KvClient.Unknown x => new UnknownOutcomeException($"{id}: {x.Why}"),

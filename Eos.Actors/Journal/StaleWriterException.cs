@@ -17,8 +17,4 @@ public sealed class UnknownOutcomeException(string why) : Exception(why);
 /// The exception thrown when the store rejects a write because the writer's tree has a new snapshot or role. Nothing
 /// was stored, so the request can be decided again.
 /// </summary>
-internal sealed class TreeChangedException(string why) : Exception(why)
-{
-    /// <summary>The start of the store's texts for this error. They are stored, so they never change.</summary>
-    public const string TextPrefix = "its tree ";
-}
+internal sealed class TreeChangedException(string why) : Exception(why);

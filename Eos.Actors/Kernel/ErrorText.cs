@@ -33,6 +33,13 @@ internal static class ErrorText
         ("ValidationCallback", "the certificate is not trusted: it has changed, has expired or is for another host"),
     ];
 
+    /// <summary>Puts a path before a message, unless the message already starts with it.</summary>
+    public static string WithPath(string path, string message) =>
+        message.StartsWith($"{path}:", StringComparison.Ordinal)
+        || message.StartsWith($"{path} ", StringComparison.Ordinal)
+            ? message
+            : $"{path}: {message}";
+
     /// <summary>Returns the reason for a failure. Messages that Eos wrote itself are returned unchanged.</summary>
     /// <param name="knownPath">A path that the caller's message already names, and that is not repeated.</param>
     public static string Of(Exception error, string? knownPath = null) =>

@@ -187,7 +187,7 @@ public sealed class FileReader : IAsyncDisposable
                 await read();
                 return;
             }
-            catch (EosException busy) when (retries.Covers(busy.Why, busy.Message))
+            catch (EosException busy) when (retries.Covers(busy.Reason))
             {
                 // Try again after a pause.
             }

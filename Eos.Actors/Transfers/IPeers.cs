@@ -88,4 +88,6 @@ public sealed class PeerFault(FsId fs, Errno why, string text, Exception? inner 
     public FsId Fs { get; } = fs;
 
     public Errno Why { get; } = why;
+
+    internal ErrorReason Reason { get; init; }
 }

@@ -9,6 +9,8 @@ internal sealed class TransferFault(FsId fs, Errno why, string text) : Exception
 
     public Errno Why { get; } = why;
 
+    public ErrorReason Reason { get; init; }
+
     /// <summary>Whether the error is specific to the server, so that another server may succeed.</summary>
     public bool IsServerFault =>
         Why
@@ -29,5 +31,5 @@ internal sealed class TransferFault(FsId fs, Errno why, string text) : Exception
     /// <summary>Whether the data may be stored despite the error. A conflict proves that it is not.</summary>
     public bool MayBeCommitted => !IsIncomplete && Why is not (Errno.Busy or Errno.Stale);
 
-    public EosException ToEosException(string more = "") => new(Why, Message + more);
+    public EosException ToEosException(string more = "") => new(Why, Message + more) { Reason = Reason };
 }

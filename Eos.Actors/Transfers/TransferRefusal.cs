@@ -11,15 +11,22 @@ public sealed record TransferRefusal(Errno Why, string Text, FsId? Failed = null
 {
     internal static readonly TransferRefusal WriteOnly = new(Errno.AccessDenied, "no permission to read");
 
+    internal ErrorReason Reason { get; init; }
+
     /// <summary>Converts an exception, or returns null for internal faults and client connection errors.</summary>
     public static TransferRefusal? FromFailure(Exception failure) =>
         failure switch
         {
-            EosException refused => new TransferRefusal(refused.Why, refused.Message),
+            EosException refused => new TransferRefusal(refused.Why, refused.Message) { Reason = refused.Reason },
             DiskFault fault => new TransferRefusal(MapStorageErrno(fault.Why), fault.Message),
-            PeerFault peer => new TransferRefusal(MapStorageErrno(peer.Why), peer.Message, peer.Fs),
+            PeerFault peer => new TransferRefusal(MapStorageErrno(peer.Why), peer.Message, peer.Fs)
+            {
+                Reason = peer.Reason,
+            },
             _ => null,
         };
+
+    internal EosException ToException() => new(Why, Text) { Reason = Reason };
 
     /// <summary>
     /// Maps the errno of a failed disk or peer to a server error for the client. Only the namespace may return "no such

@@ -10,9 +10,6 @@ namespace Eos.Transfers;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record UploadChecks(ulong? Size, IReadOnlyList<Checksum> Sums)
 {
-    /// <summary>The prefix of the error message for an upload with the wrong checksum.</summary>
-    internal const string Mismatch = "checksum mismatch";
-
     /// <summary>The EOS and XRootD options that are forwarded from the namespace to the data port.</summary>
     public static readonly string[] OptionKeys =
     [
@@ -74,7 +71,9 @@ public sealed record UploadChecks(ulong? Size, IReadOnlyList<Checksum> Sums)
             if (real.Hex == sum.Hex)
                 continue;
             var name = DigestHeader.Name(sum.Type);
-            throw Invalid($"{Mismatch}: {name} {sum.Hex} was announced, but the received data has {real.Hex}");
+            var text = $"checksum mismatch: {name} {sum.Hex} was announced, but the received data has {real.Hex}";
+            var reason = sum.Type == ChecksumType.Adler32 ? ErrorReason.Adler32Mismatch : ErrorReason.None;
+            throw new EosException(Errno.Invalid, text) { Reason = reason };
         }
     }
 

@@ -59,7 +59,7 @@ internal sealed class CopyRun(Session session, FileCopier copier, int jobs)
         finally
         {
             foreach (var failure in _failures)
-                session.Terminal.WriteFailure(failure.Why, failure.Message);
+                session.Terminal.WriteFailure(failure);
         }
     }
 

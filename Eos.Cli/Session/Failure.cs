@@ -14,7 +14,7 @@ internal static class Failure
         if (form == Form.Json)
             terminal.Out.WriteLine(Pairs.Envelope([], (int)failure.Why, failure.Message));
         terminal.Out.Flush();
-        terminal.WriteFailure(failure.Why, failure.Message);
+        terminal.WriteFailure(failure);
         return (int)failure.Why;
     }
 

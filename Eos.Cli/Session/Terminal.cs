@@ -59,6 +59,14 @@ internal sealed class Terminal(
         error.WriteLine(PlainText.OneLine(IsServerSide ? $"error: {text}" : Failure.Line(why, text)));
     }
 
+    /// <inheritdoc cref="WriteFailure(Errno, string)"/>
+    public void WriteFailure(EosException failure)
+    {
+        if (error is IErrorReasonSink sink)
+            sink.Reason = failure.Reason;
+        WriteFailure(failure.Why, failure.Message);
+    }
+
     /// <summary>Creates a terminal for the standard streams of this process.</summary>
     public static Terminal ForCurrentProcess()
     {

@@ -53,7 +53,7 @@ internal sealed class SyncReport(Session session, bool listsChanges, bool isDryR
         {
             FirstErrno = _failures++ == 0 ? failure.Why : FirstErrno;
             _progress.Clear();
-            session.Terminal.WriteFailure(failure.Why, failure.Message);
+            session.Terminal.WriteFailure(failure);
         }
     }
 

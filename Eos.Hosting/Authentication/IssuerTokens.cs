@@ -120,5 +120,5 @@ internal sealed class IssuerTokens : IDisposable
 
     private static EosException Denied(string why) => Rejected(Errno.AccessDenied, $"the token was rejected: {why}");
 
-    private static EosException Rejected(Errno why, string text) => new(why, text) { Reason = ErrorReason.Credentials };
+    private static EosException Rejected(Errno why, string text) => new(why, text) { RejectsCredentials = true };
 }

@@ -52,7 +52,7 @@ internal sealed class ClientConnectionHandler(
                 else if (message is GatewayProtocol.IRequest refused && tooMany is not null)
                     answers.Tell(new GatewayProtocol.Refused(refused.Head.Op, Errno.Busy, tooMany));
                 else if (message is GatewayProtocol.IRequest request && Check(request.Head.Claim, caller) is { } no)
-                    answers.Tell(new GatewayProtocol.Refused(request.Head.Op, no.Why, no.Text));
+                    answers.Tell(GatewayProtocol.Refused.For(request.Head.Op, no));
                 else if (message is GatewayProtocol.IRequest or GatewayProtocol.Acknowledge or GatewayProtocol.Abandon)
                     gateway.Tell(message, answers);
                 else
@@ -91,6 +91,15 @@ internal sealed class ClientConnectionHandler(
         }
     }
 
+    internal static Refusal OtherCallerError() =>
+        new(Errno.NotPermitted, "the ticket was issued to another caller") { Reason = ErrorReason.TicketOutdated };
+
+    internal static Refusal OtherProtocolError(string protocol) =>
+        new(Errno.NotPermitted, $"the request arrived over {protocol}, but states another protocol")
+        {
+            Reason = ErrorReason.TicketOutdated,
+        };
+
     private byte[] TicketFor(CallerCredentials caller) => SocketFrames.OfTicket(_callers.TicketFor(caller));
 
     /// <summary>Returns an error unless the request's ticket and protocol match the connection's caller.</summary>
@@ -100,15 +109,12 @@ internal sealed class ClientConnectionHandler(
         if (ticket is null)
             return refusal;
         if (ticket != CallerResolver.Unsigned(caller) with { Expires = ticket.Expires })
-            return new Refusal(Errno.NotPermitted, SocketFrames.OtherCaller);
+            return OtherCallerError();
 
         // Rules for tokens and trusted proxy hosts rely on the protocol that a request states.
         return caller.Identity.Credentials == Proof.UnixSocket || claim.Door == caller.Protocol
             ? null
-            : new Refusal(
-                Errno.NotPermitted,
-                $"the request arrived over {caller.Protocol}, {SocketFrames.OtherProtocol}"
-            );
+            : OtherProtocolError(caller.Protocol);
     }
 
     /// <summary>Queues the gateway's responses for one connection. Disconnects a client that stops reading.</summary>

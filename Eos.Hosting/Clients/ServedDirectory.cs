@@ -29,7 +29,7 @@ internal sealed class ServedDirectory(EosClient client, string root)
             var version = await OpenedVersion.OpenAsync(client, found.Path, found.Entry, cancel);
             return await version.WithSmallContentsAsync(cancel);
         }
-        catch (EosException error) when (IsMissing(error) && error.Reason != ErrorReason.Credentials)
+        catch (EosException error) when (IsMissing(error) && !error.RejectsCredentials)
         {
             return null;
         }

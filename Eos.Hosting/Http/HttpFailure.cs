@@ -51,20 +51,23 @@ internal static class HttpFailure
     }
 
     /// <summary>Responds with the bare message, for the data port, whose bodies EosClient displays.</summary>
-    /// <param name="failed">The filesystem that failed, if it is not the one addressed.</param>
-    public static Task WriteRawErrorAsync(HttpContext http, Errno why, string text, FsId? failed = null)
+    public static Task WriteRawErrorAsync(HttpContext http, TransferRefusal error)
     {
-        var reason = HttpMethods.IsHead(http.Request.Method) ? ReasonPhraseOf(text) : null;
-        var status = StatusOf(IsGridChecksumMismatch(http.Request, text) ? Errno.Stale : why, http.Request);
-        return WriteAsync(http, why, status, text + "\n", failed, reason);
+        var status = StatusOf(IsGridChecksumMismatch(http.Request, error) ? Errno.Stale : error.Why, http.Request);
+        var phrase = HttpMethods.IsHead(http.Request.Method) ? ReasonPhraseOf(error.Text) : null;
+        return WriteAsync(http, error, status, error.Text + "\n", phrase);
     }
+
+    /// <inheritdoc cref="WriteRawErrorAsync(HttpContext, TransferRefusal)"/>
+    public static Task WriteRawErrorAsync(HttpContext http, Errno why, string text) =>
+        WriteRawErrorAsync(http, new TransferRefusal(why, text));
 
     /// <summary>Responds in the CLI's error format, for the namespace port, whose bodies people read.</summary>
     /// <param name="status">A more specific status than <see cref="StatusOf(Errno)"/>.</param>
     public static Task WriteErrorAsync(HttpContext http, Errno why, string text, int? status = null)
     {
         var body = $"error: {text} (errc={(int)why}) ({why.Text()})\n";
-        return WriteAsync(http, why, status ?? StatusOf(why, http.Request), body, null, null);
+        return WriteAsync(http, new(why, text), status ?? StatusOf(why, http.Request), body, phrase: null);
     }
 
     /// <summary>
@@ -74,8 +77,8 @@ internal static class HttpFailure
         StatusOf(why == Errno.Exists && request.Headers.IfNoneMatch.Count > 0 ? Errno.Stale : why);
 
     /// <summary>Detects a checksum mismatch for grid clients, which send an adler32 digest and expect 412.</summary>
-    private static bool IsGridChecksumMismatch(HttpRequest request, string text) =>
-        text.Contains($"{UploadChecks.Mismatch}: adler32", StringComparison.Ordinal)
+    private static bool IsGridChecksumMismatch(HttpRequest request, TransferRefusal error) =>
+        error.Reason == ErrorReason.Adler32Mismatch
         && request.Headers["Repr-Digest"].ToString().Contains("adler32=", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>
@@ -86,11 +89,10 @@ internal static class HttpFailure
 
     private static async Task WriteAsync(
         HttpContext http,
-        Errno why,
+        TransferRefusal error,
         int status,
         string body,
-        FsId? failed,
-        string? reason
+        string? phrase
     )
     {
         var response = http.Response;
@@ -104,10 +106,12 @@ internal static class HttpFailure
 
         response.Clear();
         response.StatusCode = status;
-        if (reason is not null)
-            http.Features.GetRequiredFeature<IHttpResponseFeature>().ReasonPhrase = reason;
-        response.Headers[FstProtocol.ErrnoHeader] = ((int)why).ToString(CultureInfo.InvariantCulture);
-        if (failed is { } fs)
+        if (phrase is not null)
+            http.Features.GetRequiredFeature<IHttpResponseFeature>().ReasonPhrase = phrase;
+        response.Headers[FstProtocol.ErrnoHeader] = ((int)error.Why).ToString(CultureInfo.InvariantCulture);
+        if (error.Reason != ErrorReason.None)
+            response.Headers[FstProtocol.ReasonHeader] = ((int)error.Reason).ToString(CultureInfo.InvariantCulture);
+        if (error.Failed is { } fs)
             response.Headers[FstProtocol.FailedHeader] = fs.ToString();
         if (response.StatusCode == StatusCodes.Status503ServiceUnavailable)
             response.Headers.RetryAfter = "1";

@@ -77,7 +77,7 @@ internal sealed class HttpLogins(Authentications? logins, OwnerNames names, ILog
         if (BearerChallengeFor(http, refusal) is { } bearer)
             return [bearer];
         var isDenied = refusal.Why is Errno.AccessDenied or Errno.NotPermitted;
-        if (!isDenied || !(refusal.Message == ClaimRules.WrongPassword || (isDav && IsAnonymous(http))))
+        if (!isDenied || !(refusal.Reason == ErrorReason.WrongPassword || (isDav && IsAnonymous(http))))
             return [];
         return http.Request.IsHttps
             ? [.. KerberosChallenge, $"{Basic} realm=\"EOS\", charset=\"UTF-8\""]
@@ -86,8 +86,7 @@ internal sealed class HttpLogins(Authentications? logins, OwnerNames names, ILog
 
     /// <summary>Returns the challenge of RFC 6750 for an invalid issuer token, or null for other errors.</summary>
     public static string? BearerChallengeFor(HttpContext http, EosException error) =>
-        error.Reason == ErrorReason.Credentials
-        && IssuerTokens.LooksLikeJwt(ClaimRules.UnwrapToken(HttpCaller.Read(http).Token))
+        error.RejectsCredentials && IssuerTokens.LooksLikeJwt(ClaimRules.UnwrapToken(HttpCaller.Read(http).Token))
             ? "Bearer error=\"invalid_token\""
             : null;
 
@@ -109,7 +108,7 @@ internal sealed class HttpLogins(Authentications? logins, OwnerNames names, ILog
         error.Why is Errno.AccessDenied or Errno.NotPermitted
         && BasicOf(request) is { } login
         && LoginOf(request) is null
-        && (error.Message == ClaimRules.NeedsLogin || IsAnonymous(request.HttpContext))
+        && (error.Reason == ErrorReason.AnonymousCaller || IsAnonymous(request.HttpContext))
             ? login.Split(':')[0]
             : null;
 

@@ -306,11 +306,7 @@ internal sealed partial class OpenFiles(MountContext mount)
         }
         catch (Exception failure) when (failure is EosException or IOException)
         {
-            mount.Log(
-                failure.Message.StartsWith(file.Path, StringComparison.Ordinal)
-                    ? failure.Message
-                    : $"{file.Path}: {failure.Message}"
-            );
+            mount.Log(ErrorText.WithPath(file.Path, failure.Message));
         }
     }
 

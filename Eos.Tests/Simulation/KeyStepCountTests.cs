@@ -125,6 +125,7 @@ public class KeyStepCountTests
             var refused = Assert.IsType<Refused>(await world.Gateway.RunAsync(put));
 
             Assert.EndsWith(CachedBucket.StaleError.Text, refused.Text);
+            Assert.Equal(ErrorReason.BucketChanged, refused.Reason);
             Assert.Empty(world.Eos.Ls(InlineWorld.Folder));
         });
 

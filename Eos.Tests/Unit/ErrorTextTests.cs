@@ -189,8 +189,8 @@ public sealed class ErrorTextTests : IDisposable
     public void A_login_password_sent_to_WebDAV_gets_a_hint()
     {
         var request = new DefaultHttpContext().Request;
-        var error = new EosException(Errno.AccessDenied, ClaimRules.NeedsLogin);
-        Assert.Equal(ClaimRules.NeedsLogin, HttpLogins.Explain(request, error));
+        var error = ClaimRules.AnonymousError.ToException();
+        Assert.Equal(error.Message, HttpLogins.Explain(request, error));
 
         request.Headers.Authorization = $"Basic {Convert.ToBase64String("ann:secret"u8)}";
 

@@ -89,7 +89,7 @@ internal static class ConsoleVerbs
     )
     {
         if (Lineage.Validate(origin.Length > 0 ? origin : Lineage.OfUser(session.Uid), instance) is { } revoked)
-            return Revision.Refuse(revoked.Why, revoked.Text);
+            return Revision.Refuse(revoked);
         var table = CredentialTable.Of(instance);
         if (In(instance, table.Families[CredentialOf(id)]).Any(row => row.Id == id || row.Session.IsLoggedOut))
             return Revision.Refuse(Errno.KeyExpired, LinkUsedMessage);

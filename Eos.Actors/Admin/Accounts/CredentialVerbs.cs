@@ -98,7 +98,7 @@ internal static class CredentialVerbs
                 .DistinctBy(one => one.Id),
             .. from one in PasswordVerbs.RowsOf(f.Instance, uid)
             let id = CredentialIds.Password + one.Id
-            where Lineage.Validate(Lineage.OfStored(id, uid, f.Instance), f.Instance) != Lineage.Revoked
+            where Lineage.Validate(Lineage.OfStored(id, uid, f.Instance), f.Instance)?.Reason != ErrorReason.Revoked
             select new Credential(id, one.Row.Made, 0, one.Row.Label),
         ];
 

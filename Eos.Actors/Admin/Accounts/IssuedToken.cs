@@ -53,7 +53,7 @@ internal sealed record IssuedToken(string Row, string Id, long Created, long Exp
     public bool IsValid(ImmutableArray<string> signers, InstanceState instance, Instant now) =>
         Expires > now.Seconds
         && Lineage.Split(' ').All(id => !id.StartsWith(SignerPrefix, StringComparison.Ordinal) || signers.Contains(id))
-        && Identity.Lineage.Validate(Lineage, instance) != Identity.Lineage.Revoked;
+        && Identity.Lineage.Validate(Lineage, instance)?.Reason != ErrorReason.Revoked;
 
     public static string RowsOf(uint uid) => $"{Rows}{uid}/";
 

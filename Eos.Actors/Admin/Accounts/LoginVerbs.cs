@@ -14,7 +14,10 @@ namespace Eos.Admin;
 /// </summary>
 internal static class LoginVerbs
 {
-    public const string WrongPassword = "the user or the password is wrong";
+    public static readonly Refusal WrongPassword = new(Errno.AccessDenied, "the user or the password is wrong")
+    {
+        Reason = ErrorReason.WrongPassword,
+    };
 
     private const string InvitationUsed =
         "this invitation was used already or has expired; if you have entered a password for it, even without an "
@@ -76,9 +79,9 @@ internal static class LoginVerbs
                 if (find(now) is not { } user)
                     return f.Has("code")
                         ? Revision.Refuse(Errno.KeyExpired, InvitationUsed)
-                        : Revision.Refuse(Errno.AccessDenied, WrongPassword);
+                        : Revision.Refuse(WrongPassword);
                 if (user.IsDisabled)
-                    return Revision.Refuse(Lineage.Disabled.Why, Lineage.Disabled.Text);
+                    return Revision.Refuse(Lineage.Disabled);
                 var changed = user with { PasswordHash = f.Option("hash"), Invitation = "" };
                 var revision = AccountTable.Store(
                     Revision.None with
@@ -173,9 +176,9 @@ internal static class LoginVerbs
     {
         var (credential, id, book) = (f.Option("credential"), f.Option("id"), AccountTable.Of(now));
         if (book.User(f.Word(0)) is not { } user || (credential != user.PasswordId() && credential != user.SubjectId()))
-            return Revision.Refuse(Errno.AccessDenied, WrongPassword);
+            return Revision.Refuse(WrongPassword);
         if (user.IsDisabled)
-            return Revision.Refuse(Lineage.Disabled.Why, Lineage.Disabled.Text);
+            return Revision.Refuse(Lineage.Disabled);
         var origin = Lineage.Join(Lineage.OfUser(user.Uid, now), credential);
         var note = $"{user.Name} has logged in from {f.Option("host")}";
         if (f.Has("console"))

@@ -50,11 +50,10 @@ public static partial class GatewayProtocol
         [Field(32, 33, 37, 120)]
         internal Publication Publication { get; init; } = new();
 
-        internal static Refusal ResentError { get; } = new(Errno.Exists, "an earlier attempt has stored the file");
+        internal static Refusal ResentError { get; } =
+            new(Errno.Exists, "an earlier attempt has stored the file") { Reason = ErrorReason.AlreadyStored };
 
         string IRequest.Command => "OpenWrite";
-
-        internal static bool IsResentError(string text) => text.EndsWith(ResentError.Text, StringComparison.Ordinal);
 
         internal OpenWrite AsTrial() => this with { Intent = Intent with { IsTrial = true } };
 
@@ -162,8 +161,15 @@ public static partial class GatewayProtocol
     [Message("gw.open-update")]
     public sealed partial record OpenUpdate(Head Head, string Path) : IPathRequest
     {
-        /// <summary>The words by which clients recognize the error for too many <see cref="Avoided"/>.</summary>
+        /// <summary>The end of the error message for too many <see cref="Avoided"/>.</summary>
         internal const string NoTakeover = "no other disk can take over";
+
+        internal static Refusal WithoutTakeover(Refusal error) =>
+            error with
+            {
+                Text = $"{error.Text}; {NoTakeover}",
+                Reason = ErrorReason.NoTakeover,
+            };
 
         [Field(3)]
         internal Opening Opening { get; init; }

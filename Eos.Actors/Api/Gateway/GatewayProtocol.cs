@@ -173,9 +173,26 @@ public static partial class GatewayProtocol
         [Field(4)]
         internal ErrorReason Reason { get; init; }
 
-        internal Refusal Refusal => new(Why, Text) { Reason = Reason };
+        /// <summary>
+        /// Why the credentials were rejected. Released clients need <see cref="ErrorReason.Credentials"/> in
+        /// <see cref="Reason"/> for all such errors.
+        /// </summary>
+        [Field(5)]
+        internal ErrorReason CredentialsReason { get; init; }
 
-        internal static Refused For(OpId op, Refusal error) => new(op, error.Why, error.Text) { Reason = error.Reason };
+        internal Refusal Refusal =>
+            new(Why, Text)
+            {
+                Reason = ReleasedErrors.ReasonOf(RejectsCredentials ? CredentialsReason : Reason, Why, Text),
+                RejectsCredentials = RejectsCredentials,
+            };
+
+        private bool RejectsCredentials => Reason == ErrorReason.Credentials;
+
+        internal static Refused For(OpId op, Refusal error) =>
+            error.RejectsCredentials
+                ? new(op, error.Why, error.Text) { Reason = ErrorReason.Credentials, CredentialsReason = error.Reason }
+                : new(op, error.Why, error.Text) { Reason = error.Reason };
     }
 
     /// <summary>Indicates that the outcome is unknown. The client should retry with the same operation id.</summary>

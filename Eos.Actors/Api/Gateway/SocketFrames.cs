@@ -29,10 +29,6 @@ public static class SocketFrames
     /// <summary>The handshake header with the URL-escaped reason for rejecting the caller's credentials.</summary>
     internal const string RefusalHeader = "X-Eos-Refusal";
 
-    /// <summary>The error texts for a request that was made for another connection. Clients recognize them.</summary>
-    internal const string OtherCaller = "the ticket was issued to another caller",
-        OtherProtocol = "but states another protocol";
-
     /// <summary>The header that directs a client behind a reverse proxy to tunnel data through this node.</summary>
     internal const string TunnelHeader = "X-Eos-Tunnel";
 

@@ -11,7 +11,10 @@ namespace Eos.Api;
 [Wire("cached-bucket")]
 internal sealed partial record CachedBucket([Field(1)] string Path, [Field(2)] DirectoryId Id, [Field(3)] ulong Digest)
 {
-    public static readonly Refusal StaleError = new(Errno.NoEntry, "the bucket has changed");
+    public static readonly Refusal StaleError = new(Errno.NoEntry, "the bucket has changed")
+    {
+        Reason = ErrorReason.BucketChanged,
+    };
 
     /// <summary>Checks whether an error may be due to stale settings.</summary>
     public static bool MayExplain(EosException error) => error.Why is not (Errno.NoNetwork or Errno.TimedOut);

@@ -84,8 +84,8 @@ internal sealed class HttpTransport(
             if (problems.TrueForAll(problem => problem is EosException))
             {
                 var why = ((EosException)problems[0]).Why;
-                var reason = why == Errno.AccessDenied ? ErrorReason.Credentials : ErrorReason.None;
-                _credentials.TrySetException(new EosException(why, text) { Reason = reason });
+                var error = new EosException(why, text) { RejectsCredentials = why == Errno.AccessDenied };
+                _credentials.TrySetException(error);
                 if (!RetriesAfterRejection)
                     return;
             }

@@ -268,8 +268,19 @@ public sealed class PeerPort : IPeers
             ReadIntHeader(response, FstProtocol.FailedHeader) is { } failed ? new FsId((uint)failed) : to.Place.Fs,
             (Errno)(ReadIntHeader(response, FstProtocol.ErrnoHeader) ?? (int)Errno.InputOutput),
             $"filesystem {to.Place.Fs}: {(text.Length > 0 ? text : $"HTTP {(int)response.StatusCode}")}"
-        );
+        )
+        {
+            Reason = ReadReason(response, text),
+        };
     }
+
+    /// <summary>Returns the reason of a data port's error. For HEAD, the text is in the status line.</summary>
+    internal static ErrorReason ReadReason(HttpResponseMessage response, string body) =>
+        ReleasedErrors.ReasonOf(
+            (ErrorReason)(ReadIntHeader(response, FstProtocol.ReasonHeader) ?? 0),
+            (Errno)(ReadIntHeader(response, FstProtocol.ErrnoHeader) ?? 0),
+            body.Length > 0 ? body : response.ReasonPhrase ?? ""
+        );
 
     internal static int? ReadIntHeader(HttpResponseMessage response, string header) =>
         response.Headers.TryGetValues(header, out var values) ? Digits.Parse<int>(values.First()) : null;

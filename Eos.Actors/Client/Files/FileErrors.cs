@@ -8,7 +8,7 @@ internal static class FileErrors
     public static Exception ToException(EosException error, string path) =>
         error.Why switch
         {
-            _ when error.Reason == ErrorReason.Credentials => new UnauthorizedAccessException(error.Message, error),
+            _ when error.RejectsCredentials => new UnauthorizedAccessException(error.Message, error),
             Errno.NoEntry => new FileNotFoundException(error.Message, path, error),
             Errno.NotADirectory => ToDirectoryNotFound(error),
             Errno.AccessDenied or Errno.NotPermitted or Errno.IsADirectory or Errno.KeyExpired =>

@@ -94,7 +94,7 @@ internal sealed class Download(
                     throw FileReplacedError();
                 return read;
             }
-            catch (TransferFault busy) when (_busy.Covers(busy.Why, busy.Message))
+            catch (TransferFault busy) when (_busy.Covers(busy.Reason))
             {
                 // The server has already tried the other replicas.
                 Disconnect();

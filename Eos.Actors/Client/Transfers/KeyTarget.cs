@@ -60,8 +60,7 @@ internal sealed class KeyTarget(KeyUpload key) : UploadTarget(key.Client, ""), I
 
     public override bool TryRecover(EosException error)
     {
-        var isCurrent =
-            _folder is not null && !error.Message.EndsWith(CachedBucket.StaleError.Text, StringComparison.Ordinal);
+        var isCurrent = _folder is not null && error.Reason != ErrorReason.BucketChanged;
         switch (error.Why)
         {
             case var _ when _isBucketInDoubt:

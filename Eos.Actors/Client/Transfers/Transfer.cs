@@ -88,7 +88,7 @@ internal sealed class Transfer : IDisposable
         }
         catch (TransferFault fault) when (!content.HasEnded)
         {
-            throw new TransferFault(fault.Fs, fault.Why, fault.Message) { IsIncomplete = true };
+            throw new TransferFault(fault.Fs, fault.Why, fault.Message) { Reason = fault.Reason, IsIncomplete = true };
         }
     }
 
@@ -229,7 +229,10 @@ internal sealed class Transfer : IDisposable
                 ? (Errno)errno
                 : FromStatus(response.StatusCode),
             text.Length > 0 ? text : $"HTTP {(int)response.StatusCode} {response.ReasonPhrase}"
-        );
+        )
+        {
+            Reason = PeerPort.ReadReason(response, text),
+        };
     }
 
     private static Errno FromStatus(HttpStatusCode status) =>

@@ -164,7 +164,7 @@ internal sealed class Upload(UploadTarget target)
         {
             if (await FindEarlierSuccessAsync(cancel) is { } stored)
                 return stored;
-            if (OpenWrite.IsResentError(exists.Message)) // The file was renamed, replaced or removed since.
+            if (exists.Reason == ErrorReason.AlreadyStored) // The file was renamed, replaced or removed since.
                 return new(_tried[^1], wanted.Size ?? source.Size, Checksum.None);
             throw;
         }
@@ -207,7 +207,7 @@ internal sealed class Upload(UploadTarget target)
         }
         catch (PeerFault failed)
         {
-            fault = new(failed.Fs, failed.Why, failed.Message);
+            fault = new(failed.Fs, failed.Why, failed.Message) { Reason = failed.Reason };
         }
         catch (TransferFault failed)
         {
@@ -223,7 +223,7 @@ internal sealed class Upload(UploadTarget target)
     /// <inheritdoc cref="AttemptAsync"/>
     private async Task<Stored?> RecoverAsync(TransferFault fault, ReplayStream source, CancellationToken cancel)
     {
-        if (source.CanRewind && _busy.Covers(fault.Why, fault.Message))
+        if (source.CanRewind && _busy.Covers(fault.Reason))
         {
             await _busy.WaitAsync(cancel); // A busy disk has not failed.
             return null;

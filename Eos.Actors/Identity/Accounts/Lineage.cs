@@ -32,12 +32,18 @@ internal static class Lineage
     /// <summary>The section that maps each revoked id to its uid, and <c>user:UID</c> to its generation.</summary>
     public const string RevokedSection = AccountSections.Revoked;
 
-    public static readonly Refusal Disabled = new(Errno.AccessDenied, "the user is disabled or removed");
+    public static readonly Refusal Disabled = new(Errno.AccessDenied, "the user is disabled or removed")
+    {
+        Reason = ErrorReason.UserDisabled,
+    };
 
     public static readonly Refusal Revoked = new(
         Errno.AccessDenied,
         "this credential, or one that it was made with, is revoked"
-    );
+    )
+    {
+        Reason = ErrorReason.Revoked,
+    };
 
     public static ImmutableArray<string> Ids(string lineage) =>
         ImmutableArray.Create(lineage.Split(' ', StringSplitOptions.RemoveEmptyEntries));

@@ -19,7 +19,10 @@ internal sealed record DeletionPause
     public static readonly DeletionPause None = new();
 
     /// <summary>The error for work that must wait until the pause ends.</summary>
-    public static readonly Refusal Refusal = new(Errno.Busy, "automatic deletion is paused: see 'eos health'");
+    public static readonly Refusal Refusal = new(Errno.Busy, "automatic deletion is paused: see 'eos health'")
+    {
+        Reason = ErrorReason.DeletionPaused,
+    };
 
     /// <summary>Whether the node has yet to read the pause state.</summary>
     public bool IsStarting { private get; init; }

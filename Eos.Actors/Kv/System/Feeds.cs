@@ -55,7 +55,7 @@ internal sealed class Feeds(KeySpace rows)
                 && TreeSettings.Parse(SystemKeys.Text(row.Span)).State is var state
                 && !Allows(state, change.Number)
             )
-                return new Refused(Errno.Stale, $"its tree is {state} by now");
+                return TreeChangedErrors.NewState(state);
         }
 
         return null;

@@ -19,7 +19,11 @@ public static partial class SystemProtocol
 
     /// <summary>Indicates that a system request was rejected and nothing was changed.</summary>
     [Message("kv.answer.refused")]
-    public sealed partial record Refused([Field(1, Is32Bit = true)] Errno Why, [Field(2)] string Text) : IAnswer;
+    public sealed partial record Refused([Field(1, Is32Bit = true)] Errno Why, [Field(2)] string Text) : IAnswer
+    {
+        /// <summary>This cannot be a field, because answers are stored and are part of the members' digest.</summary>
+        internal ErrorReason Reason => ReleasedErrors.ReasonOf(ErrorReason.None, Why, Text);
+    }
 
     [Message("kv.answer.done")]
     public sealed partial record Done : IAnswer

@@ -96,7 +96,7 @@ internal sealed class UndoRows(KeySpace rows, SystemConfiguration configuration)
                 change is { Index: Index, Key.Length: UndoKeys.MarkLength }
                 && EpochsOf(ReadEpochs(change.Key.Span)).Latest > (ulong)change.Number
             )
-                return new Refused(Errno.Stale, "its tree has a new snapshot");
+                return TreeChangedErrors.NewSnapshot;
         return null;
     }
 

@@ -138,7 +138,7 @@ public static partial class DirectoryProtocol
         [Field(5)]
         internal ErrorReason Reason { get; init; }
 
-        internal Refusal Refusal => new(Why, Text) { Reason = Reason };
+        internal Refusal Refusal => new(Why, Text) { Reason = ReleasedErrors.ReasonOf(Reason, Why, Text) };
     }
 
     /// <param name="Name">The name that the target has reserved.</param>

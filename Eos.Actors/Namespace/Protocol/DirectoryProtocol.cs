@@ -219,7 +219,7 @@ public static partial class DirectoryProtocol
         [Field(5)]
         internal ErrorReason Reason { get; init; }
 
-        internal Refusal Refusal => new(Why, Text) { Reason = Reason };
+        internal Refusal Refusal => new(Why, Text) { Reason = ReleasedErrors.ReasonOf(Reason, Why, Text) };
     }
 
     /// <summary>Indicates an unknown or pending outcome. The sender retries with the same operation id.</summary>

@@ -78,9 +78,14 @@ internal sealed class NewReaders(Head head, Caller user, OperationFacts facts, I
         return after with { Directory = entry.Directory, File = entry.File };
     }
 
-    /// <summary>The console recognizes this text.</summary>
-    private Refused Reject(EosPath path, string readers) =>
-        Refuse(Errno.NotPermitted, PlainText.OneLine($"{path}: could then also be read by {readers}"));
+    private Refused Reject(EosPath path, string readers) => Refuse(CreateError(path, readers));
+
+    /// <summary>The console's question shows the path and the readers from this text.</summary>
+    internal static Refusal CreateError(EosPath path, string readers) =>
+        new(Errno.NotPermitted, PlainText.OneLine($"{path}: could then also be read by {readers}"))
+        {
+            Reason = ErrorReason.NewReaders,
+        };
 
     private string? DescribeRestored(AccessSite? site, string trace)
     {

@@ -70,6 +70,6 @@ internal sealed class ReopenOperation(HandleProtocol.Reopen request, VirtualIden
         };
         var answer = await operation.RunAsync(Context);
         // The next attempt finds the file if it was committed just now, and not removed.
-        return answer is Refused refused && OpenWrite.IsResentError(refused.Text) ? GoneError : answer;
+        return answer is Refused { Refusal.Reason: ErrorReason.AlreadyStored } ? GoneError : answer;
     }
 }

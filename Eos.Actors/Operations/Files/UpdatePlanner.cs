@@ -74,7 +74,7 @@ internal sealed class UpdatePlanner(
             return (
                 null,
                 new(
-                    new(Errno.InputOutput, $"filesystem {request.Avoided[0]} has failed; {OpenUpdate.NoTakeover}"),
+                    OpenUpdate.WithoutTakeover(new(Errno.InputOutput, $"filesystem {request.Avoided[0]} has failed")),
                     MayPass: false
                 )
             );
@@ -84,10 +84,9 @@ internal sealed class UpdatePlanner(
             min,
             mayPass || MayReturnSoon(facts.Settings.LossPatience) || IsRestarting || HasReturned(readOnly)
         );
-        return (
-            null,
-            OnlineLocations.Length < Content.Layout.Needed ? shortage : WithText(shortage, OpenUpdate.NoTakeover)
-        );
+        if (OnlineLocations.Length >= Content.Layout.Needed)
+            shortage = shortage with { Error = OpenUpdate.WithoutTakeover(shortage.Error) };
+        return (null, shortage);
     }
 
     /// <summary>Checks whether a missing filesystem was lost so recently that it may be back in a moment.</summary>

@@ -108,7 +108,7 @@ internal sealed class RecycleService(TimeSpan interval, OversizedBins oversized,
     {
         if (answer is Report { Records: [var counts] })
             _lastCleaning = (clock.Now, counts["trees"] != "0" || counts["files"] != "0");
-        else if (answer is Refused refused && refused.Refusal != DeletionPause.Refusal)
+        else if (answer is Refused { Refusal.Reason: not ErrorReason.DeletionPaused })
             _lastCleaning = (clock.Now, false);
     }
 }

@@ -42,7 +42,7 @@ internal sealed class HandleLease(HandleDependencies dependencies, Func<(Capabil
         }
         catch (EosException refusal) when (refusal.Why is Errno.NotPermitted)
         {
-            return new TransferRefusal(refusal.Why, refusal.Message);
+            return TransferRefusal.FromFailure(refusal);
         }
         catch (Exception silent) when (silent is EosException or OperationCanceledException)
         {

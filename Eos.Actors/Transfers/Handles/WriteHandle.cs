@@ -53,7 +53,7 @@ internal sealed class WriteHandle(DraftWriter writer, HandleTable writers, TimeS
         static void Check(TransferRefusal? refusal)
         {
             if (refusal is not null)
-                throw new EosException(refusal.Why, refusal.Text);
+                throw refusal.ToException();
         }
     }
 

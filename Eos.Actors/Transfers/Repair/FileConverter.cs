@@ -69,7 +69,7 @@ internal sealed class FileConverter(IFilesystemGate gate, IPeers peers, Transfer
     private static void ThrowIfRefused(TransferRefusal? refusal)
     {
         if (refusal is not null)
-            throw new EosException(refusal.Why, refusal.Text);
+            throw refusal.ToException();
     }
 
     private static CapabilityKeys NoKeys() =>

@@ -326,7 +326,10 @@ internal sealed class ReplicaReader : IFileBytes
                 failure.Message
             ),
             DiskFault disk => new EosException(TransferRefusal.MapStorageErrno(disk.Why), disk.Message),
-            PeerFault peer => new EosException(TransferRefusal.MapStorageErrno(peer.Why), peer.Message),
+            PeerFault peer => new EosException(TransferRefusal.MapStorageErrno(peer.Why), peer.Message)
+            {
+                Reason = peer.Reason,
+            },
             // The filesystem is disabled; this is not a permission error.
             EosException { Why: Errno.AccessDenied } off => new EosException(Errno.NoDevice, off.Message),
             _ => failure,

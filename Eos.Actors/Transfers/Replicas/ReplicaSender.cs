@@ -46,7 +46,7 @@ internal sealed class ReplicaSender(DataServer server, HandleServer handles)
     private static void Check(TransferRefusal? refusal, ChainGrant at)
     {
         if (refusal is not null)
-            throw new PeerFault(refusal.Failed ?? at.Place.Fs, refusal.Why, refusal.Text);
+            throw new PeerFault(refusal.Failed ?? at.Place.Fs, refusal.Why, refusal.Text) { Reason = refusal.Reason };
     }
 
     private async Task<PeerReplica> StoreAsync(

@@ -52,6 +52,6 @@ internal sealed class LocalStripe(FileReader file, FsId fs, long offset) : IPeer
 
     private static T ValueOf<T>(TransferOutcome<T> outcome, FsId fs) =>
         outcome.Refusal is { } error
-            ? throw new PeerFault(fs, error.Why, $"filesystem {fs}: {error.Text}")
+            ? throw new PeerFault(fs, error.Why, $"filesystem {fs}: {error.Text}") { Reason = error.Reason }
             : outcome.Value!;
 }

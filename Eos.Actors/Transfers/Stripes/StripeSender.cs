@@ -260,6 +260,9 @@ internal sealed class StripeSender : IAsyncDisposable
             last.Why,
             $"{left} of {_code.Total} stripes could be stored, at least {_code.Data + 1} are needed: {last.Message}",
             last
-        );
+        )
+        {
+            Reason = last.Reason,
+        };
     }
 }

@@ -278,8 +278,7 @@ internal sealed class StripeSet : IDisposable
     private static bool IsStale(Exception? failure) =>
         failure is DiskFault { Why: Errno.Stale } or PeerFault { Why: Errno.Stale };
 
-    private static bool IsBusy(Exception? failure) =>
-        failure is PeerFault peer && DiskBusy.Matches(peer.Why, peer.Message);
+    private static bool IsBusy(Exception? failure) => failure is PeerFault { Reason: ErrorReason.DiskBusy };
 
     private EosException TooFewStripesError(int found, Exception? last) =>
         new(
@@ -287,7 +286,10 @@ internal sealed class StripeSet : IDisposable
                 : IsBusy(last) ? Errno.TryAgain
                 : Errno.InputOutput,
             $"only {found} of the {_code.Data} required stripes can be read: {last?.Message ?? "there are no more"}"
-        );
+        )
+        {
+            Reason = IsBusy(last) ? ErrorReason.DiskBusy : ErrorReason.None,
+        };
 
     private sealed record StripeRead(long At, int Length, long End, IReadOnlyCollection<int> Wanted);
 

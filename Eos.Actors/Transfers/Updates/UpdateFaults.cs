@@ -41,7 +41,7 @@ internal sealed class UpdateFaults
     /// </summary>
     public bool StopAvoidingAfter(EosException refusal)
     {
-        if (Avoided.IsEmpty || !refusal.Message.Contains(OpenUpdate.NoTakeover, StringComparison.Ordinal))
+        if (Avoided.IsEmpty || refusal.Reason != ErrorReason.NoTakeover)
             return false;
 
         Avoided = [];

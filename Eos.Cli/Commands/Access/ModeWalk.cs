@@ -104,7 +104,7 @@ internal sealed class ModeWalk(Session session, string mode, bool isRecursive, b
             lock (_gate)
             {
                 _first = _first == Errno.None ? failure.Why : _first;
-                session.Terminal.WriteFailure(failure.Why, failure.Message);
+                session.Terminal.WriteFailure(failure);
             }
         }
     }

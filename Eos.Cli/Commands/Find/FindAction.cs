@@ -184,7 +184,7 @@ internal sealed class FindAction
                                 if (failure.Why == Errno.NoEntry)
                                     return; // The entry was removed concurrently.
                                 code = (int)failure.Why;
-                                session.Terminal.WriteFailure(failure.Why, failure.Message);
+                                session.Terminal.WriteFailure(failure);
                             }
                         }
                     }

@@ -80,9 +80,8 @@ internal sealed class RestoreRun(
         catch (EosException error) when (error.Why != Errno.NoNetwork)
         {
             node.HasFailed = true;
-            var isNamed = error.Message.StartsWith($"{node.Target}:", StringComparison.Ordinal);
             lock (_lock)
-                Errors.Add(isNamed ? error : new(error.Why, $"{node.Target}: {error.Message}"));
+                Errors.Add(new(error.Why, ErrorText.WithPath(node.Target, error.Message)) { Reason = error.Reason });
         }
     }
 }

@@ -153,9 +153,7 @@ internal sealed class AccountLogins(HttpSettings settings, Func<EosClient> node,
             .Any(form =>
                 _hasher.VerifyHashedPassword("", found?["hash"] ?? DecoyHash, form) != PasswordVerificationResult.Failed
             );
-        return isRight && found is not null
-            ? UserOf(found)
-            : throw new EosException(Errno.AccessDenied, LoginVerbs.WrongPassword);
+        return isRight && found is not null ? UserOf(found) : throw LoginVerbs.WrongPassword.ToException();
     }
 
     private Task<VerifiedUser> WithInvitationAsync(HttpContext http, string code, Func<Task<AdminRecord?>> step)

@@ -92,7 +92,10 @@ internal sealed record ConsoleCall(
         throw new EosException(
             (Errno)code,
             text.StartsWith(mark, StringComparison.Ordinal) ? text[mark.Length..] : text
-        );
+        )
+        {
+            Reason = errors.Reason,
+        };
     }
 
     /// <summary>Responds with a page of records. <c>next</c> is the next page's cursor, or null at the end.</summary>

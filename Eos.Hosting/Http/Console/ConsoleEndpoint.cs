@@ -60,11 +60,11 @@ internal sealed class ConsoleEndpoint(ConsoleDependencies dependencies, HttpMete
         {
             var isOver = ConsoleLogins.RequiresNewLogin(refusal);
             var status = isOver ? StatusCodes.Status401Unauthorized : HttpFailure.StatusOf(refusal.Why);
-            await WriteErrorAsync(http, status, refusal.Why, refusal.Message);
+            await WriteErrorAsync(http, status, refusal.Why, refusal.Message, refusal.Reason);
         }
         catch (HttpStatusException refusal)
         {
-            await WriteErrorAsync(http, refusal.Status, refusal.Why, refusal.Message);
+            await WriteErrorAsync(http, refusal.Status, refusal.Why, refusal.Message, ErrorReason.None);
         }
         catch (OperationCanceledException) when (http.RequestAborted.IsCancellationRequested)
         {
@@ -148,7 +148,7 @@ internal sealed class ConsoleEndpoint(ConsoleDependencies dependencies, HttpMete
             value.ValueKind == JsonValueKind.Number ? value.GetRawText() : value.GetString() ?? "";
     }
 
-    private static Task WriteErrorAsync(HttpContext http, int status, Errno why, string text)
+    private static Task WriteErrorAsync(HttpContext http, int status, Errno why, string text, ErrorReason reason)
     {
         if (http.Response.HasStarted)
         {
@@ -158,6 +158,8 @@ internal sealed class ConsoleEndpoint(ConsoleDependencies dependencies, HttpMete
         http.Response.StatusCode = status;
         http.Response.ContentLength = null;
         http.Response.Headers[FstProtocol.ErrnoHeader] = $"{(int)why}";
+        if (reason != ErrorReason.None)
+            http.Response.Headers[FstProtocol.ReasonHeader] = $"{(int)reason}";
         return http.Response.WriteAsJsonAsync(new { Error = text, Errno = (int)why }, CancellationToken.None);
     }
 }

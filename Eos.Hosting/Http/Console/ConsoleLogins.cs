@@ -93,9 +93,11 @@ internal static class ConsoleLogins
 
     /// <summary>Checks whether an error means that the user must log in again.</summary>
     public static bool RequiresNewLogin(EosException refusal) =>
-        refusal.Message is ConsoleSession.Ended or ClaimRules.NeedsLogin
-        || refusal.Message == Lineage.Revoked.Text
-        || refusal.Message == Lineage.Disabled.Text;
+        refusal.Reason
+            is ErrorReason.SessionEnded
+                or ErrorReason.AnonymousCaller
+                or ErrorReason.Revoked
+                or ErrorReason.UserDisabled;
 
     public static async Task LogOutAsync(ConsoleCall call)
     {

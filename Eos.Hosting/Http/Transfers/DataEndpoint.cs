@@ -48,7 +48,7 @@ internal sealed class DataEndpoint(
             refusal.Text,
             (int)refusal.Why
         );
-        await HttpFailure.WriteRawErrorAsync(http, refusal.Why, refusal.Text, refusal.Failed);
+        await HttpFailure.WriteRawErrorAsync(http, refusal);
     }
 
     /// <summary>Reserves a share of the open-file budget. Returns null for a write that is counted elsewhere.</summary>

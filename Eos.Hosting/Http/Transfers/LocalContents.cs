@@ -56,7 +56,7 @@ internal sealed class LocalContents(DataEndpoint endpoint, LocalTransfers transf
             if (!file.ChecksBlocks && (await file.VerifyAsync([], cancel)).Refusal is not null)
                 return false;
             var refusal = await (part is { } some ? file.SendAsync(some, to, cancel) : file.SendAsync(to, cancel));
-            return refusal is null ? true : throw new EosException(refusal.Why, refusal.Text);
+            return refusal is null ? true : throw refusal.ToException();
         }
     }
 }

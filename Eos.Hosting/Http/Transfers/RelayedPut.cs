@@ -36,7 +36,8 @@ internal static class RelayedPut
             when ((isOpen || body.HasFailed) && DataEndpoint.ToTransferError(failure, call.Http) is { } error)
         {
             var isOfServer = error.Why is Errno.TimedOut or Errno.Communication && !body.HasFailed;
-            await HttpFailure.WriteRawErrorAsync(call.Http, isOfServer ? Errno.TryAgain : error.Why, error.Text);
+            var why = isOfServer ? Errno.TryAgain : error.Why;
+            await HttpFailure.WriteRawErrorAsync(call.Http, error with { Why = why, Failed = null });
         }
     }
 

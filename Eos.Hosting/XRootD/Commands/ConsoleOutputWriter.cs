@@ -8,7 +8,7 @@ namespace Eos.Host.XRootD.Commands;
 /// Buffers a command's output as UTF-8. All open responses of a client share one memory budget, and a command that
 /// exceeds it fails with E2BIG.
 /// </summary>
-internal sealed class ConsoleOutputWriter(ByteBudget budget) : TextWriter
+internal sealed class ConsoleOutputWriter(ByteBudget budget) : TextWriter, IErrorReasonSink
 {
     private const string And = "#and#";
 
@@ -22,6 +22,8 @@ internal sealed class ConsoleOutputWriter(ByteBudget budget) : TextWriter
 
     /// <summary>Whether <c>&amp;</c> is escaped as <c>#and#</c>, for clients that treat it as a delimiter.</summary>
     public bool IsSealed { get; set; }
+
+    public ErrorReason Reason { get; set; }
 
     public override Encoding Encoding => Encoding.UTF8;
 

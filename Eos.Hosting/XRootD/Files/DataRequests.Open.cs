@@ -102,7 +102,7 @@ internal sealed partial class DataRequests
     }
 
     private static Reply WaitIfBusy(TransferRefusal refusal) =>
-        DiskBusy.Matches(refusal.Why, refusal.Text) ? Reply.Wait(seconds: 1, refusal.Text) : ToErrorReply(refusal);
+        refusal.Reason == ErrorReason.DiskBusy ? Reply.Wait(seconds: 1, refusal.Text) : ToErrorReply(refusal);
 
     private async Task<TransferOutcome<ServedFile>> FindOrBeginAsync(
         string capability,

@@ -107,8 +107,7 @@ internal sealed partial class NameRequests
             {
                 return await UpdateAsync(refused);
             }
-            catch (EosException only)
-                when (only.Message.Contains(GatewayProtocol.OpenUpdate.NoTakeover, StringComparison.Ordinal))
+            catch (EosException only) when (only.Reason == ErrorReason.NoTakeover)
             {
                 return await UpdateAsync([]); // The failure may have passed.
             }

@@ -155,7 +155,7 @@ public sealed class BucketAccessTests
     public void The_switch_admits_only_requests_that_name_a_grant()
     {
         var book = new VidBook { RefusesAnonymous = true, AllowsPublicBuckets = true };
-        var caller = new Mapped(WithKey(Nobody), new(Errno.AccessDenied, ClaimRules.NeedsLogin));
+        var caller = new Mapped(WithKey(Nobody), ClaimRules.AnonymousError);
         var head = HeadFor(Nobody, new(new(Photos, RecordOf(Photos).Id, "f"), S3Right.READ, ""));
 
         Assert.True(Admits(new OpenRead(head, $"{Photos}/f"), book));

@@ -39,7 +39,7 @@ public sealed class ResentUploadTests
 
         var refusal = Assert.IsType<Refused>(Resend(first));
 
-        Assert.True(OpenWrite.IsResentError(refusal.Text), refusal.Text);
+        Assert.Equal(ErrorReason.AlreadyStored, refusal.Reason);
     }
 
     [Fact]

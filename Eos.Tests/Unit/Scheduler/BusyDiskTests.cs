@@ -83,7 +83,7 @@ public sealed class BusyDiskTests
             gate.Admission = _ => DiskBusy.CreateError(gate.Id);
 
         var refusal = (await files.ReadAsync(capability, 0, 0, Bytes.Length)).Refusal!;
-        Assert.True(DiskBusy.Matches(refusal.Why, refusal.Text), refusal.Text);
+        Assert.Equal((Errno.TryAgain, ErrorReason.DiskBusy), (refusal.Why, refusal.Reason));
     }
 
     [Fact]

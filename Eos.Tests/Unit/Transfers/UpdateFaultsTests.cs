@@ -75,7 +75,7 @@ public sealed class UpdateFaultsTests
     [Fact]
     public void A_disk_that_none_can_replace_is_tried_again_and_its_next_error_says_so()
     {
-        var refusal = new EosException(Errno.TryAgain, $"/f: {OpenUpdate.NoTakeover}");
+        var refusal = OpenUpdate.WithoutTakeover(new(Errno.TryAgain, "/f: too few disks")).ToException();
         _faults.Add(Sick, Errno.NoSpace, Start);
         Assert.False(_faults.StopAvoidingAfter(new EosException(Errno.Busy, "replacements are being created")));
         Assert.Equal("", _faults.Explanation);

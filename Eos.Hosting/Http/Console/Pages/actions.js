@@ -1,5 +1,5 @@
 // Action dialogs are generated from a route's OpenAPI description and show the equivalent command.
-import { act, commandOf, may, routeOf } from "./api.js";
+import { NEW_READERS, act, commandOf, may, routeOf } from "./api.js";
 import { h, name, update } from "./dom.js";
 import { refreshPanels } from "./panels.js";
 
@@ -39,8 +39,8 @@ export function askingAct() {
         try {
             return await act(route, { ...values, readers: "refuse" });
         } catch (error) {
-            const [, path, readers] = error.message.match(/^(.*): could then also be read by ([^()\n]*[^()\s])/) ?? [];
-            if (!readers) throw error;
+            if (error.reason !== NEW_READERS) throw error;
+            const { path, readers } = describeNewReaders(error.message);
             if (!answers.has(readers)) {
                 const warning = `This gives access to ${readers}.`;
                 const choices = ["Cancel", "Give access"];
@@ -50,6 +50,13 @@ export function askingAct() {
             return act(route, values);
         }
     };
+}
+
+/** Splits the node's message for display. The question is asked even if the message has another form. */
+function describeNewReaders(text) {
+    const parts = text.match(/^(.*): could then also be read by ([^()\n]*[^()\s])/) ?? [];
+    const [, path = text, readers = "new readers"] = parts;
+    return { path, readers };
 }
 
 const schemaOf = (route) => routeOf(route).requestBody.content["application/json"].schema;

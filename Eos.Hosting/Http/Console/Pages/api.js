@@ -19,11 +19,15 @@ export const isRoot = () => session.caller.right === "root";
 
 let paths = {};
 
+/** The value of ErrorReason.NewReaders on the node. */
+export const NEW_READERS = 13;
+
 export class ApiError extends Error {
-    /** A status of 0 means that the node did not respond. */
-    constructor(status, text) {
+    /** A status of 0 means that the node did not respond. A reason of 0 means that it gave none. */
+    constructor(status, text, reason = 0) {
         super(text);
         this.status = status;
+        this.reason = reason;
     }
 }
 
@@ -73,6 +77,6 @@ async function send(url, options) {
         const outcome = options.method ? " The action may or may not have been applied." : "";
         throw new ApiError(0, `The node is not responding.${outcome}`);
     }
-    if (!response.ok) throw new ApiError(response.status, body.error);
+    if (!response.ok) throw new ApiError(response.status, body.error, Number(response.headers.get("X-Eos-Reason")));
     return body;
 }
