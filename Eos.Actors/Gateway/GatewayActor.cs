@@ -62,7 +62,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         _startedAt = parts.Clock.Now;
         _instance = parts.Instance.IsNobody() ? InstanceState.Empty : null;
         _cache = new PathCache(settings.PathCacheTtl, settings.PathCacheGrace, settings.PathCacheSize);
-        MovedNamesActor.Start(Context, _cache, parts);
+        MovedNamesActor.Start(Context, _cache, parts.Clock);
         var accountLog = Logging.GetLogger(Context.System, "accounts");
         _operationContext = CreateOperationContext(parts) with { LogAccess = line => accountLog.Info("{0}", line) };
         _renewals = new LoginRenewals(_ops.Next);

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using Eos.Kernel;
 using Eos.Operations;
@@ -21,28 +20,23 @@ internal sealed class MovedNamesActor : ReceiveActor
             Sender.Tell(new NameForgotten());
         });
 
-    /// <summary>Starts the child of a gateway, and connects the cache to those of the other gateways.</summary>
-    public static void Start(IActorContext gateway, PathCache cache, GatewayParts parts)
-    {
-        var path = gateway.ActorOf(Props.Create(() => new MovedNamesActor(cache, parts.Clock)), Name).Path;
-        var system = gateway.System;
-        cache.AnnounceAsync = moved => AskAllAsync(system, path, parts.OtherGateways(), moved, cache.TimeToLive);
-    }
+    /// <summary>Starts the child of a gateway.</summary>
+    public static void Start(IActorContext gateway, PathCache cache, IClock clock) =>
+        gateway.ActorOf(Props.Create(() => new MovedNamesActor(cache, clock)), Name);
 
-    /// <param name="timeout">The time after which the cache of a silent gateway has expired.</param>
-    private static async Task AskAllAsync(
-        ActorSystem system,
-        ActorPath path,
-        ImmutableArray<Address> nodes,
-        NameMoved moved,
-        TimeSpan timeout
-    )
+    /// <summary>Waits until each other gateway has answered, or its cache has expired.</summary>
+    /// <param name="worker">The context of a child of this node's gateway.</param>
+    public static async Task AnnounceAsync(IActorContext worker, GatewayParts parts, NameMoved moved)
     {
+        var timeout = parts.Settings.PathCacheTtl;
         if (timeout == TimeSpan.Zero)
             return;
 
+        var path = worker.Parent.Path / Name;
         Task replies = Task.WhenAll(
-            nodes.Select(node => system.ActorSelection(path.ToStringWithAddress(node)).Ask(moved, timeout))
+            parts
+                .OtherGateways()
+                .Select(node => worker.System.ActorSelection(path.ToStringWithAddress(node)).Ask(moved, timeout))
         );
         await replies.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }

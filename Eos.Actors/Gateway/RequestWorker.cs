@@ -37,6 +37,11 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
         return ReceiveAsync<StepDone>(again => ReferenceEquals(again, done));
     }
 
+    Task IOperationContext.AnnounceMoveAsync(NameMoved moved) =>
+        MovedNamesActor.AnnounceAsync(Context, _parts, moved) is { IsCompleted: false } replies
+            ? ((IOperationContext)this).WaitAsync(replies)
+            : Task.CompletedTask;
+
     Task IOperationContext.DelayAsync(TimeSpan time)
     {
         var done = new StepDone(_run, null);

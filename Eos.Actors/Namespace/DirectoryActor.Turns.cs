@@ -104,7 +104,7 @@ public sealed partial class DirectoryActor
         if (message is Condense)
             _snapshots.RequestSnapshot();
         _unstored.Enqueue((message, asker));
-        var stored = _opens.Take(turn);
+        var stored = _opens.TakeEventsToStore(turn);
         Store(stored);
         DeferAsync(new PendingTurn(turn, stored.Count, isVisible, _opens.HasBufferedEvents), HandleStored);
         _pager.EvictUnusedPages();

@@ -199,6 +199,7 @@ public sealed class InformOperation(Inform request, VirtualIdentity who, Operati
         return new FileInformation(Op, path.ToString(), file.Parent, file.ShownTo(Caller), [.. replicas])
         {
             Unlinked = file.Entry.Unlinked,
+            IsBeingWritten = file.IsBeingWritten,
             Damaged = [.. health.Bad.Select(place => place.Fs)],
             Absent = [.. health.Offline.Select(place => place.Fs)],
             Dead = [.. health.Dead.Select(place => place.Fs)],

@@ -80,7 +80,7 @@ public sealed class DataServer(DataServerParts parts, TransferSettings settings)
         var grant = to.Grant;
         if (grant is { Position: 0, Capability.IsInSeries: true } && !series.WantsNext)
             grant = grant with { Capability = grant.Capability with { IsInSeries = false } };
-        var admission = to with { Grant = grant, Gate = new UpdateGate(to.Gate, _dependencies) };
+        var admission = to with { Grant = grant };
         return TransferStep.Run(FileUpdater.OpenAsync(_dependencies, settings, admission, modified, series, cancel));
     }
 
@@ -137,6 +137,9 @@ public sealed record Admission(ChainGrant Grant, IFilesystemGate Gate)
 {
     /// <summary>Counts a client's traffic. Null between servers, or without accounting.</summary>
     internal TransferAccount? Account { get; init; }
+
+    /// <summary>Lets an update repair the version that it is based on. Null for other transfers.</summary>
+    internal BasisGrantSigner? BasisSigner { get; init; }
 
     internal DiskLane Lane => Gate.Meter.Scheduler.For(Grant.Capability);
 

@@ -34,6 +34,9 @@ internal sealed class DiskBackups(NodeDisks disks, string member, StateSettings 
     public BackupFolder Begin(long size)
     {
         var writable = disks.Writable.Select(gate => (gate.Disk, Folder: FolderOn(gate.Disk))).ToList();
+        if (writable.Count == 0)
+            throw new IOException("no data disk of this node accepts new files: each is drained, read-only or offline");
+
         writable.ForEach(candidate => candidate.Folder.Discard());
         var chosen = writable
             .Where(candidate => candidate.Disk.Space().Free >= candidate.Disk.Headroom + (2 * (ulong)size))

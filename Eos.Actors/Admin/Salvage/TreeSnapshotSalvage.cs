@@ -7,24 +7,31 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>Puts the copies made for snapshots back among the preserved files, and records lost ones.</summary>
+/// <summary>
+/// The part of a salvage that concerns tree snapshots. A snapshot keeps old contents as preserved files, which metadata
+/// that was restored from a backup may not list. This class registers those that are found on the disks, and records
+/// the lost ones. A <c>mark</c> is the id under which a tree's snapshots are stored.
+/// </summary>
 internal sealed class TreeSnapshotSalvage(OperationFacts facts, IOperationContext context)
     : DirectoryClient(new Head(facts.NewOp(), 0, Claim.Nobody), TreeSnapshotStore.Keeper, facts, context)
 {
-    /// <summary>Checks whether snapshots may need a copy that has no name. The worker would delete any other.</summary>
+    /// <summary>
+    /// Checks whether a snapshot may need a copy that was found on a disk and that no directory lists. Registering an
+    /// unneeded copy is useless, because the snapshot worker would delete it.
+    /// </summary>
     public async Task<bool> IsNeededAsync(DirectoryId mark, FileRecord copy)
     {
         var name = PreservedName.Of(copy);
         if (await FindAsync(mark, name) is { } preserved)
             return PreservationRules.Supersedes(copy, preserved);
 
-        // The original gets its undo row only when the salvage reaches it.
-        if (
-            await new PreservedFiles(mark, Facts, Context).LocateAsync(name.File) is { File: { } live }
-            && PreservedName.Of(live) == name
-        )
+        // The live file may still be listed with these contents. It gets its undo row when the salvage updates it.
+        var original = await new PreservedFiles(mark, Facts, Context).LocateAsync(name.File);
+        if (original is { File: { } live } && PreservedName.Of(live) == name)
             return true;
-        return !(await UndoPage.ReadAsync(Context, UndoKeys.Contents(mark, name), limit: 1)).Rows.IsEmpty;
+
+        var references = await UndoPage.ReadAsync(Context, UndoKeys.Contents(mark, name), limit: 1);
+        return !references.Rows.IsEmpty;
     }
 
     /// <summary>Returns the preserved file with this name, or null.</summary>
@@ -33,6 +40,7 @@ internal sealed class TreeSnapshotSalvage(OperationFacts facts, IOperationContex
             ? entry.File
             : null;
 
+    /// <summary>Registers a file as the preserved file with this name.</summary>
     public Task<DirectoryProtocol.IReply?> AdoptAsync(DirectoryId mark, PreservedName name, FileRecord file) =>
         ChangeWithOwnIdAsync(call => new DirectoryProtocol.Adopt(
             name.DirectoryIn(mark),

@@ -200,6 +200,10 @@ public static partial class GatewayProtocol
         [Field(9)]
         public ImmutableArray<FsId> Dead { get; init; } = [];
 
+        /// <summary>Whether a client has the file open for writing, so that its replicas may be ahead of it.</summary>
+        [Field(10)]
+        internal bool IsBeingWritten { get; init; }
+
         /// <summary>The number of locations that have a readable copy.</summary>
         public int GoodCopies => File.Content.Locations.Length - Damaged.Length - Absent.Length - Dead.Length;
 

@@ -184,7 +184,7 @@ public sealed class GatewayLink : IGatewayLink, ITransportListener
     {
         if (!problem.IsFinal)
         {
-            Notify($"{problem.Text}. Still trying.");
+            Notify(RetryNotice.For(problem.Text));
             return;
         }
         lock (_gate)

@@ -92,7 +92,7 @@ internal sealed class HttpTransport(
             else if (_credentials.Task.IsFaulted)
                 _credentials = NewCredentialsSource();
             if (text != told)
-                notices?.Invoke($"no gateway has responded yet: {text}. Still trying.");
+                notices?.Invoke(RetryNotice.For($"no gateway has responded yet: {text}"));
             told = text;
         } while (await timer.WaitForNextTickAsync().ConfigureAwait(false));
     }

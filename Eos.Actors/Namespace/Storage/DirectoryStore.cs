@@ -76,7 +76,7 @@ public static class DirectoryStore
         DetachedWire.WriteState(s, w);
         HandoverWire.WriteState(s, w);
         w.Parts(50, PageStore.Page, s.Entries.Pages);
-        TotalsStore.Write(s.Totals, w);
+        TotalsCodec.Write(s.Totals, w);
         w.Part(35, QuotaStore.NodeCodec, s.Quota);
         w.UInts(51, s.ReplacedPages);
         w.Parts(70, PosixProtocol.LockedCodec, s.Locked);
@@ -106,7 +106,7 @@ public static class DirectoryStore
                 SinceSweep = (int)r.UInt(10),
             },
             Entries = EntryPages.FromPages(r.Parts(50, PageStore.Page)),
-            Totals = TotalsStore.Read(r),
+            Totals = TotalsCodec.Read(r),
             Quota = r.Part(35, QuotaStore.NodeCodec),
             ReplacedPages = r.UInts(51),
             Kept = r.Parts(71, OpenStateProtocol.KeptCodec).ToImmutableSortedDictionary(),

@@ -81,6 +81,9 @@ public class DirectoryClient
         /// <inheritdoc cref="DirectoryProtocol.Found.Writer"/>
         internal FsId? Writer { get; init; }
 
+        /// <inheritdoc cref="DirectoryProtocol.Found.IsBeingWritten"/>
+        internal bool IsBeingWritten { get; init; }
+
         /// <summary>The parent directory's record, from the same response.</summary>
         internal DirectoryRecord? Above { get; init; }
     }

@@ -47,7 +47,12 @@ internal sealed class EntryFinder(DirectorySession session, PathWalker walker)
             else if (there.Entry is FileEntry file && !real.IsRoot)
                 return path.MustBeDirectory
                     ? session.Refuse(Errno.NotADirectory, $"{path}: is not a directory")
-                    : new FoundFile(real, there.Directory, file) { Writer = there.Writer, Above = there.Self };
+                    : new FoundFile(real, there.Directory, file)
+                    {
+                        Writer = there.Writer,
+                        IsBeingWritten = there.IsBeingWritten,
+                        Above = there.Self,
+                    };
         }
 
         var ((place, reply), end) = await walker.AskAtAsync(path, AskFor);

@@ -35,10 +35,7 @@ internal sealed class EntryMover(DirectorySession session)
             if (error is not null)
                 return session.Refuse(error);
             if (entry is ChildEntry && reply is DirectoryProtocol.Done)
-                await AnnounceAsync(
-                    session.Facts,
-                    session.Context,
-                    new(order.Source, order.Name, order.Target, order.NewName)
+                await session.Context.AnnounceMoveAsync(new(order.Source, order.Name, order.Target, order.NewName)
                 );
         }
 
@@ -48,12 +45,6 @@ internal sealed class EntryMover(DirectorySession session)
         session.Facts.Cache.Forget(order.Target);
         return session.OutcomeOf(reply, order.Path);
     }
-
-    /// <summary>Waits until no other gateway finds a moved directory under its old name.</summary>
-    public static Task AnnounceAsync(OperationFacts facts, IOperationContext context, NameMoved moved) =>
-        facts.Cache.AnnounceAsync?.Invoke(moved) is { IsCompleted: false } told
-            ? context.WaitAsync(told)
-            : Task.CompletedTask;
 
     /// <summary>
     /// Removes an empty directory: seals it, removes its entry, and marks it as gone. If interrupted, a retry or the

@@ -22,7 +22,7 @@ internal sealed class MirrorSource : IAsyncDisposable
     {
         var authority = settings.Authority.Length > 0 ? X509Certificate2.CreateFromPem(settings.Authority) : null;
         var link = HttpLink.ForLogin([.. settings.Endpoints.Select(endpoint => new Uri(endpoint))], authority, notice =>
-            _connectionError = notice
+            _connectionError = RetryNotice.ProblemOf(notice)
         );
         _client = new EosClient(link, Claim.Nobody with { App = "mirror", Token = token }, Timeout);
         _path = settings.Path;

@@ -34,9 +34,6 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
     /// <summary>The names that have just moved, each with the time until which it is not cached.</summary>
     private readonly ConcurrentDictionary<(DirectoryId, string), Instant> _moved = new();
 
-    /// <summary>Tells the other gateways of a move, and waits until they no longer use its names.</summary>
-    internal Func<NameMoved, Task>? AnnounceAsync { get; set; }
-
     internal TreeSnapshotCache Snapshots { get; } = new();
 
     internal TimeSpan TimeToLive => timeToLive;

@@ -205,7 +205,7 @@ public sealed class FileUpdater : IAsyncDisposable
 
     private async Task BeginAsync(CancellationToken cancel)
     {
-        var to = new Admission(_grant, _gate);
+        var to = new Admission(_grant, _gate) { BasisSigner = new(_dependencies) };
         _changes =
             IsHead && _grant.Capability.Content.Layout.IsCoded
                 ? await StripeChanges.OpenAsync(

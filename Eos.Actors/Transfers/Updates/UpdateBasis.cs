@@ -47,7 +47,7 @@ internal sealed class UpdateBasis(Admission to, TransferSettings settings)
                 if (newer is not null)
                     throw new EosException(Errno.Busy, $"file {capability.File} was changed since it was opened");
             var kind = fault.Why == Errno.NoEntry ? ReplicaFault.Missing : ReplicaFault.Broken;
-            await to.Gate.RepairAsync(to.Grant, kind, Timeout, cancel);
+            await RepairAsync(kind, cancel);
             if (
                 await to.Lane.RunAsync(
                     () => to.Gate.Disk.IsUnsettled(capability.File, capability.Updates!.Value),
@@ -85,10 +85,13 @@ internal sealed class UpdateBasis(Admission to, TransferSettings settings)
         }
         catch (DiskFault fault) when (fault.BasisFault is { } kind)
         {
-            await to.Gate.RepairAsync(to.Grant, kind, Timeout, cancel);
+            await RepairAsync(kind, cancel);
             await to.Lane.RunAsync(step, CancellationToken.None);
         }
     }
+
+    private Task RepairAsync(ReplicaFault fault, CancellationToken cancel) =>
+        to.Gate.RepairAsync(to.BasisSigner!.Sign(to.Grant), fault, Timeout, cancel);
 
     private async Task<ReplicaRecord> ExamineAsync(CancellationToken cancel)
     {

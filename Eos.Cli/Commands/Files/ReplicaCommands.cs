@@ -217,9 +217,7 @@ internal static class ReplicaCommands
             {
                 var wants = CheckTags.Parse(parsed.GetValue(tags));
                 var target = session.Path(parsed.GetValue(path)!);
-                if (await session.Client.InfoAsync(target, cancel) is not FileInformation file)
-                    throw new EosException(Errno.IsADirectory, $"{target} is a directory");
-                var states = await session.Client.CheckReplicasAsync(file, cancel);
+                var (file, states) = await ReadOneVersionAsync(session.Client, target, wants, cancel);
                 var wrong = states.Count(s => !MatchesNamespace(file, s, wants));
                 var wanted = file.File.Content.Layout.Stripes;
                 var differs = wrong > 0 || (wants.Count && states.Length != wanted);
@@ -235,6 +233,43 @@ internal static class ReplicaCommands
             }
         );
         return command;
+    }
+
+    /// <summary>Reads a file's record and its replicas' states, and tries again if a write came between.</summary>
+    /// <exception cref="EosException">EBUSY if a writer may be the reason why they differ.</exception>
+    private static async Task<(FileInformation File, ImmutableArray<ReplicaState> States)> ReadOneVersionAsync(
+        EosClient client,
+        string path,
+        CheckTags tags,
+        CancellationToken cancel
+    )
+    {
+        const int maxAttempts = 3;
+        var file = await ReadRecordAsync();
+        for (var attempt = 0; attempt < maxAttempts; attempt++)
+        {
+            var states = await client.CheckReplicasAsync(file, cancel);
+            if (states.All(state => MatchesNamespace(file, state, tags)))
+                return (file, states);
+
+            var before = file;
+            file = await ReadRecordAsync();
+            var hasChanged = file.File.Open != before.File.Open;
+
+            // A writer explains another size or checksum, but not a replica that can't be read.
+            var mayBeAhead = file.IsBeingWritten && states.All(state => state.Problem is null);
+            if (!hasChanged && !mayBeAhead)
+                return (before, states);
+        }
+
+        throw new EosException(
+            Errno.Busy,
+            $"{path} is being written, so its replicas can't be compared now; try again when it is closed"
+        );
+
+        async Task<FileInformation> ReadRecordAsync() =>
+            await client.InfoAsync(path, cancel) as FileInformation
+            ?? throw new EosException(Errno.IsADirectory, $"{path} is a directory");
     }
 
     private static Command Drop(Session session)

@@ -19,6 +19,18 @@ public class ChaosTests(ITestOutputHelper output)
             Assert.True(result.Acknowledged > 1000, $"only {result.Acknowledged} operations were acknowledged");
         });
 
+    [Fact]
+    public async Task The_failover_report_gives_the_time_of_the_election()
+    {
+        var lines = new List<string>();
+
+        Assert.Equal(0, await Failover.RunAsync(count: 1, "default", lines.Add));
+
+        Assert.Contains(lines, line =>
+            line.Contains("until another leader serves:   median", StringComparison.Ordinal)
+        );
+    }
+
     /// <summary>
     /// The leader is paused for longer than any lease lasts. <c>./eos chaos --pause</c> also pauses a second node.
     /// </summary>

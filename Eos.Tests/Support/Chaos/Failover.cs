@@ -112,7 +112,7 @@ internal static partial class Failover
     private static string FormatPercentiles(List<TimeSpan> times)
     {
         if (times.Count == 0)
-            return "nobody said";
+            return "not measured, because no node logged that it became the leader";
         times.Sort();
         return $"median {Seconds(times[times.Count / 2])}, 90 % "
             + $"{Seconds(times[Math.Min(times.Count * 9 / 10, times.Count - 1)])}, worst {Seconds(times[^1])}, "

@@ -48,6 +48,7 @@ internal sealed class QdbProcesses : IAsyncDisposable
                     File.Copy(_folder.Of("keytab"), Path.Combine(folder, "keytab"));
                     IEnumerable<string> all =
                     [
+                        "akka.loglevel=WARNING", // The last value of a key applies.
                         .. settings,
                         .. linked
                             ? Links.SettingsOf(i).Select(s => $"{s.Key}={s.Value}")
@@ -57,7 +58,6 @@ internal sealed class QdbProcesses : IAsyncDisposable
                         $"eos.resp.port={ports[2 * i + 1]}",
                         "eos.http.mgm-port=0",
                         "eos.http.fst-port=0",
-                        "akka.loglevel=WARNING",
                     ];
                     return new QdbProcess(
                         $"node{i + 1}",

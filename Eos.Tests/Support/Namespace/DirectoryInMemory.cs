@@ -33,7 +33,7 @@ internal sealed class DirectoryInMemory(DirectoryId id, IndexInMemory? rows = nu
         var turn = RunTurn(message, new(facts, Reports, _opens, View, _ops.Next(), KeepsRows: rows is not null));
         State = turn.After;
         Reports = turn.Reports;
-        Store(_opens.Take(turn));
+        Store(_opens.TakeEventsToStore(turn));
         return turn.Decision;
     }
 

@@ -5,7 +5,7 @@ using Eos.Client;
 namespace Eos.Tests.Unit.Cli;
 
 /// <summary>Runs command lines against a <see cref="FakeGateway"/> with in-memory streams.</summary>
-internal sealed class Run(FakeGateway gateway, string input = "")
+internal sealed class Run(IGatewayLink gateway, string input = "")
 {
     private readonly StringWriter _output = new() { NewLine = "\n" };
     private readonly StringWriter _error = new() { NewLine = "\n" };
