@@ -44,14 +44,21 @@ internal static class WorkflowNotifier
     }
 
     /// <exception cref="IOException">Delivery failed. Socket and HTTP exceptions also propagate.</exception>
-    public static Task SendAsync(WorkflowAction.Notice notice, string json, CancellationToken cancel) =>
-        notice.Protocol switch
-        {
-            "http" => PostAsync(notice, json, cancel),
-            "grpc" => CallGrpcAsync(notice, json, cancel),
-            "activemq" => StompAsync(notice, json, cancel),
-            _ => PublishAsync(notice, json, cancel),
-        };
+    /// <exception cref="OperationCanceledException">The call timed out or was cancelled.</exception>
+    public static async Task SendAsync(WorkflowAction.Notice notice, string json, CancellationToken cancel)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        limit.CancelAfter(notice.Timeout);
+        await (
+            notice.Protocol switch
+            {
+                "http" => PostAsync(notice, json, limit.Token),
+                "grpc" => CallGrpcAsync(notice, json, limit.Token),
+                "activemq" => StompAsync(notice, json, limit.Token),
+                _ => PublishAsync(notice, json, limit.Token),
+            }
+        );
+    }
 
     private static async Task PostAsync(WorkflowAction.Notice notice, string json, CancellationToken cancel)
     {

@@ -173,15 +173,13 @@ internal sealed class ListedObject(S3Bucket bucket, string key, long size, strin
 
     private async ValueTask<int> ReadSomeAsync(GetObjectResponse response, Memory<byte> into, CancellationToken cancel)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limit.CancelAfter(S3Profile.Timeout);
         return await bucket.CallAsync(
             key,
             async () =>
             {
                 try
                 {
-                    return await response.ResponseStream.ReadAsync(into, limit.Token);
+                    return await response.ResponseStream.ReadAsync(into, cancel);
                 }
                 catch (AmazonClientException)
                 {

@@ -8,7 +8,7 @@ namespace Eos.Cli.Sync;
 /// <summary>Configures an S3 client from the AWS variables and profile. It never asks a metadata service.</summary>
 internal static class S3Profile
 {
-    public static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
     public static AmazonS3Client Connect(string url, string? endpoint)
     {
@@ -45,19 +45,32 @@ internal static class S3Profile
         var name = Variable("AWS_PROFILE");
         var file = new SharedCredentialsFile(Variable("AWS_SHARED_CREDENTIALS_FILE"));
         var profile = file.TryGetProfile(name ?? "default", out var found) ? found : null;
+        var region = Variable("AWS_REGION")
+            ?? Variable("AWS_DEFAULT_REGION")
+            ?? NullIfEmpty(profile?.Region?.SystemName)
+            ?? "us-east-1";
+        return CreateClient(endpoint, region, FindCredentials(name, profile?.Options), Timeout);
+    }
+
+    /// <param name="timeout">How long the server may be silent in each attempt of a request.</param>
+    internal static ExactKeyS3Client CreateClient(
+        string endpoint,
+        string region,
+        AWSCredentials credentials,
+        TimeSpan timeout
+    )
+    {
         var config = new AmazonS3Config
         {
             ServiceURL = endpoint,
-            AuthenticationRegion = Variable("AWS_REGION")
-                ?? Variable("AWS_DEFAULT_REGION")
-                ?? NullIfEmpty(profile?.Region?.SystemName)
-                ?? "us-east-1",
+            AuthenticationRegion = region,
             ForcePathStyle = true,
             DefaultConfigurationMode = DefaultConfigurationMode.Standard,
             ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
-            Timeout = Timeout,
+            Timeout = timeout,
+            HttpClientFactory = new S3HttpClientFactory(timeout),
         };
-        return new ExactKeyS3Client(FindCredentials(name, profile?.Options), config);
+        return new ExactKeyS3Client(credentials, config);
     }
 
     private static string? Variable(string name) => NullIfEmpty(Environment.GetEnvironmentVariable(name));

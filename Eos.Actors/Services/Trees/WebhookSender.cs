@@ -171,10 +171,8 @@ internal sealed class WebhookSender(
                 : null;
         foreach (var rule in rules)
         {
-            using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-            limit.CancelAfter(Timeout);
             var json = (one with { File = file }).ToJson(new(dependencies.InstanceName, bucketName, _owner), rule);
-            await WorkflowNotifier.SendAsync(target, json, limit.Token);
+            await WorkflowNotifier.SendAsync(target, json, cancel);
         }
     }
 

@@ -81,10 +81,11 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
     }
 
     /// <summary>Reads the next response header, skipping any notice of a delayed response. The body follows.</summary>
+    /// <exception cref="InvalidDataException">The server keeps the request alive without making progress.</exception>
     public async Task<(ResponseStatus Status, int Length)> ReadHeaderAsync()
     {
         var head = new byte[ResponseWriter.HeaderLength];
-        while (true)
+        for (var skipped = 0; skipped < MaxWaits; skipped++)
         {
             await FillAsync(head);
             var status = (ResponseStatus)BinaryPrimitives.ReadUInt16BigEndian(head.AsSpan(2));
@@ -93,9 +94,11 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
                 await ReadBodyAsync(length);
             else if (status == ResponseStatus.Attention && length >= 2 * head.Length)
                 await FillAsync(head); // The delayed response's header follows these bytes.
-            else
+            else if (status != ResponseStatus.OkSoFar || length != 0)
                 return (status, length);
         }
+
+        throw new InvalidDataException($"the server has postponed its response {MaxWaits} times");
     }
 
     public async Task<byte[]> ReadBodyAsync(int length)
@@ -107,9 +110,11 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
         return body;
     }
 
+    /// <summary>Fills the buffer. The timeout applies to each pause, so a slow source is not cut off.</summary>
     public async Task FillAsync(Memory<byte> into)
     {
-        await _stream.ReadExactlyAsync(into, RestartTimeout());
+        while (!into.IsEmpty)
+            into = into[await _stream.ReadAtLeastAsync(into, 1, throwOnEndOfStream: true, RestartTimeout())..];
         _deadline.CancelAfter(Timeout.InfiniteTimeSpan); // Time spent on the target must not time out the source.
     }
 
