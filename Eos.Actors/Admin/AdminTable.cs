@@ -41,7 +41,7 @@ public static class AdminTable
         SiteVerbs.All,
         TreeVerbs.All,
         TreeSnapshotVerbs.All,
-        MirrorVerbs.All,
+        MirrorAdminVerbs.All,
         FsVerbs.All,
         DiskVerbs.All,
         NodeAdminVerbs.All,

@@ -26,7 +26,7 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
     private readonly DirectorySnapshots _snapshots;
     private DirectoryState _state = DirectoryState.Unborn;
     private PendingReports _reports = PendingReports.None;
-    private UnstoredOpens _opens = new(0, 0);
+    private BufferedOpens _opens = new(0, 0);
     private PassivationStep _passivation;
 
     public DirectoryActor(DirectoryId id, DirectoryParts parts)
@@ -83,7 +83,7 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
         });
         Recover<RecoveryCompleted>(_ =>
         {
-            _opens = new UnstoredOpens(LastSequenceNr, FirstPageKey(_ops));
+            _opens = new BufferedOpens(LastSequenceNr, FirstPageKey(_ops));
             _dependencies.Awake.Add(_id, Self, _dependencies.Holds);
             FetchPagesOfReplayed();
             StartIdleTimer();

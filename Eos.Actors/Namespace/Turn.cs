@@ -12,7 +12,7 @@ namespace Eos.Namespace;
 internal sealed record TurnContext(
     Facts Facts,
     PendingReports Reports,
-    UnstoredOpens Opens,
+    BufferedOpens Opens,
     Func<ViewState> View,
     OpId Op,
     bool KeepsRows

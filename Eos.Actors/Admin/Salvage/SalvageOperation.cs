@@ -39,7 +39,7 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
 
     private TreeSnapshotCheck SnapshotCheck => field ??= new(Facts, Context);
 
-    private TreeSnapshotSalvage Snapshots => field ??= new(Facts, Context);
+    private PreservedFileSalvage Snapshots => field ??= new(Facts, Context);
 
     protected override async Task<IFinal> RunAsync()
     {

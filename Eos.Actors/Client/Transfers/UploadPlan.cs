@@ -83,7 +83,7 @@ internal readonly record struct UploadPlan(UploadReason Reason)
         if (reason == UploadReason.None)
             return new(reason);
 
-        var fitsReceipt = UnstoredOpens.FitsReceipt(request.Metadata.OfNewKey);
+        var fitsReceipt = BufferedOpens.FitsReceipt(request.Metadata.OfNewKey);
         if (IsSmallFile(request, upload.Options, upload.IsDraft))
             return new(reason) { IsSmall = true, HasReceipt = fitsReceipt };
         if (request is not { Source.Sender: UploadSender.Publisher, Intent.Opening: Opening.Transfer })
@@ -103,7 +103,7 @@ internal readonly record struct UploadPlan(UploadReason Reason)
     public static bool IsSmallFile(OpenWrite request, RequestOptions options, bool isDraft) =>
         (request.Size ?? options.TargetSize ?? options.Booking) <= SmallBytes
         && (request.Intent.Opening == Opening.Transfer || isDraft)
-        && UnstoredOpens.FitsReceipt(request.Metadata.Import?.Attributes ?? NoOptions);
+        && BufferedOpens.FitsReceipt(request.Metadata.Import?.Attributes ?? NoOptions);
 
     private static bool HasData(OpenWrite request) =>
         request.Intent.Opening == Opening.Transfer

@@ -86,7 +86,7 @@ internal sealed class CleanStop(FolderDisk disk)
             !_includesEarlierRuns
             || !disk.DeferredMerges.IsEmpty
             || _unsettled.Keys.Any(left => disk.Paths.FilesOf(left.File, left.Open).Any(disk.Volume.Exists))
-            || _unsettled.Keys.Any(left => disk.Journals.HasLeftovers(left.File))
+            || _unsettled.Keys.Any(left => disk.PatchJournals.HasLeftovers(left.File))
         )
             return;
         disk.CheckLabel();

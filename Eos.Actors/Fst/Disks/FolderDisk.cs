@@ -19,7 +19,7 @@ public sealed class FolderDisk : IDisk
         Reader = new FolderReader(this, Paths);
         Writer = new FolderWriter(this, Paths);
         Updates = new FolderUpdates(this, Paths);
-        Journals = new FolderJournals(this, Paths);
+        PatchJournals = new FolderPatchJournals(this, Paths);
         DeferredMerges = new DeferredMerges(this);
         Fills = new FolderFills(this);
         Listing = new FolderListing(this, Paths);
@@ -59,7 +59,7 @@ public sealed class FolderDisk : IDisk
 
     internal FolderWriter Writer { get; }
     internal FolderUpdates Updates { get; }
-    internal FolderJournals Journals { get; }
+    internal FolderPatchJournals PatchJournals { get; }
     internal DeferredMerges DeferredMerges { get; }
     internal FolderFills Fills { get; }
     internal FolderListing Listing { get; }
@@ -102,7 +102,7 @@ public sealed class FolderDisk : IDisk
     public void DropInterrupted(Instant since) => Guard(() => _interrupted.Drop(since));
 
     public bool IsUnsettled(FileId file, OpenId open) =>
-        Guard(() => Volume.Exists(Paths.RecordPath(file, open)) || Journals.IsPending(file, open));
+        Guard(() => Volume.Exists(Paths.RecordPath(file, open)) || PatchJournals.IsPending(file, open));
 
     public void Keep(FileId file, OpenId open) => Guard(() => Writer.Keep(file, open));
 

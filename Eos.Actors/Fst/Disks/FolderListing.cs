@@ -66,7 +66,7 @@ internal sealed class FolderListing(FolderDisk disk, FolderPaths paths)
         disk.Volume.List(folder).Where(entry => !entry.IsFolder).Select(entry => entry.Name);
 
     /// <summary>An entry and its patches share a sync, so a power cut during it can leave the entry alone.</summary>
-    private bool HasIntactPatches(JournalEntry pending)
+    private bool HasIntactPatches(PatchJournalEntry pending)
     {
         try
         {
@@ -151,7 +151,7 @@ internal sealed class FolderListing(FolderDisk disk, FolderPaths paths)
                 disk.DeferredMerges.AddLeftover(head.File);
             if (!ofOpen && record.Journal?.ReadPending() is { } pending)
                 complete.Add(pending.Record with { Update = new(head.Open, pending.CutAt ?? (long)head.Size, []) });
-            else if (!ofOpen && disk.Journals.HasAbortedWrites(record))
+            else if (!ofOpen && disk.PatchJournals.HasAbortedWrites(record))
                 partial.Add(new FstProtocol.Held(head.File, default)); // Discarding any open removes them.
             return true;
         }

@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>Starts updates, and finalizes those that don't use <see cref="FolderJournals"/>.</summary>
+/// <summary>Starts updates, and finalizes those that don't use <see cref="FolderPatchJournals"/>.</summary>
 /// <remarks>
 /// A complete update has its changed blocks in <c>&lt;fid&gt;.&lt;client&gt;-&lt;n&gt;.part</c> and lists them in its
 /// record. Finalizing it copies the blocks into the replica, replaces the replica's record, and removes both temporary
@@ -31,11 +31,11 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
                     $"cannot update file {next.File}: the replica has no block checksums"
                 );
             var mayJournal = (ulong)stored.Length == stored.Head.Size;
-            if (mayJournal && disk.Journals.TryClaim(next.File, next.Open, basis) is { } claim)
-                return new JournaledUpdate(disk, stored, next, claim);
+            if (mayJournal && disk.PatchJournals.TryClaim(next.File, next.Open, basis) is { } claim)
+                return new PatchingUpdate(disk, stored, next, claim);
 
             // This update reads its unchanged blocks from the data alone, and its record replaces the journal.
-            disk.Journals.TryKeep(next.File, basis);
+            disk.PatchJournals.TryKeep(next.File, basis);
             disk.DeferredMerges.Merge(next.File);
             var update = new FolderUpdate(disk, stored, next, paths.PartPath(next.File, next.Open));
             _updates.TryAdd((next.File, next.Open), true);
@@ -65,14 +65,14 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
         };
     }
 
-    public bool Has(FileId file) => disk.Journals.IsClaimed(file) || HasPartFile(file);
+    public bool Has(FileId file) => disk.PatchJournals.IsClaimed(file) || HasPartFile(file);
 
     /// <summary>
     /// Checks for an update, also of an earlier run, that may have reserved the space for its merge. Cloning or linking
     /// the data would make the merge need more. Needs the file's lock.
     /// </summary>
     public bool AwaitsMerge(FileId file) =>
-        HasPartFile(file) || disk.Journals.HasPending(file) || disk.CleanStop.LeftoversOf([file]).Any();
+        HasPartFile(file) || disk.PatchJournals.HasPending(file) || disk.CleanStop.LeftoversOf([file]).Any();
 
     /// <summary>Checks whether a file's data is being changed, so that a checksum mismatch is no damage.</summary>
     public bool IsMerging(FileId file) => _merging.ContainsKey(file);
@@ -126,7 +126,7 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
             var kept = disk.Reader.ReadRecord(paths.RecordPath(record.File));
             if (kept is null || kept.Generation < record.Generation) // Otherwise this or a later update is applied.
             {
-                disk.Journals.Revoke(record.File);
+                disk.PatchJournals.Revoke(record.File);
                 Merge(record.File, () =>
                 {
                     CopyChanges(record);

@@ -61,7 +61,7 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
             using var record = RecordFile.Open(disk.Volume, paths.RecordPath(file, open));
             if (record is { Head.Update: not null })
                 disk.Updates.Keep(record.Whole);
-            else if (record is not null || !disk.Journals.TryKeep(file, open))
+            else if (record is not null || !disk.PatchJournals.TryKeep(file, open))
                 lock (LockOf(file))
                     KeepUpload(file, open);
         }
@@ -105,7 +105,7 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
         }
         if (replaces)
             disk.Volume.Remove(record + FolderPaths.NewSuffix); // Left by an interrupted handover.
-        disk.Journals.HandOver(file, open);
+        disk.PatchJournals.HandOver(file, open);
         // Remove the old record first, so that the new data is never attributed to another open.
         if (disk.Volume.Exists(paths.RecordPath(file)) && disk.Reader.ReadRecord(paths.RecordPath(file))?.Open != open)
             disk.Volume.Remove(paths.RecordPath(file));
@@ -117,7 +117,7 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
 
         // Without this sync, a power failure could restore the corrupt replica, which is opened first.
         disk.Volume.SyncFolder(paths.FolderOf(file));
-        disk.Journals.RemoveAbortedWrites(file);
+        disk.PatchJournals.RemoveAbortedWrites(file);
     }
 
     public void Discard(FileId file, OpenId open)
@@ -125,7 +125,7 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
         if (!disk.Volume.Exists(paths.PathOf(file)))
             disk.Volume.Remove(paths.PagesPath(file));
         Array.ForEach(paths.FilesOf(file, open), disk.Volume.Remove);
-        disk.Journals.Discard(file, open);
+        disk.PatchJournals.Discard(file, open);
         disk.Updates.Forget(file, open);
         disk.Idle.Invalidate(file);
         _failedRenames.TryRemove((file, open), out _);
@@ -178,7 +178,7 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
                     never.Add(file.ToString());
                 lock (LockOf(file))
                 {
-                    disk.Journals.Revoke(file);
+                    disk.PatchJournals.Revoke(file);
                     disk.Volume.Remove(paths.PagesPath(file));
                     disk.Census.Change(file, disk.Volume.Remove);
                     disk.Volume.Remove(paths.RecordPath(file) + FolderPaths.NewSuffix);
@@ -207,7 +207,7 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
                     Errno.NoEntry,
                     $"no committed data found for open {record.Open} of file {record.File}"
                 );
-            disk.Journals.PrepareRewrite(record.File);
+            disk.PatchJournals.PrepareRewrite(record.File);
             disk.Volume.WriteFile(paths.RecordPath(record.File), ReplicaRecordWire.Write(record));
             disk.Idle.Invalidate(record.File);
         }

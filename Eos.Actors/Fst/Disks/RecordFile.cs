@@ -21,7 +21,7 @@ internal sealed class RecordFile : IDisposable
     private byte[]? _page;
     private long _pageStart = -1;
 
-    private RecordFile(ReplicaRecord head, RecordJournal? journal, long length)
+    private RecordFile(ReplicaRecord head, PatchJournal? journal, long length)
     {
         Head = _stored = head;
         Journal = journal;
@@ -39,7 +39,7 @@ internal sealed class RecordFile : IDisposable
     public ReplicaRecord Whole => _whole ??= Load();
 
     /// <summary>The place for a journal, or null if the record must be rewritten to get one.</summary>
-    public RecordJournal? Journal { get; }
+    public PatchJournal? Journal { get; }
 
     /// <summary>The reader for the data of a version that is pending or unmerged, or else null.</summary>
     public PatchedBytes? Patched { get; private set; }
@@ -116,11 +116,11 @@ internal sealed class RecordFile : IDisposable
             return null;
 
         var end = ReplicaRecordWire.LengthOf(headLength, sums);
-        var journal = new RecordJournal(file, end);
+        var journal = new PatchJournal(file, end);
         return end == length || (end < length && journal.TryLoad()) ? new RecordFile(head, journal, end) : null;
     }
 
-    private void Apply(JournalEntry entry)
+    private void Apply(PatchJournalEntry entry)
     {
         _overlay = entry.Overlay;
         Head = entry.Record with { Blocks = _overlay.Describe(_stored.Blocks!, (long)entry.Record.Size) };

@@ -54,10 +54,10 @@ internal sealed class DeferredMerges(FolderDisk disk)
             }
             catch (IOException)
             {
-                disk.Journals.Revoke(file); // A failed sync may have lost writes of the running update too.
+                disk.PatchJournals.Revoke(file); // A failed sync may have lost writes of the running update too.
                 throw;
             }
-            disk.Journals.RemoveAbortedWrites(file);
+            disk.PatchJournals.RemoveAbortedWrites(file);
         }
         _files.TryRemove(file, out _);
     }
@@ -65,15 +65,15 @@ internal sealed class DeferredMerges(FolderDisk disk)
     /// <remarks>This writes appended bytes again, because the cache may hide that their first write failed.</remarks>
     private void CopyPatches(FileId file)
     {
-        using var record = disk.Journals.OpenToWrite(file);
+        using var record = disk.PatchJournals.OpenToWrite(file);
         using var data = disk.Volume.Open(disk.Paths.PathOf(file), FileMode.Open, FileAccess.Write);
         var journal = record.Journal!;
-        disk.Journals.Change(file, () =>
+        disk.PatchJournals.Change(file, () =>
         {
             journal.CopyPatches(journal.Unmerged, data);
             data.SyncData();
             journal.MarkMerged();
         });
-        disk.Journals.FindClaim(file)?.ReloadRoot();
+        disk.PatchJournals.FindClaim(file)?.ReloadRoot();
     }
 }

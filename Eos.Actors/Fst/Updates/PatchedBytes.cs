@@ -11,14 +11,14 @@ namespace Eos.Fst;
 /// </remarks>
 internal sealed class PatchedBytes
 {
-    private readonly JournalEntry _entry;
+    private readonly PatchJournalEntry _entry;
     private readonly PatchMap _patches;
-    private RecordJournal _journal;
+    private PatchJournal _journal;
 
     /// <summary>The patches that the data lacks, according to the root of <see cref="_journal"/>.</summary>
     private PatchMap _unmerged;
 
-    public PatchedBytes(RecordJournal journal, JournalEntry entry)
+    public PatchedBytes(PatchJournal journal, PatchJournalEntry entry)
     {
         _journal = journal;
         _entry = entry;
@@ -66,7 +66,7 @@ internal sealed class PatchedBytes
 
     private void Reload()
     {
-        _journal = new RecordJournal(_journal.File, _journal.Start);
+        _journal = new PatchJournal(_journal.File, _journal.Start);
         if (!_journal.TryLoad())
             throw new DiskFault(Errno.InputOutput, $"the record of file {_entry.Record.File} is damaged");
 

@@ -38,7 +38,7 @@ internal sealed class ScanActor : ReceiveActor, IWithTimers
         _peers = parts.Peers();
         var filesystem = Context.Parent;
         var gate = parts.Gate(filesystem);
-        _scanner = new Scanner(gate, new Restorer(gate, _peers), parts.Names, parts.Clock, (file, fault) =>
+        _scanner = new Scanner(gate, new ReplicaRepairer(gate, _peers), parts.Names, parts.Clock, (file, fault) =>
             filesystem.Tell(new ScanFound(file, fault))
         );
         var log = Context.GetLogger();

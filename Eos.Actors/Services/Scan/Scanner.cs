@@ -17,7 +17,7 @@ namespace Eos.Services;
 /// <param name="onFault">Called for each bad replica or stripe.</param>
 internal sealed class Scanner(
     IFilesystemGate gate,
-    Restorer verifier,
+    ReplicaRepairer verifier,
     IScanNames names,
     IClock clock,
     Action<FileId, ReplicaFault> onFault

@@ -122,7 +122,7 @@ internal sealed class FillCopy(IFilesystemGate gate, IPeers peers, RestoreJob jo
     {
         OverwriteGuard.Check(gate, current);
         if (gate.Disk.IsUnsettled(record.File, record.Open))
-            Restorer.Settle(gate.Disk, record.File, record.Open);
+            ReplicaRepairer.Settle(gate.Disk, record.File, record.Open);
         DiskFault.Guard(() => _data!.Complete(record));
         gate.Disk.Keep(record.File, record.Open);
         gate.Disk.Fills.MarkComplete(Key, record.Directory);

@@ -17,7 +17,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
 {
     private static readonly TimeSpan LeaseCheck = TimeSpan.FromSeconds(1);
 
-    private readonly RestoreQueue _queue;
+    private readonly ReplicaRepairQueue _queue;
     private readonly ReplicaOrderTable _orders = new();
     private readonly HashSet<(FileId, RestoreTask)> _activeJobs = [];
     private readonly List<(FileId File, IActorRef Endpoint)> _waiters = [];
@@ -26,7 +26,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
     private readonly Dictionary<FileId, FilesystemProtocol.FoundBad> _foundMeanwhile = [];
     private readonly RestoreSettings _settings;
     private readonly IPeers _peers;
-    private readonly RestoreWork _work;
+    private readonly ReplicaRepairWork _work;
     private readonly ActorGate _gate;
 
     public RestoreActor(ActorGate gate, IPeers peers, RestoreSettings settings, TransferSettings transfers)
@@ -34,9 +34,9 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
         _gate = gate;
         _peers = peers;
         _settings = settings;
-        _queue = new RestoreQueue(settings.InFlight);
+        _queue = new ReplicaRepairQueue(settings.InFlight);
         var scheduler = Context.System.Scheduler;
-        _work = new RestoreWork(gate, peers, settings, transfers)
+        _work = new ReplicaRepairWork(gate, peers, settings, transfers)
         {
             Batcher = new SmallCopyBatcher(time => PauseAsync(scheduler, time)),
         };
@@ -82,7 +82,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
             }
         );
         Receive<SweepFills>(_ => { });
-        Receive<RestoreEnd>(OnEnded);
+        Receive<ReplicaRepairResult>(OnEnded);
         Receive<RestoreJob>(Enqueue);
     }
 
@@ -196,27 +196,27 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
     {
         while (_queue.Start() is { } job)
             RunAsync(job)
-                .PipeTo(Self, failure: fault => new RestoreEnd(job, RestoreOutcome.Failed)
+                .PipeTo(Self, failure: fault => new ReplicaRepairResult(job, ReplicaRepairOutcome.Failed)
                 {
                     Failure = new Refusal(Errno.InputOutput, $"unexpected error: {fault}"),
                 });
     }
 
-    private async Task<RestoreEnd> RunAsync(RestoreJob job)
+    private async Task<ReplicaRepairResult> RunAsync(RestoreJob job)
     {
         // Yield, so that disk I/O does not block the actor.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         var end = await _work.RunAsync(job);
         return end.Correction is { } correction && await _gate.CorrectAsync(correction) is { } refusal
-            ? new RestoreEnd(job, RestoreOutcome.Failed) { Failure = refusal }
+            ? new ReplicaRepairResult(job, ReplicaRepairOutcome.Failed) { Failure = refusal }
             : end;
     }
 
-    private void OnEnded(RestoreEnd x)
+    private void OnEnded(ReplicaRepairResult x)
     {
         var job = x.Job;
         _queue.End(job);
-        if (x.Outcome == RestoreOutcome.NotNow)
+        if (x.Outcome == ReplicaRepairOutcome.NotNow)
             Timers.StartSingleTimer(
                 (job.File, job.Task, job.Order?.Id),
                 job with
@@ -241,60 +241,63 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
         StartNext();
     }
 
-    private void Answer(ReplicaOrder order, RestoreEnd x)
+    private void Answer(ReplicaOrder order, ReplicaRepairResult x)
     {
         _orders.End(x.Job.Grant.Capability, order, x.ResultOf(order));
-        if (x.Outcome == RestoreOutcome.Seen && order is { Kind: OrderKind.Verify, Token: not 0 })
+        if (x.Outcome == ReplicaRepairOutcome.Checked && order is { Kind: OrderKind.Verify, Token: not 0 })
             Context.Parent.Tell(new FilesystemProtocol.Examined(order.File));
-        if (x.Outcome == RestoreOutcome.Failed && order.Lease == TimeSpan.Zero)
+        if (x.Outcome == ReplicaRepairOutcome.Failed && order.Lease == TimeSpan.Zero)
             LogFailure(x);
         if (order is { Kind: OrderKind.Repair, Token: 0 })
             ReportInferredStripe(x);
-        if (order.IsRepair && x.Outcome == RestoreOutcome.Seen)
+        if (order.IsRepair && x.Outcome == ReplicaRepairOutcome.Checked)
             ReportFault(x);
     }
 
-    private static void ReportFault(RestoreEnd x)
+    private static void ReportFault(ReplicaRepairResult x)
     {
         if (x.Verdict.Kind is { } fault)
             Context.Parent.Tell(new FilesystemProtocol.FoundBad(x.Job.Grant, fault) { IsAwaited = true });
     }
 
     /// <summary>Has the master check a stripe that had no record, since its index was inferred.</summary>
-    private void ReportInferredStripe(RestoreEnd x)
+    private void ReportInferredStripe(ReplicaRepairResult x)
     {
-        if (x is { Job.IsStripe: true, Outcome: RestoreOutcome.Made, Verdict.Stripe: null })
+        if (x is { Job.IsStripe: true, Outcome: ReplicaRepairOutcome.Written, Verdict.Stripe: null })
             Context.Parent.Tell(new FilesystemProtocol.LocalRepairFailed(x.Job.File, ReplicaFault.Broken));
     }
 
-    private void Report(RestoreEnd x)
+    private void Report(ReplicaRepairResult x)
     {
         var job = x.Job;
         _activeJobs.Remove((job.File, job.Task));
         switch (x.Outcome)
         {
-            case RestoreOutcome.Seen:
+            case ReplicaRepairOutcome.Checked:
                 ReportFault(x);
                 break;
-            case RestoreOutcome.Made:
+            case ReplicaRepairOutcome.Written:
                 Context.GetLogger().Info("filesystem {0}: file {1}: task {2} completed", _gate.Id, job.File, job.Task);
                 break;
-            case RestoreOutcome.Failed:
+            case ReplicaRepairOutcome.Failed:
                 LogFailure(x);
                 break;
         }
 
         if (job.Task != RestoreTask.Heal)
             return;
-        if (x is { Outcome: RestoreOutcome.Failed, Verdict.Kind: { } left })
+        if (x is { Outcome: ReplicaRepairOutcome.Failed, Verdict.Kind: { } left })
             Context.Parent.Tell(new FilesystemProtocol.LocalRepairFailed(job.File, left));
         ReportInferredStripe(x);
         ReplyToWaiters(job.File);
-        if (_foundMeanwhile.Remove(job.File, out var again) && (again.IsAwaited || x.Outcome == RestoreOutcome.Made))
+        if (
+            _foundMeanwhile.Remove(job.File, out var again)
+            && (again.IsAwaited || x.Outcome == ReplicaRepairOutcome.Written)
+        )
             HandleFinding(again);
     }
 
-    private void LogFailure(RestoreEnd x) =>
+    private void LogFailure(ReplicaRepairResult x) =>
         Context
             .GetLogger()
             .Warning(

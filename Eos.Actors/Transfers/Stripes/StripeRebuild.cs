@@ -77,7 +77,7 @@ internal static class StripeRebuild
         // In a restore, the capability lists only locations that already hold the file.
         var capability = to.Grant.Capability with { Places = [] };
         var job = new RestoreJob(RestoreTask.Attach, new(capability, "", -1), stripe.Replaces) { Cancel = cancel };
-        return Restorer.AttachAsync(gate, job, async () =>
+        return ReplicaRepairer.AttachAsync(gate, job, async () =>
         {
             var lane = gate.Meter.Scheduler.For(capability);
             var hasStripe = await lane.RunAsync(

@@ -145,7 +145,9 @@ internal sealed class FileNemesis
             .Disk.Names.Keys.Where(path => SimDisk.IsIn(path, SimDisk.Replicas))
             .Except(wanted)
             .Concat(items)
-            .Concat(files.Where(node.Inspector.Folder.Journals.HasLeftovers).Select(file => $"an update of {file}"))
+            .Concat(
+                files.Where(node.Inspector.Folder.PatchJournals.HasLeftovers).Select(file => $"an update of {file}")
+            )
             .Concat(node.Disk.MountPoint.Names.Keys.Skip(1));
     }
 

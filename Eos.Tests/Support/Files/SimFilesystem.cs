@@ -19,7 +19,7 @@ internal sealed class SimFilesystem : IFilesystemGate
     private readonly SimServers _world;
     private readonly SimNode _node;
     private readonly SimVolume _volume;
-    private readonly SimRestorer _restorer;
+    private readonly SimRepairer _restorer;
     private readonly Guid _session;
     private readonly ulong _incarnation;
     private readonly Dictionary<TransferId, TaskCompletionSource<object>> _waiting = [];
@@ -39,7 +39,7 @@ internal sealed class SimFilesystem : IFilesystemGate
         _state = FilesystemState.Empty with { Memory = node.Memory };
         _lane = new SimLane(world.Loop);
         Disk = new PackedDisk(new FolderDisk(SimDisk.Root) { Volume = volume }, world.ItemBytes, SmallPacks);
-        _restorer = new SimRestorer(world, this);
+        _restorer = new SimRepairer(world, this);
         Disk.Offers!.CopiedBytes = SimInode.PageSize;
     }
 

@@ -25,7 +25,7 @@ internal sealed class SimScanner : IScanNames
         _world = world;
         _fs = fs;
         _ops = new OpSource(world.NewSession());
-        var judge = new Restorer(fs, new SimPeers(world, () => fs.IsDead));
+        var judge = new ReplicaRepairer(fs, new SimPeers(world, () => fs.IsDead));
         _scanner = new Scanner(fs, judge, this, world.Eos, Report);
     }
 

@@ -13,7 +13,7 @@ internal sealed class DirectoryInMemory(DirectoryId id, IndexInMemory? rows = nu
     private const ulong EpochsPerActivation = 1 << 24;
 
     private readonly OpSource _ops = new(new Guid(0xd1, 0, 0, BitConverter.GetBytes(id.Value)));
-    private UnstoredOpens _opens = new(0, EpochsPerActivation);
+    private BufferedOpens _opens = new(0, EpochsPerActivation);
     private (DirectoryState State, int Events) _snapshot = (DirectoryState.Unborn, 0);
 
     public DirectoryState State { get; private set; } = DirectoryState.Unborn;

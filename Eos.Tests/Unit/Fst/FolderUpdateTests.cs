@@ -241,9 +241,9 @@ public sealed class FolderUpdateTests : IDisposable
     /// <summary>Begins an update while another one has the record's journal.</summary>
     private IUpdate Begin(ReplicaRecord next, OpenId basis)
     {
-        var other = _disk.Journals.TryClaim(File, OpenOf(1000), basis)!;
+        var other = _disk.PatchJournals.TryClaim(File, OpenOf(1000), basis)!;
         var update = _disk.BeginUpdate(next, basis);
-        _disk.Journals.Release(File, other, isComplete: false);
+        _disk.PatchJournals.Release(File, other, isComplete: false);
         return update;
     }
 

@@ -128,7 +128,7 @@ public sealed class ScannerTests : IScanNames, IDisposable
     private async Task ScanAsync()
     {
         var gate = new ActorGate(Fs, _disk, new FilesystemMeter(), ActorRefs.Nobody, default, default);
-        var scanner = new Scanner(gate, new Restorer(gate, _peers), this, SystemClock.Instance, (file, fault) =>
+        var scanner = new Scanner(gate, new ReplicaRepairer(gate, _peers), this, SystemClock.Instance, (file, fault) =>
             _found[file.Value] = fault
         );
         while (await scanner.StepAsync(key => key == "scaninterval" ? 1000ul : 0, doubts: 0, default)) { }

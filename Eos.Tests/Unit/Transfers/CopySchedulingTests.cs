@@ -11,7 +11,7 @@ public sealed class CopySchedulingTests
     [Fact]
     public void Urgent_copies_start_first_and_do_not_wait_for_running_background_copies()
     {
-        var queue = new RestoreQueue(inFlight: 1);
+        var queue = new ReplicaRepairQueue(inFlight: 1);
         queue.Add(JobOf(1, IoClass.Background));
         Assert.NotNull(queue.Start());
         queue.Add(JobOf(2, IoClass.Background));

@@ -6,7 +6,7 @@ using static Eos.Fst.FilesystemProtocol;
 
 namespace Eos.Tests.Unit.Fst;
 
-public class RestoreRulesTests
+public class ReplicaRepairRulesTests
 {
     private static Capability Wanted(ulong file) => FilesystemCase.Capability(file, CapabilityOperation.Restore);
 
@@ -61,8 +61,8 @@ public class RestoreRulesTests
         Assert.False(EndOf(RestoreTask.Verify, CopyFault.BlockChecksum).LeavesGoodReplica);
         Assert.False(EndOf(RestoreTask.Look, CopyFault.None).LeavesGoodReplica);
 
-        static RestoreEnd EndOf(RestoreTask task, CopyFault fault) =>
-            new(new RestoreJob(task, new ChainGrant(Wanted(5), "", 0), null), RestoreOutcome.Seen)
+        static ReplicaRepairResult EndOf(RestoreTask task, CopyFault fault) =>
+            new(new RestoreJob(task, new ChainGrant(Wanted(5), "", 0), null), ReplicaRepairOutcome.Checked)
             {
                 Verdict = new CopyCheckResult(fault, null),
             };

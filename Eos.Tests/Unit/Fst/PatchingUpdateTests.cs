@@ -6,7 +6,7 @@ using static Eos.Tests.Support.UpdatedReplica;
 
 namespace Eos.Tests.Unit.Fst;
 
-public sealed class JournaledUpdateTests
+public sealed class PatchingUpdateTests
 {
     private const int Size = Block + 1000;
 

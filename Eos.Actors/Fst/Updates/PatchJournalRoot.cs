@@ -4,12 +4,12 @@ using static System.Buffers.Binary.BinaryPrimitives;
 namespace Eos.Fst;
 
 /// <summary>Locates and verifies an entry of a journal. The default value stands for no entry.</summary>
-internal readonly record struct JournalPointer(long Offset, int Length, uint Crc);
+internal readonly record struct PatchJournalPointer(long Offset, int Length, uint Crc);
 
 /// <summary>Names the valid entries of a journal. It fits into a sector, so a disk replaces it atomically.</summary>
 /// <param name="Kept">The finalized version, unless the record before the journal describes that.</param>
 /// <param name="Pending">The complete update whose outcome is not known yet.</param>
-internal readonly record struct JournalRoot(JournalPointer Kept, JournalPointer Pending)
+internal readonly record struct PatchJournalRoot(PatchJournalPointer Kept, PatchJournalPointer Pending)
 {
     public const int Bytes = (2 * PointerBytes) + sizeof(uint);
     private const int PointerBytes = 16;
@@ -20,13 +20,13 @@ internal readonly record struct JournalRoot(JournalPointer Kept, JournalPointer 
     public bool IsUnmerged { get; init; }
 
     /// <summary>Returns null if the bytes are not a valid root.</summary>
-    public static JournalRoot? Decode(ReadOnlySpan<byte> bytes)
+    public static PatchJournalRoot? Decode(ReadOnlySpan<byte> bytes)
     {
         if (ReadUInt32LittleEndian(bytes[^sizeof(uint)..]) != Castagnoli.Compute(bytes[..^sizeof(uint)]))
             return null;
 
         var kept = Read(bytes);
-        return new JournalRoot(kept with { Length = Math.Abs(kept.Length) }, Read(bytes[PointerBytes..]))
+        return new PatchJournalRoot(kept with { Length = Math.Abs(kept.Length) }, Read(bytes[PointerBytes..]))
         {
             IsUnmerged = kept.Length < 0,
         };
@@ -41,10 +41,10 @@ internal readonly record struct JournalRoot(JournalPointer Kept, JournalPointer 
         return bytes;
     }
 
-    private static JournalPointer Read(ReadOnlySpan<byte> bytes) =>
+    private static PatchJournalPointer Read(ReadOnlySpan<byte> bytes) =>
         new(ReadInt64LittleEndian(bytes), ReadInt32LittleEndian(bytes[8..]), ReadUInt32LittleEndian(bytes[12..]));
 
-    private static void Write(JournalPointer pointer, Span<byte> into)
+    private static void Write(PatchJournalPointer pointer, Span<byte> into)
     {
         WriteInt64LittleEndian(into, pointer.Offset);
         WriteInt32LittleEndian(into[8..], pointer.Length);

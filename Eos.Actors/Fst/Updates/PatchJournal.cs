@@ -11,7 +11,7 @@ namespace Eos.Fst;
 /// Last comes the space that is reserved for merging the pending entry into blocks that are copied on write.
 /// </remarks>
 /// <param name="file">The record file, which the caller owns.</param>
-internal sealed class RecordJournal(IVolumeFile file, long recordLength)
+internal sealed class PatchJournal(IVolumeFile file, long recordLength)
 {
     /// <summary>The lowest position for new patches. Format 7 has no third slot, and may have used its space.</summary>
     public const long FirstPosition = SlotBytes;
@@ -29,7 +29,7 @@ internal sealed class RecordJournal(IVolumeFile file, long recordLength)
     /// <summary>The space for patches that stays allocated, so that small updates change no file metadata.</summary>
     private const int RetainedPatchBytes = 64 << 10;
 
-    private JournalRoot? _root;
+    private PatchJournalRoot? _root;
 
     public IVolumeFile File => file;
 
@@ -41,12 +41,12 @@ internal sealed class RecordJournal(IVolumeFile file, long recordLength)
     public bool Exists => _root is not null;
 
     /// <summary>The finalized version when the journal was loaded, or null if the record describes it.</summary>
-    public JournalEntry? Kept { get; private set; }
+    public PatchJournalEntry? Kept { get; private set; }
 
     /// <summary>Whether rewriting the record is cheaper than repeating the kept entry with each update.</summary>
     public bool NeedsCompaction => Root.Kept.Length > MaxKeptBytes;
 
-    /// <inheritdoc cref="JournalRoot.IsUnmerged"/>
+    /// <inheritdoc cref="PatchJournalRoot.IsUnmerged"/>
     public bool IsUnmerged => Root.IsUnmerged;
 
     /// <summary>The patches of the kept version that the data may lack.</summary>
@@ -59,13 +59,13 @@ internal sealed class RecordJournal(IVolumeFile file, long recordLength)
 
     private long RetainedEnd => PatchesStart + FreePosition + RetainedPatchBytes;
 
-    private JournalRoot Root => _root.GetValueOrDefault();
+    private PatchJournalRoot Root => _root.GetValueOrDefault();
 
     /// <summary>Returns the contents of a record file with an empty journal.</summary>
     public static byte[] Create(ReplicaRecord record)
     {
         var bytes = ReplicaRecordWire.WriteFormat2(record);
-        return [.. bytes, .. new byte[StartAfter(bytes.Length) - bytes.Length], .. default(JournalRoot).Encode()];
+        return [.. bytes, .. new byte[StartAfter(bytes.Length) - bytes.Length], .. default(PatchJournalRoot).Encode()];
     }
 
     /// <summary>Reads the root and the kept entry. Returns false if either is damaged.</summary>
@@ -78,7 +78,7 @@ internal sealed class RecordJournal(IVolumeFile file, long recordLength)
             if (!bytes.AsSpan().ContainsAnyExcept((byte)0))
                 return true;
 
-            _root = JournalRoot.Decode(bytes);
+            _root = PatchJournalRoot.Decode(bytes);
             Kept = Read(Root.Kept);
             if (Exists && (Kept is not null || Root.Kept == default))
                 return true;
@@ -88,18 +88,18 @@ internal sealed class RecordJournal(IVolumeFile file, long recordLength)
     }
 
     /// <summary>Returns the pending entry, or null if there is none. A torn one was never acknowledged.</summary>
-    public JournalEntry? ReadPending() => Read(Root.Pending);
+    public PatchJournalEntry? ReadPending() => Read(Root.Pending);
 
     /// <summary>Checks whether the root has changed since it was loaded.</summary>
-    public bool HasChanged() => JournalRoot.Decode(ReadRoot()) != _root;
+    public bool HasChanged() => PatchJournalRoot.Decode(ReadRoot()) != _root;
 
     /// <summary>Durably stores the pending entry, together with the patches that were written before.</summary>
     /// <param name="patchesEnd">The position after the patches.</param>
     /// <param name="mayDefer">Whether the update allows <see cref="KeepUnmerged"/>.</param>
     /// <returns>Whether the journal allows that too.</returns>
-    public bool Prepare(JournalEntry entry, long patchesEnd, bool mayDefer)
+    public bool Prepare(PatchJournalEntry entry, long patchesEnd, bool mayDefer)
     {
-        var bytes = JournalEntry.Codec.Encode(entry);
+        var bytes = PatchJournalEntry.Codec.Encode(entry);
         var hasSpace = patchesEnd <= MaxUnmergedBytes && entry.Patches.Length <= MaxUnmergedPatches;
         var defers = mayDefer && hasSpace && bytes.Length <= MaxKeptBytes;
         // After a deferred merge, the root on the disk may still name the entry before the kept one.
@@ -111,7 +111,7 @@ internal sealed class RecordJournal(IVolumeFile file, long recordLength)
         };
         var offset = bytes.Length <= SlotBytes ? freeSlot : ThirdSlot + patchesEnd;
         file.Write(bytes, Start + offset);
-        Store(Root with { Pending = new JournalPointer(offset, bytes.Length, Castagnoli.Compute(bytes)) });
+        Store(Root with { Pending = new PatchJournalPointer(offset, bytes.Length, Castagnoli.Compute(bytes)) });
         return defers;
     }
 
@@ -122,11 +122,11 @@ internal sealed class RecordJournal(IVolumeFile file, long recordLength)
     }
 
     /// <summary>Returns the offset of the first page that is unused after <see cref="Prepare"/>.</summary>
-    public long EndWith(JournalEntry entry, long patchesEnd) =>
-        StartAfter(Math.Max(file.Length, PatchesStart + patchesEnd + JournalEntry.Codec.Encode(entry).Length));
+    public long EndWith(PatchJournalEntry entry, long patchesEnd) =>
+        StartAfter(Math.Max(file.Length, PatchesStart + patchesEnd + PatchJournalEntry.Codec.Encode(entry).Length));
 
     /// <summary>Returns the number of bytes at the end of the file that are reserved for the pending entry.</summary>
-    public long CountReserved(JournalEntry pending)
+    public long CountReserved(PatchJournalEntry pending)
     {
         var patchesEnd = PatchesStart + Math.Max(FreePosition, EndOf(pending.Patches));
         var end = StartAfter(Math.Max(patchesEnd, Start + Root.Pending.Offset + Root.Pending.Length));
@@ -135,13 +135,13 @@ internal sealed class RecordJournal(IVolumeFile file, long recordLength)
     }
 
     /// <summary>Durably makes the pending entry the kept one. This overwrites only the root.</summary>
-    public void KeepPending() => Store(new JournalRoot(Root.Pending, default));
+    public void KeepPending() => Store(new PatchJournalRoot(Root.Pending, default));
 
     /// <summary>
     /// Makes the pending entry the kept one without a merge or a sync. A power cut can make it pending again.
     /// </summary>
     public void KeepUnmerged() =>
-        file.Write(new JournalRoot(Root.Pending, default) { IsUnmerged = true }.Encode(), Start);
+        file.Write(new PatchJournalRoot(Root.Pending, default) { IsUnmerged = true }.Encode(), Start);
 
     public void MarkMerged() => Store(Root with { IsUnmerged = false });
 
@@ -172,15 +172,17 @@ internal sealed class RecordJournal(IVolumeFile file, long recordLength)
 
     private static long StartAfter(long length) => (length + PageSize - 1) / PageSize * PageSize;
 
-    private byte[] ReadRoot() => file.ReadPadded(Start, JournalRoot.Bytes);
+    private byte[] ReadRoot() => file.ReadPadded(Start, PatchJournalRoot.Bytes);
 
-    private JournalEntry? Read(JournalPointer pointer)
+    private PatchJournalEntry? Read(PatchJournalPointer pointer)
     {
         var bytes = file.ReadPadded(Start + pointer.Offset, pointer.Length);
-        return bytes.Length > 0 && Castagnoli.Compute(bytes) == pointer.Crc ? JournalEntry.Codec.Decode(bytes) : null;
+        return bytes.Length > 0 && Castagnoli.Compute(bytes) == pointer.Crc
+            ? PatchJournalEntry.Codec.Decode(bytes)
+            : null;
     }
 
-    private void Store(JournalRoot root)
+    private void Store(PatchJournalRoot root)
     {
         file.Write(root.Encode(), Start);
         file.SyncData();

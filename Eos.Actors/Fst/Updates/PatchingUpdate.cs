@@ -12,14 +12,14 @@ namespace Eos.Fst;
 /// In a series of updates, appended bytes are patches too, so that only the journal needs a sync. Their copy in the
 /// data takes the space for the merge.
 /// </remarks>
-internal sealed class JournaledUpdate : BlockUpdate, IUpdate
+internal sealed class PatchingUpdate : BlockUpdate, IUpdate
 {
     private const int PageSize = PageSums.PageSize;
 
     /// <summary>The number of patches from which new ones cover whole pages, which bounds their number.</summary>
     private const int MaxExactPatches = 1024;
 
-    private readonly JournalClaim _claim;
+    private readonly PatchJournalClaim _claim;
     private readonly ReplicaRecord _before;
     private readonly PatchMap _patches;
     private readonly PageSums _pages;
@@ -32,11 +32,11 @@ internal sealed class JournaledUpdate : BlockUpdate, IUpdate
     private bool _hasDraft;
     private bool _isComplete;
 
-    /// <inheritdoc cref="JournalEntry.Locations"/>
+    /// <inheritdoc cref="PatchJournalEntry.Locations"/>
     private ImmutableArray<FsId> _locations = [];
 
     /// <param name="claim">The claim to the replica. The update takes ownership of it.</param>
-    public JournaledUpdate(FolderDisk disk, IStoredBytes basis, ReplicaRecord record, JournalClaim claim)
+    public PatchingUpdate(FolderDisk disk, IStoredBytes basis, ReplicaRecord record, PatchJournalClaim claim)
         : base(disk, basis, record)
     {
         _claim = claim;
@@ -126,7 +126,7 @@ internal sealed class JournaledUpdate : BlockUpdate, IUpdate
         {
             SyncTail();
             using var alone = _claim.Enter();
-            Disk.Journals.Change(Record.File, _claim.Journal.File.SyncData);
+            Disk.PatchJournals.Change(Record.File, _claim.Journal.File.SyncData);
         });
 
     public override void Complete(ReplicaRecord record)
@@ -137,7 +137,7 @@ internal sealed class JournaledUpdate : BlockUpdate, IUpdate
             SyncTail();
             using var alone = _claim.Enter();
             var overlay = _claim.Journal.Kept?.Overlay ?? BlockOverlay.None;
-            var entry = new JournalEntry(
+            var entry = new PatchJournalEntry(
                 record with
                 {
                     Blocks = null,
@@ -151,7 +151,7 @@ internal sealed class JournaledUpdate : BlockUpdate, IUpdate
             };
             // The next update would take the place of space that is reserved in the journal.
             var mayDefer = ReserveForMerge(entry) == 0 && IsInSeries && !IsCut;
-            Disk.Journals.Change(Record.File, () =>
+            Disk.PatchJournals.Change(Record.File, () =>
             {
                 if (_claim.Journal.Prepare(entry, _patches.NextPosition, mayDefer))
                     Disk.DeferredMerges.Add(Record.File, Record.Open);
@@ -165,7 +165,7 @@ internal sealed class JournaledUpdate : BlockUpdate, IUpdate
     {
         base.Dispose();
         _pages.Dispose();
-        Disk.Journals.Release(Record.File, _claim, _isComplete);
+        Disk.PatchJournals.Release(Record.File, _claim, _isComplete);
     }
 
     /// <remarks>If the update is dropped, the page checksums are invalid, and readers verify the whole block.</remarks>
@@ -174,7 +174,7 @@ internal sealed class JournaledUpdate : BlockUpdate, IUpdate
         var sum = base.SumBlock(block, bytes);
         using var alone = Disk.Writer.LockOf(Record.File).EnterScope();
         var isNew = bytes.Length == BlockTable.UsualBlockSize && Changed.Contains(block);
-        if (isNew && Disk.Journals.IsCurrent(Record.File, _claim))
+        if (isNew && Disk.PatchJournals.IsCurrent(Record.File, _claim))
             _pages.Add(block, bytes);
         return sum;
     }
@@ -285,12 +285,12 @@ internal sealed class JournaledUpdate : BlockUpdate, IUpdate
     private void SyncTail()
     {
         if (_hasWrittenTail && (_hasGaps || !IsInSeries))
-            Disk.Journals.Change(Record.File, _claim.Data.SyncData);
+            Disk.PatchJournals.Change(Record.File, _claim.Data.SyncData);
     }
 
     /// <summary>Reserves the space that the merge needs. Keep the lock until the entry is pending.</summary>
     /// <returns>The number of bytes that are reserved in the journal.</returns>
-    private long ReserveForMerge(JournalEntry entry)
+    private long ReserveForMerge(PatchJournalEntry entry)
     {
         var copied = PrepareMerge(_claim.Data, _patches.All.Select(patch => (patch.Start, patch.Length)), IsCut);
         if (copied > 0)

@@ -7,10 +7,10 @@ using Settings = Eos.Kernel.Settings;
 namespace Eos.Tests.Support.Files;
 
 /// <summary>Stands in for <see cref="RestoreActor"/>: runs the real repairs, without retries.</summary>
-internal sealed class SimRestorer(SimServers world, SimFilesystem fs)
+internal sealed class SimRepairer(SimServers world, SimFilesystem fs)
 {
     private readonly Dictionary<(FileId, RestoreTask), TaskCompletionSource> _running = [];
-    private readonly RestoreWork _work = new(
+    private readonly ReplicaRepairWork _work = new(
         fs,
         new SimPeers(world, () => fs.IsDead),
         RestoreSettings.From(new Settings(Settings.Reference, "eos.fst.restore")),
@@ -64,7 +64,7 @@ internal sealed class SimRestorer(SimServers world, SimFilesystem fs)
         _orders.End(job.Grant.Capability, order, end.ResultOf(order));
         if (end.LeavesGoodReplica)
             fs.Handle(new FilesystemProtocol.MadeGood(job.File));
-        if (job.Task == RestoreTask.Verify && end.Outcome == RestoreOutcome.Seen)
+        if (job.Task == RestoreTask.Verify && end.Outcome == ReplicaRepairOutcome.Checked)
             fs.Handle(new FilesystemProtocol.Examined(job.File));
     }
 
@@ -74,7 +74,7 @@ internal sealed class SimRestorer(SimServers world, SimFilesystem fs)
         var end = await _work.RunAsync(job);
         if (end.LeavesGoodReplica)
             fs.Handle(new FilesystemProtocol.MadeGood(job.File));
-        else if (end is { Outcome: RestoreOutcome.Seen, Verdict.Kind: { } fault })
+        else if (end is { Outcome: ReplicaRepairOutcome.Checked, Verdict.Kind: { } fault })
             fs.Handle(new FilesystemProtocol.FoundBad(job.Grant, fault) { IsAwaited = true });
         else if (end.Failure is { } failure)
         {

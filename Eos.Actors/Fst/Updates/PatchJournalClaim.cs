@@ -7,19 +7,19 @@ namespace Eos.Fst;
 /// The file's lock guards all members.
 /// </summary>
 /// <param name="basis">The open that wrote the kept version.</param>
-internal sealed class JournalClaim(FolderDisk disk, FileId file, OpenId open, OpenId basis) : IDisposable
+internal sealed class PatchJournalClaim(FolderDisk disk, FileId file, OpenId open, OpenId basis) : IDisposable
 {
     private RecordFile? _record;
     private IVolumeFile _data = null!;
 
     public OpenId Open => open;
 
-    /// <inheritdoc cref="RecordJournal.FreePosition"/>
+    /// <inheritdoc cref="PatchJournal.FreePosition"/>
     public required long FreePosition { get; init; }
 
     public IVolumeFile Data => _data;
 
-    public RecordJournal Journal => _record!.Journal!;
+    public PatchJournal Journal => _record!.Journal!;
 
     /// <summary>The pages that were written beyond the committed length.</summary>
     public PatchMap Tail { get; } = new([]);
@@ -33,7 +33,7 @@ internal sealed class JournalClaim(FolderDisk disk, FileId file, OpenId open, Op
         var scope = disk.Writer.LockOf(file).EnterScope();
         try
         {
-            if (!disk.Journals.IsCurrent(file, this))
+            if (!disk.PatchJournals.IsCurrent(file, this))
                 throw new DiskFault(Errno.Busy, $"file {file} was changed since it was opened");
             if (NeedsOpen)
                 OpenFiles();
@@ -75,7 +75,7 @@ internal sealed class JournalClaim(FolderDisk disk, FileId file, OpenId open, Op
         Dispose();
         _data = data;
         _record = null;
-        _record = disk.Journals.OpenToWrite(file);
+        _record = disk.PatchJournals.OpenToWrite(file);
         if (_record.Head.Open != basis) // A root that was not synced is gone from the cache.
             throw new DiskFault(Errno.InputOutput, $"a write to the record of file {file} was lost");
         NeedsOpen = false;

@@ -21,7 +21,7 @@ namespace Eos.Namespace;
 /// </remarks>
 /// <param name="recoveredAt">The sequence number of the last event that this activation recovered.</param>
 /// <param name="epoch">The first <see cref="Epoch"/>, far from those of any other activation.</param>
-internal sealed partial class UnstoredOpens(long recoveredAt, ulong epoch)
+internal sealed partial class BufferedOpens(long recoveredAt, ulong epoch)
 {
     private const int MaxBuffered = 256;
     private const int MaxReportedUnknown = 4096;

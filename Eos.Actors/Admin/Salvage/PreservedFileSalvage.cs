@@ -12,7 +12,7 @@ namespace Eos.Admin;
 /// that was restored from a backup may not list. This class registers those that are found on the disks, and records
 /// the lost ones. A <c>mark</c> is the id under which a tree's snapshots are stored.
 /// </summary>
-internal sealed class TreeSnapshotSalvage(OperationFacts facts, IOperationContext context)
+internal sealed class PreservedFileSalvage(OperationFacts facts, IOperationContext context)
     : DirectoryClient(new Head(facts.NewOp(), 0, Claim.Nobody), TreeSnapshotStore.Keeper, facts, context)
 {
     /// <summary>

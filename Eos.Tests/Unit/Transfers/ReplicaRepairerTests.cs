@@ -11,7 +11,7 @@ using Eos.Transfers;
 namespace Eos.Tests.Unit.Transfers;
 
 /// <summary>Tests restoring replicas and stripes from the other copies of a file.</summary>
-public sealed class RestorerTests : IDisposable
+public sealed class ReplicaRepairerTests : IDisposable
 {
     private const int Block = BlockTable.UsualBlockSize;
     private static readonly byte[] Bytes = HttpFiles.Bytes(1, 1000);
@@ -35,7 +35,7 @@ public sealed class RestorerTests : IDisposable
         using var stored = await source.Client.PutAsync(DataPort.Url(written), new ByteArrayContent(Bytes));
         var sparse = Update(source.Gate.Disk, source.ToRead(written), (40 * Block) + tail, at: 20 * Block);
         var disk = new FolderDisk(_folder.Of("target"));
-        var restorer = new Restorer(new FakeFilesystemGate(disk, 2), _peers);
+        var restorer = new ReplicaRepairer(new FakeFilesystemGate(disk, 2), _peers);
 
         await restorer.MakeAsync(JobFor(sparse, position: -1), ReplicaFault.Missing);
 
@@ -54,7 +54,7 @@ public sealed class RestorerTests : IDisposable
         var grown = Update(source.Gate.Disk, await source.StoreAsync(5, Bytes), 2 * Bytes.Length, at: Bytes.Length);
         var gate = new FakeFilesystemGate(new FolderDisk(_folder.Of("target")), 2);
 
-        await new Restorer(gate, _peers).MakeAsync(JobFor(grown, position: -1), ReplicaFault.Missing);
+        await new ReplicaRepairer(gate, _peers).MakeAsync(JobFor(grown, position: -1), ReplicaFault.Missing);
 
         Assert.Equal(1u, gate.Disk.FindRecord(grown.File)!.Appends);
     }
@@ -64,7 +64,7 @@ public sealed class RestorerTests : IDisposable
     {
         await using var source = await DataPort.StartAsync(_folder.Of("source"));
         var sparse = Update(source.Gate.Disk, await source.StoreAsync(5, Bytes), 40 * Block, at: 20 * Block);
-        var restorer = new Restorer(GateWithFreeSpace(Block), _peers);
+        var restorer = new ReplicaRepairer(GateWithFreeSpace(Block), _peers);
 
         var full = await Assert.ThrowsAsync<EosException>(() => restorer.MakeAsync(JobFor(sparse, -1), null));
         Assert.Equal(Errno.NoSpace, full.Why);
@@ -109,7 +109,7 @@ public sealed class RestorerTests : IDisposable
         var (source, target) = (files.Gates[0], files.Gates[5]);
         var others = read with { Places = read.Places.RemoveAll(place => place.Fs == target.Id) };
         var job = JobFor(others, -1) with { Replaces = source.Id };
-        var restorer = new Restorer(target, files.Peers);
+        var restorer = new ReplicaRepairer(target, files.Peers);
         var stray = StripeOn(target);
 
         await Assert.ThrowsAsync<EosException>(() => restorer.MakeAsync(job, null));
@@ -162,7 +162,7 @@ public sealed class RestorerTests : IDisposable
         gate.Disk.Delete([sparse.File]);
 
         var job = JobFor(sparse, sparse.Locations.IndexOf(gate.Id));
-        await new Restorer(gate, files.Peers).MakeAsync(job, ReplicaFault.Missing);
+        await new ReplicaRepairer(gate, files.Peers).MakeAsync(job, ReplicaFault.Missing);
 
         using var rebuilt = gate.Disk.Open(sparse.File, sparse.Open);
         Assert.Equal<ulong>([2, 8], rebuilt.Record.Blocks!.Holes.Runs);
@@ -180,14 +180,17 @@ public sealed class RestorerTests : IDisposable
                 Content = old.Content with { Size = stored.Record.Size, Checksum = stored.Record.Checksum },
             };
         var disk = new FolderDisk(_folder.Of("current"));
-        var restorer = new Restorer(new FakeFilesystemGate(disk, 2), _peers);
+        var restorer = new ReplicaRepairer(new FakeFilesystemGate(disk, 2), _peers);
         await restorer.MakeAsync(JobFor(old, position: -1), ReplicaFault.Missing);
         var newer = Update(disk, old, 2000, at: 1000);
 
         Assert.Equal(ReplicaFault.Broken, await restorer.ExamineAsync(old, whole: false));
         await Assert.ThrowsAsync<EosException>(() => restorer.MakeAsync(JobFor(old, -1), ReplicaFault.Broken));
         Assert.Null(await restorer.ExamineAsync(newer, whole: true));
-        Assert.Equal(ReplicaFault.Missing, await new Restorer(outdated.Gate, _peers).ExamineAsync(newer, whole: false));
+        Assert.Equal(
+            ReplicaFault.Missing,
+            await new ReplicaRepairer(outdated.Gate, _peers).ExamineAsync(newer, whole: false)
+        );
     }
 
     private FakeFilesystemGate GateWithFreeSpace(long bytes)

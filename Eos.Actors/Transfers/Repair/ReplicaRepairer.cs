@@ -9,7 +9,7 @@ namespace Eos.Transfers;
 /// Verifies a filesystem's replicas and rebuilds them from other filesystems. Expected failures throw
 /// <see cref="EosException"/>.
 /// </summary>
-internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
+internal sealed class ReplicaRepairer(IFilesystemGate gate, IPeers peers)
 {
     private static readonly TimeSpan Burst = TimeSpan.FromSeconds(1);
     private readonly StripeMaker _stripes = new(gate, peers);

@@ -4,14 +4,14 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>Runs one verification or repair job on a filesystem, and returns its outcome.</summary>
-internal sealed class RestoreWork(
+internal sealed class ReplicaRepairWork(
     IFilesystemGate gate,
     IPeers peers,
     RestoreSettings settings,
     TransferSettings transfers
 )
 {
-    private readonly Restorer _restorer = new(gate, peers);
+    private readonly ReplicaRepairer _repairer = new(gate, peers);
     private readonly FileConverter _converter = new(gate, peers, transfers);
     private readonly OpSource _ops = OpSource.Fresh();
 
@@ -42,36 +42,36 @@ internal sealed class RestoreWork(
             }
             : null;
 
-    public async Task<RestoreEnd> RunAsync(RestoreJob job)
+    public async Task<ReplicaRepairResult> RunAsync(RestoreJob job)
     {
         var verdict = default(CopyCheckResult);
         try
         {
             job.Cancel.ThrowIfCancellationRequested();
             if (job.Target is not null || job.Order?.Kind is OrderKind.Rebuild or OrderKind.Fill)
-                return new RestoreEnd(job, await RepairAsync(job, null));
+                return new ReplicaRepairResult(job, await RepairAsync(job, null));
 
             if (job.Task == RestoreTask.Correct)
-                return new RestoreEnd(job, RestoreOutcome.Corrected)
+                return new ReplicaRepairResult(job, ReplicaRepairOutcome.Corrected)
                 {
-                    Correction = await _restorer.CorrectAsync(job, _ops.Next()),
+                    Correction = await _repairer.CorrectAsync(job, _ops.Next()),
                 };
 
-            verdict = await _restorer.CheckAsync(
+            verdict = await _repairer.CheckAsync(
                 job.Grant.Capability,
                 job.Task != RestoreTask.Look,
                 job.Rate,
                 job.Cancel
             );
-            return new RestoreEnd(job, await RepairAsync(job, verdict.Kind)) { Verdict = verdict };
+            return new ReplicaRepairResult(job, await RepairAsync(job, verdict.Kind)) { Verdict = verdict };
         }
         catch (Exception) when (job.Cancel.IsCancellationRequested)
         {
-            return new RestoreEnd(job, RestoreOutcome.GivenUp);
+            return new ReplicaRepairResult(job, ReplicaRepairOutcome.GivenUp);
         }
         catch (EosException failure)
         {
-            return new RestoreEnd(job, OutcomeOf(job, failure.Why))
+            return new ReplicaRepairResult(job, OutcomeOf(job, failure.Why))
             {
                 Verdict = verdict,
                 Failure = new Refusal(failure.Why, failure.Message),
@@ -79,7 +79,7 @@ internal sealed class RestoreWork(
         }
         catch (DiskFault failure)
         {
-            return new RestoreEnd(job, RestoreOutcome.Failed)
+            return new ReplicaRepairResult(job, ReplicaRepairOutcome.Failed)
             {
                 Verdict = verdict,
                 Failure = new Refusal(failure.Why, failure.Message),
@@ -87,7 +87,7 @@ internal sealed class RestoreWork(
         }
         catch (PeerFault failure)
         {
-            return new RestoreEnd(job, RestoreOutcome.Failed)
+            return new ReplicaRepairResult(job, ReplicaRepairOutcome.Failed)
             {
                 Verdict = verdict,
                 Failure = new Refusal(failure.Why, failure.Message),
@@ -106,7 +106,7 @@ internal sealed class RestoreWork(
             _ => RestoreTask.Look,
         };
 
-    private async Task<RestoreOutcome> RepairAsync(RestoreJob job, ReplicaFault? fault)
+    private async Task<ReplicaRepairOutcome> RepairAsync(RestoreJob job, ReplicaFault? fault)
     {
         var isOfService = job.Order?.Lease > TimeSpan.Zero;
         if (Batcher is not null && isOfService && job.Grant.Capability.Content.Size <= Capability.SmallBytes)
@@ -115,27 +115,27 @@ internal sealed class RestoreWork(
         switch (job.Task)
         {
             case RestoreTask.Look or RestoreTask.Verify:
-                return RestoreOutcome.Seen;
+                return ReplicaRepairOutcome.Checked;
             case RestoreTask.Convert:
                 await _converter.ConvertAsync(job, job.Target!);
-                return RestoreOutcome.Made;
+                return ReplicaRepairOutcome.Written;
             case RestoreTask.Attach when job.Order?.Kind == OrderKind.Rebuild:
                 await StripeRebuild.SendAsync(gate, peers, transfers, job);
-                return RestoreOutcome.Made;
+                return ReplicaRepairOutcome.Written;
             case RestoreTask.Attach when job.Order?.Kind == OrderKind.Fill:
                 await new Filler(gate, peers, job).RunAsync();
-                return RestoreOutcome.Made;
+                return ReplicaRepairOutcome.Written;
             case RestoreTask.Heal when fault is null:
-                return RestoreOutcome.Good;
+                return ReplicaRepairOutcome.Good;
             case RestoreTask.Heal when !isOfService:
                 await HealAsync(job, fault);
-                return RestoreOutcome.Made;
+                return ReplicaRepairOutcome.Written;
             case RestoreTask.Attach when fault is null && !job.IsStripe:
-                await _restorer.AttachAsync(job);
-                return RestoreOutcome.Made;
+                await _repairer.AttachAsync(job);
+                return ReplicaRepairOutcome.Written;
             default:
-                await _restorer.MakeAsync(job, fault);
-                return RestoreOutcome.Made;
+                await _repairer.MakeAsync(job, fault);
+                return ReplicaRepairOutcome.Written;
         }
     }
 
@@ -152,7 +152,7 @@ internal sealed class RestoreWork(
             throw Changing();
         try
         {
-            await _restorer.MakeAsync(job, fault);
+            await _repairer.MakeAsync(job, fault);
         }
         catch (EosException failure) when (failure.Why is Errno.NoEntry or Errno.TryAgain)
         {
@@ -169,36 +169,44 @@ internal sealed class RestoreWork(
     }
 
     /// <summary>Maps an error to an outcome. Services get all errors immediately and retry on their own.</summary>
-    private RestoreOutcome OutcomeOf(RestoreJob job, Errno why) =>
+    private ReplicaRepairOutcome OutcomeOf(RestoreJob job, Errno why) =>
         why switch
         {
-            _ when job.Order is { Kind: OrderKind.Fill } || job.Order?.Lease > TimeSpan.Zero => RestoreOutcome.Failed,
-            Errno.NoEntry when job.Task == RestoreTask.Heal => RestoreOutcome.Good, // The file was removed.
-            Errno.Exists when job.IsStripe => RestoreOutcome.Good, // Another job rebuilt the last missing stripe.
-            Errno.Busy or Errno.TryAgain when job.Target is null && job.Tries < settings.Tries => RestoreOutcome.NotNow,
-            _ => RestoreOutcome.Failed,
+            _ when job.Order is { Kind: OrderKind.Fill } || job.Order?.Lease > TimeSpan.Zero =>
+                ReplicaRepairOutcome.Failed,
+            Errno.NoEntry when job.Task == RestoreTask.Heal => ReplicaRepairOutcome.Good, // The file was removed.
+            Errno.Exists when job.IsStripe => ReplicaRepairOutcome.Good, // Another job rebuilt the last missing stripe.
+            Errno.Busy or Errno.TryAgain when job.Target is null && job.Tries < settings.Tries =>
+                ReplicaRepairOutcome.NotNow,
+            _ => ReplicaRepairOutcome.Failed,
         };
 }
 
-internal enum RestoreOutcome
+internal enum ReplicaRepairOutcome
 {
-    Seen = 1,
+    /// <summary>The replica was examined and left as it is.</summary>
+    Checked = 1,
+
+    /// <summary>No repair is needed.</summary>
     Good = 2,
-    Made = 3,
+
+    /// <summary>A replica or stripe was copied, rebuilt or converted.</summary>
+    Written = 3,
+
     Failed = 4,
     NotNow = 5,
     Corrected = 6,
     GivenUp = 7,
 }
 
-internal sealed record RestoreEnd(RestoreJob Job, RestoreOutcome Outcome)
+internal sealed record ReplicaRepairResult(RestoreJob Job, ReplicaRepairOutcome Outcome)
 {
     /// <summary>Whether the local replica is now good, despite earlier findings. A rebuild writes elsewhere.</summary>
     public bool LeavesGoodReplica =>
         Outcome switch
         {
-            RestoreOutcome.Seen => Job.Task == RestoreTask.Verify && Verdict.Fault == CopyFault.None,
-            RestoreOutcome.Made or RestoreOutcome.Good => Job
+            ReplicaRepairOutcome.Checked => Job.Task == RestoreTask.Verify && Verdict.Fault == CopyFault.None,
+            ReplicaRepairOutcome.Written or ReplicaRepairOutcome.Good => Job
                 is { Task: RestoreTask.Heal or RestoreTask.Attach, Order: not { Kind: OrderKind.Rebuild } },
             _ => false,
         };
@@ -213,13 +221,13 @@ internal sealed record RestoreEnd(RestoreJob Job, RestoreOutcome Outcome)
     public OrderResult? ResultOf(ReplicaOrder order) =>
         this switch
         {
-            { Outcome: RestoreOutcome.GivenUp } => null,
-            { Outcome: not RestoreOutcome.Good, Failure: { } failure } => OrderResult.Of(
+            { Outcome: ReplicaRepairOutcome.GivenUp } => null,
+            { Outcome: not ReplicaRepairOutcome.Good, Failure: { } failure } => OrderResult.Of(
                 order,
                 failure.Why,
                 failure.Text
             ),
-            { Outcome: RestoreOutcome.Seen } => OrderResult.Of(order) with
+            { Outcome: ReplicaRepairOutcome.Checked } => OrderResult.Of(order) with
             {
                 Fault = Verdict.Fault,
                 Stripe = Verdict.Stripe,

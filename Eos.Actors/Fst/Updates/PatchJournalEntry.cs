@@ -8,7 +8,7 @@ namespace Eos.Fst;
 /// <param name="CutAt">The length to which the older data was truncated, or null if all of it remains.</param>
 /// <param name="Patches">The ranges to merge into the data, including unmerged ones of earlier updates.</param>
 [Wire("replica-journal-entry")]
-internal sealed partial record JournalEntry(
+internal sealed partial record PatchJournalEntry(
     [Field(1, As = nameof(ReplicaRecordWire.Codec))] ReplicaRecord Record,
     [Field(2)] BlockOverlay Overlay,
     [Field(3)] long? CutAt,

@@ -8,7 +8,7 @@ namespace Eos.Transfers;
 /// one job writes a file at a time.
 /// </summary>
 /// <param name="inFlight">The max number of large-file jobs of each kind.</param>
-internal sealed class RestoreQueue(int inFlight)
+internal sealed class ReplicaRepairQueue(int inFlight)
 {
     /// <summary>
     /// The small-file jobs that count as one large job. They wait for syncs and replies, not the disk.

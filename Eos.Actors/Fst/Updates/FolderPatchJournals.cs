@@ -9,23 +9,23 @@ namespace Eos.Fst;
 /// The data beyond a replica's committed length, its tail, belongs to the running update that has the claim, or to the
 /// pending entry. A tail without either was never complete, so no client was told of it, and only such a tail is cut.
 /// </remarks>
-internal sealed class FolderJournals(FolderDisk disk, FolderPaths paths)
+internal sealed class FolderPatchJournals(FolderDisk disk, FolderPaths paths)
 {
     private const int MaxKnownDurable = 16_384;
 
-    private readonly ConcurrentDictionary<FileId, JournalClaim> _claims = new();
+    private readonly ConcurrentDictionary<FileId, PatchJournalClaim> _claims = new();
 
     /// <summary>The files whose names and roots this process has synced. Others may exist only in the cache.</summary>
     private readonly ConcurrentDictionary<FileId, bool> _durable = new();
 
     public bool IsClaimed(FileId file) => _claims.ContainsKey(file);
 
-    public bool IsCurrent(FileId file, JournalClaim claim) => FindClaim(file) == claim;
+    public bool IsCurrent(FileId file, PatchJournalClaim claim) => FindClaim(file) == claim;
 
-    public JournalClaim? FindClaim(FileId file) => _claims.GetValueOrDefault(file);
+    public PatchJournalClaim? FindClaim(FileId file) => _claims.GetValueOrDefault(file);
 
     /// <summary>Claims a replica's journal and tail. Returns null if they are not available.</summary>
-    public JournalClaim? TryClaim(FileId file, OpenId open, OpenId basis)
+    public PatchJournalClaim? TryClaim(FileId file, OpenId open, OpenId basis)
     {
         using var alone = disk.Writer.LockOf(file).EnterScope();
         using var record = OpenToRead(file);
@@ -39,12 +39,12 @@ internal sealed class FolderJournals(FolderDisk disk, FolderPaths paths)
             Compact(record.Whole);
         if (HasAbortedWrites(record))
             Trim(file);
-        var free = record.Journal?.FreePosition ?? RecordJournal.FirstPosition;
-        return _claims[file] = new JournalClaim(disk, file, open, basis) { FreePosition = free };
+        var free = record.Journal?.FreePosition ?? PatchJournal.FirstPosition;
+        return _claims[file] = new PatchJournalClaim(disk, file, open, basis) { FreePosition = free };
     }
 
     /// <summary>Ends a claim, and removes what an incomplete update has written.</summary>
-    public void Release(FileId file, JournalClaim claim, bool isComplete)
+    public void Release(FileId file, PatchJournalClaim claim, bool isComplete)
     {
         using var alone = disk.Writer.LockOf(file).EnterScope();
         claim.Dispose();
@@ -234,7 +234,7 @@ internal sealed class FolderJournals(FolderDisk disk, FolderPaths paths)
         _durable[file] = true;
     }
 
-    private void CopyPatches(RecordJournal journal, JournalEntry entry, IVolumeFile data)
+    private void CopyPatches(PatchJournal journal, PatchJournalEntry entry, IVolumeFile data)
     {
         var reserved = journal.CountReserved(entry);
         using (disk.FreeSpace.Hold(reserved))
@@ -247,7 +247,7 @@ internal sealed class FolderJournals(FolderDisk disk, FolderPaths paths)
             data.SyncData();
     }
 
-    private void WritePatches(RecordJournal journal, JournalEntry entry, IVolumeFile data)
+    private void WritePatches(PatchJournal journal, PatchJournalEntry entry, IVolumeFile data)
     {
         if (entry.CutAt is { } cut)
         {
@@ -261,7 +261,7 @@ internal sealed class FolderJournals(FolderDisk disk, FolderPaths paths)
         journal.CopyPatches(entry.Patches, data);
     }
 
-    private void Shrink(ReplicaRecord kept, RecordJournal journal, IVolumeFile data)
+    private void Shrink(ReplicaRecord kept, PatchJournal journal, IVolumeFile data)
     {
         try
         {
@@ -282,7 +282,7 @@ internal sealed class FolderJournals(FolderDisk disk, FolderPaths paths)
     {
         disk.DeferredMerges.Merge(record.File);
         _durable.TryRemove(record.File, out _);
-        disk.Volume.WriteFile(paths.RecordPath(record.File), RecordJournal.Create(record));
+        disk.Volume.WriteFile(paths.RecordPath(record.File), PatchJournal.Create(record));
         MarkDurable(record.File);
     }
 
@@ -298,15 +298,15 @@ internal sealed class FolderJournals(FolderDisk disk, FolderPaths paths)
         record.Journal!.Trim();
     }
 
-    private void CopyJournal(RecordJournal from, ReplicaRecord copy)
+    private void CopyJournal(PatchJournal from, ReplicaRecord copy)
     {
         var path = paths.RecordPath(copy.File, copy.Open);
         var fresh = path + FolderPaths.NewSuffix;
-        var bytes = RecordJournal.Create(copy);
+        var bytes = PatchJournal.Create(copy);
         using (var to = disk.Volume.Open(fresh, FileMode.Create, FileAccess.Write))
         {
             to.Write(bytes, 0);
-            var journal = new RecordJournal(to, bytes.Length - JournalRoot.Bytes);
+            var journal = new PatchJournal(to, bytes.Length - PatchJournalRoot.Bytes);
             from.File.CopyTo(from.Start, from.File.Length - from.Start, to, journal.Start);
             RepairPatches(from.Unmerged, copy, journal);
             to.Sync();
@@ -316,7 +316,7 @@ internal sealed class FolderJournals(FolderDisk disk, FolderPaths paths)
     }
 
     /// <summary>Takes the unmerged patches from a repaired copy, because the damage may have been in them.</summary>
-    private void RepairPatches(ImmutableArray<Patch> patches, ReplicaRecord copy, RecordJournal journal)
+    private void RepairPatches(ImmutableArray<Patch> patches, ReplicaRecord copy, PatchJournal journal)
     {
         var path = paths.PartPath(copy.File, copy.Open);
         if (patches.IsEmpty || !disk.Volume.Exists(path))

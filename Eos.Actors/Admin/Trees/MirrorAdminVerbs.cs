@@ -13,7 +13,7 @@ namespace Eos.Admin;
 /// Implements the subcommands of <c>eos mirror</c>. They only change the instance's configuration, which the master's
 /// mirror service then applies.
 /// </summary>
-internal static class MirrorVerbs
+internal static class MirrorAdminVerbs
 {
     public static readonly AdminVerb[] All =
     [
