@@ -40,7 +40,18 @@ internal static class WorkflowNotifier
         using var client = new SmtpClient(host, port);
         var subject = $"{job.Instance} ({job.Host}) {job.Event.Name} (fxid={job.Event.File})";
         using var message = new MailMessage(settings.MailSender, mail.To, subject, job.ExpandPlaceholders(mail.Text));
-        await client.SendMailAsync(message, cancel);
+
+        // SmtpClient ignores cancellation while it connects, and blocks a thread while it waits for the server to
+        // accept the message. Disposing it closes the connection.
+        var sending = SendOnThreadPoolAsync();
+        _ = sending.WhenEndedAsync(); // This observes the error of an abandoned attempt.
+        await sending.WaitAsync(cancel);
+
+        async Task SendOnThreadPoolAsync()
+        {
+            await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            await client.SendMailAsync(message, cancel);
+        }
     }
 
     /// <exception cref="IOException">Delivery failed. Socket and HTTP exceptions also propagate.</exception>

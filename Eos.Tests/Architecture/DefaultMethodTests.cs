@@ -2,6 +2,7 @@ using System.Reflection;
 using Eos.Fst;
 using Eos.Gateway;
 using Eos.Operations;
+using Eos.Tests.Support;
 
 namespace Eos.Tests.Architecture;
 
@@ -13,8 +14,9 @@ public sealed class DefaultMethodTests
 {
     private static readonly string[] Assemblies = ["Eos.Actors", "Eos.Hosting", "Eos.Mount", "eos-cli"];
 
+    /// <summary>A method belongs in the list only if its default is right for the wrapper.</summary>
     [Fact]
-    public void A_wrapper_implements_every_method_of_the_interface_that_it_wraps()
+    public void A_wrapper_uses_only_the_listed_defaults_of_the_interface_that_it_wraps()
     {
         var missing =
             from type in Assemblies.SelectMany(name => Assembly.Load(name).GetTypes())
@@ -24,7 +26,10 @@ public sealed class DefaultMethodTests
             from method in DefaultsUsedBy(type, wrapped)
             select $"{type.Name}.{method}";
 
-        Assert.Equal([], missing.Order());
+        RepositoryFile.MustEqual(
+            "Eos.Tests/Golden/unforwarded-methods.txt",
+            string.Concat(missing.Order(StringComparer.Ordinal).Select(name => name + '\n'))
+        );
     }
 
     [Fact]
@@ -34,7 +39,7 @@ public sealed class DefaultMethodTests
     [Fact]
     public void A_filesystem_uses_only_the_defaults_that_are_complete() =>
         Assert.Equal(
-            ["AttachAsync", "DelayAsync", "get_Drafts"],
+            ["DelayAsync", "get_Drafts"],
             DefaultsUsedBy(typeof(ActorGate), typeof(IFilesystemGate)).Order(StringComparer.Ordinal)
         );
 

@@ -17,17 +17,23 @@ public sealed partial class ErrorDecisionTests
     private static readonly string[] Exempt =
     [
         // This class words the exceptions of libraries, which have no reasons.
+        "ErrorText.cs error.GetBaseException().Message",
         "ErrorText.cs error.Message",
         // These keep a repeated error out of the log.
         "LinkWatchdog.cs problem.Text",
         "TrafficActor.cs failure.Message",
-        // These are arguments of requests, log lines and help texts.
+        // These are not errors at all.
+        "DirectoryPages.cs Text",
+        "GrantList.cs Private(owner).Text",
+        "GrantList.cs Text",
         "KeyPins.cs Text",
         "LogState.cs l.Text",
         "ManPage.cs command.Text",
         "NameRequests.cs request.Text",
         "OpenedPaths.cs request.Text",
         "PrepareRequests.cs request.Text",
+        "ProxySender.cs outgoing.Message",
+        "QueueOperations.cs note.Text",
         "QueuedCopy.cs job.Text",
         "SecretRows.cs InstanceRows.Text",
         "StatusLine.cs Text",

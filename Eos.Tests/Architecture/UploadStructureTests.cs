@@ -33,7 +33,7 @@ public sealed class UploadStructureTests
     [Fact]
     public void The_plan_reads_nothing_but_its_arguments() =>
         Assert.Equal(
-            ["ChecksumStream.Knows", "BufferedOpens.FitsReceipt"],
+            ["BufferedOpens.FitsReceipt", "ChecksumStream.Knows"],
             Graph
                 .Calls.Where(call => call.Caller.Type == typeof(UploadPlan) && call.Callee.Type != typeof(UploadPlan))
                 .Select(call => call.Callee)

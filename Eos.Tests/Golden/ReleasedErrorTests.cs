@@ -95,18 +95,28 @@ public sealed class ReleasedErrorTests
     }
 
     [Fact]
-    public async Task A_reason_crosses_two_data_ports_whatever_the_text()
+    public async Task A_reason_reaches_the_client_from_a_data_port_whatever_the_text()
     {
         await using var ports = await DataPorts.StartAsync(2);
-        await using var client = ports.Client();
-        var error = new EosException(Errno.Invalid, "reworded") { Reason = ErrorReason.NoTakeover };
-        ports.Ports[1].Gate.Admission = _ => error;
+        ports.Ports[0].Gate.Admission = _ => new(Errno.Invalid, "reworded") { Reason = ErrorReason.Adler32Mismatch };
 
         var failure = await Assert.ThrowsAsync<EosException>(() =>
-            client.PutAsync("/eos/dev/f", new MemoryStream(HttpFiles.Bytes(1, 100_000)))
+            ports.Client().PutAsync("/eos/dev/f", new MemoryStream(HttpFiles.Bytes(1, 100_000)))
         );
 
-        Assert.Equal(ErrorReason.NoTakeover, failure.Reason);
+        Assert.Equal(ErrorReason.Adler32Mismatch, failure.Reason);
+    }
+
+    [Fact]
+    public async Task A_head_passes_on_the_reason_of_another_replica_whatever_the_text()
+    {
+        await using var ports = await DataPorts.StartAsync(2);
+        ports.Ports[1].Gate.Admission = _ => new(Errno.TryAgain, "reworded") { Reason = ErrorReason.DiskBusy };
+        using var body = new ByteArrayContent(HttpFiles.Bytes(1, 100_000));
+
+        using var response = await ports.Ports[0].Client.PutAsync(DataPort.Url(ports.Chain(5)), body);
+
+        Assert.Equal(["10"], response.Headers.GetValues("X-Eos-Reason"));
     }
 
     [Fact]

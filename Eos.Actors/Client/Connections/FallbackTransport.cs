@@ -1,3 +1,4 @@
+using System.Net;
 using Eos.Gateway;
 using Eos.Kernel;
 
@@ -39,6 +40,9 @@ internal sealed class FallbackTransport : IGatewayTransport
         await _switched.Task;
         return claim;
     }
+
+    public ValueTask<Stream> ConnectAsync(DnsEndPoint dataPort, CancellationToken cancel) =>
+        _current.ConnectAsync(dataPort, cancel);
 
     public ValueTask<LinkProblem?> DiagnoseAsync(CancellationToken cancel) => _current.DiagnoseAsync(cancel);
 

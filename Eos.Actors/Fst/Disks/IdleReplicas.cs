@@ -134,6 +134,8 @@ internal sealed class IdleReplicas
 
         public long Length => stored.Length;
 
+        public void ReleaseBuffer() => stored.ReleaseBuffer();
+
         public int Read(Span<byte> into, long offset)
         {
             try

@@ -35,8 +35,7 @@ internal sealed class EntryMover(DirectorySession session)
             if (error is not null)
                 return session.Refuse(error);
             if (entry is ChildEntry && reply is DirectoryProtocol.Done)
-                await session.Context.AnnounceMoveAsync(new(order.Source, order.Name, order.Target, order.NewName)
-                );
+                await session.Context.AnnounceMoveAsync(new(order.Source, order.Name, order.Target, order.NewName));
         }
 
         session.Facts.Cache.Forget(order.Source, order.Name);

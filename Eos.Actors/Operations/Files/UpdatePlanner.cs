@@ -135,10 +135,4 @@ internal sealed class UpdatePlanner(
         var text = $"{OnlineLocations.Length} of its {Content.Locations.Length} {parts} are online; it needs {min}";
         return new(new(Errno.TryAgain, text), mayPass);
     }
-
-    private static UpdateShortage WithText(UpdateShortage shortage, string more) =>
-        shortage with
-        {
-            Error = shortage.Error with { Text = $"{shortage.Error.Text}; {more}" },
-        };
 }

@@ -34,7 +34,8 @@ internal sealed class ExchangeOperation(Head head, Rename request, VirtualIdenti
                 ))
                 : await ExchangeAcrossAsync(one, other);
         if (one.Found.Entry is ChildEntry || other.Found.Entry is ChildEntry)
-            await Context.AnnounceMoveAsync(new(one.Found.Directory, one.Path.Name, other.Found.Directory, other.Path.Name)
+            await Context.AnnounceMoveAsync(
+                new(one.Found.Directory, one.Path.Name, other.Found.Directory, other.Path.Name)
             );
         foreach (var (path, found) in (Side[])[one, other])
         {

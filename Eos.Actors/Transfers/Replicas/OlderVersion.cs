@@ -18,6 +18,8 @@ internal sealed class OlderVersion(IStoredBytes newer, ReplicaRecord older) : IS
 
     public int ReadUnchecked(Span<byte> into, long offset) => newer.ReadUnchecked(Within(into, offset), offset);
 
+    public void ReleaseBuffer() => newer.ReleaseBuffer();
+
     public void Dispose() => newer.Dispose();
 
     private Span<byte> Within(Span<byte> into, long offset) => into[..(int)Math.Clamp(Length - offset, 0, into.Length)];

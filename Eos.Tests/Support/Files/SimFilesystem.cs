@@ -172,7 +172,7 @@ internal sealed class SimFilesystem : IFilesystemGate
         return step.Effects.OfType<FilesystemEffect.Reply>().SingleOrDefault()?.Message;
     }
 
-    private static EosException Refused(Refusal refusal) => new(refusal.Why, refusal.Text);
+    private static EosException Refused(Refusal refusal) => refusal.ToException();
 
     private async Task<object> ReadAsync(InlineProtocol.ReadFile read)
     {

@@ -169,7 +169,7 @@ internal sealed class SimPeers(SimServers world, Func<bool> isDead) : IPeers
         public PeerFault FaultOf(TransferRefusal refusal) =>
             process.IsDead
                 ? new(process.Gate.Id, Errno.Communication, "the server is dead")
-                : new(refusal.Failed ?? process.Gate.Id, refusal.Why, refusal.Text);
+                : new(refusal.Failed ?? process.Gate.Id, refusal.Why, refusal.Text) { Reason = refusal.Reason };
     }
 
     private sealed class Bytes(SimServers world, Link link, Capability capability, FileReader file, long at)

@@ -161,7 +161,7 @@ internal sealed class SimServers
                 return redirect.Capability;
             case Refused refused:
                 Note($"reopen of file {ask.File}: {refused.Why}, {refused.Text}");
-                throw new EosException(refused.Why, refused.Text);
+                throw refused.Refusal.ToException();
             default:
                 throw new EosException(Errno.NoNetwork, "no gateway answered in time");
         }

@@ -107,7 +107,7 @@ internal sealed class SteadyWriter(SimServers world, FileModel model, string pat
     {
         var answer = world.Ask(h => new OpenUpdate(h, path) { Avoided = faults.Avoided });
         if (answer is Refused refused)
-            faults.StopAvoidingAfter(new EosException(refused.Why, refused.Text));
+            faults.StopAvoidingAfter(refused.Refusal.ToException());
         if (answer is not Redirect to)
             return $"{answer}";
 

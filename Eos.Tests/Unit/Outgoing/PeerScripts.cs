@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Text;
+using Eos.Kernel;
 using Script = System.Func<System.IO.Stream, System.Threading.CancellationToken, System.Threading.Tasks.Task>;
 
 namespace Eos.Tests.Unit.Outgoing;
@@ -90,7 +91,7 @@ internal static class PeerScripts
 
                 var filler =
                     stage == Stage.EndlessWaitResponse ? Frame(WaitResponse, [0, 0, 0, 9]) : Frame(OkSoFar, []);
-                for (; stage != Stage.Body; await Task.Delay(100, cancel))
+                for (; stage != Stage.Body; await RealTime.DelayAsync(TimeSpan.FromMilliseconds(100), cancel))
                     await stream.WriteAsync(filler, cancel);
             };
 
@@ -110,7 +111,7 @@ internal static class PeerScripts
     {
         foreach (var piece in bytes.Chunk(bytes.Length / 12))
         {
-            await Task.Delay(pause, cancel);
+            await RealTime.DelayAsync(pause, cancel);
             await stream.WriteAsync(piece, cancel);
         }
     }

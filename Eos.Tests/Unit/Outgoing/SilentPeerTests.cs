@@ -18,16 +18,19 @@ public sealed class SilentPeerTests(ITestOutputHelper output)
     private static readonly Stage[] HttpStages = [Connect, TlsHandshake, Headers, Body, ErrorBody];
     private static readonly Stage[] LineStages = [Connect, Sending, Headers, Body];
 
-    // A webhook's receiver has accepted a notice once it has sent the headers.
     private static readonly Stage[] WebhookStages = [Connect, TlsHandshake, Sending, Headers];
 
+    /// <summary>A stage is left out if a call does not wait in it, such as a body that it does not read.</summary>
     private static readonly Kind[] Kinds =
     [
-        new("token issuer", FetchIssuerKeysAsync, PeerScripts.Http, HttpStages),
+        new("token issuer", FetchIssuerKeysAsync, PeerScripts.Http, [Connect, TlsHandshake, Headers, Body]),
         new("single sign-on", SignOnAsync, PeerScripts.Http, HttpStages),
         new("eos login", LogInAsync, PeerScripts.Http, HttpStages),
         new("join", JoinAsync, PeerScripts.Http, [Connect, Headers, Body, ErrorBody]),
-        new("trace export", ExportTraceAsync, PeerScripts.Http, HttpStages) { ReportsErrors = false },
+        new("trace export", ExportTraceAsync, PeerScripts.Http, [Connect, TlsHandshake, Headers])
+        {
+            ReportsErrors = false,
+        },
         new("bucket webhook", NotifyBucketWebhookAsync, PeerScripts.Http, WebhookStages),
         new("workflow webhook", (url, stage) => NotifyAsync("http", url, stage), PeerScripts.Http, WebhookStages),
         new(

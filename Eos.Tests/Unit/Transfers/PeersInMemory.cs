@@ -56,11 +56,16 @@ internal sealed class PeersInMemory : IPeers
         var closed = await writer.CloseAsync(cancel);
         return closed.Value is { } stored
             ? new PeerReplica(stored.Size, stored.Checksum)
-            : throw new PeerFault(to.Place.Fs, closed.Refusal!.Why, closed.Refusal.Text);
+            : throw new PeerFault(to.Place.Fs, closed.Refusal!.Why, closed.Refusal.Text)
+            {
+                Reason = closed.Refusal.Reason,
+            };
     }
 
     private static T ValueOf<T>(TransferOutcome<T> opened, ChainGrant to) =>
-        opened.Refusal is { } refusal ? throw new PeerFault(to.Place.Fs, refusal.Why, refusal.Text) : opened.Value!;
+        opened.Refusal is { } refusal
+            ? throw new PeerFault(to.Place.Fs, refusal.Why, refusal.Text) { Reason = refusal.Reason }
+            : opened.Value!;
 
     public Task SettleAsync(ChainGrant to, Settlement settlement, CancellationToken cancel)
     {
@@ -89,7 +94,7 @@ internal sealed class PeersInMemory : IPeers
         var refusal = opened.Refusal ?? (await opened.Value!.VerifyAsync([], cancel)).Refusal;
         return refusal is null
             ? new Bytes(opened.Value!, offset, from.Place.Fs)
-            : throw new PeerFault(from.Place.Fs, refusal.Why, refusal.Text);
+            : throw new PeerFault(from.Place.Fs, refusal.Why, refusal.Text) { Reason = refusal.Reason };
     }
 
     Task<IDisposable?> IPeers.PinAsync(ChainGrant at, CancellationToken cancel)
@@ -126,7 +131,7 @@ internal sealed class PeersInMemory : IPeers
         {
             var part = await file.ReadAsync(into, _at, cancel);
             if (part.Refusal is { } refusal)
-                throw new PeerFault(fs, refusal.Why, refusal.Text);
+                throw new PeerFault(fs, refusal.Why, refusal.Text) { Reason = refusal.Reason };
             var read = part.Value;
             _at += read;
             return read;

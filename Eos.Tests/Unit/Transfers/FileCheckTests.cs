@@ -2,9 +2,10 @@ using System.Runtime.CompilerServices;
 using Eos.Client;
 using Eos.Kernel;
 using Eos.Tests.Support;
+using Eos.Tests.Unit.Cli;
 using static Eos.Gateway.GatewayProtocol;
 
-namespace Eos.Tests.Unit.Cli;
+namespace Eos.Tests.Unit.Transfers;
 
 /// <summary>Tests <c>file check</c> with real data ports, while the file changes.</summary>
 public sealed class FileCheckTests
@@ -71,9 +72,19 @@ public sealed class FileCheckTests
         )
         {
             await foreach (var reply in ports.AskAsync(request, cancel))
-                yield return reply is FileInformation file ? await intercept(file) : reply;
+                yield return reply is FileInformation file ? await intercept(WithTwoReplicas(file)) : reply;
         }
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+        /// <summary>The ports store every file twice, although its layout has one replica.</summary>
+        private static FileInformation WithTwoReplicas(FileInformation info)
+        {
+            var content = info.File.Content with
+            {
+                Layout = LayoutId.Create(LayoutType.Replica, 2, ChecksumType.Adler32),
+            };
+            return info with { File = info.File with { Content = content } };
+        }
     }
 }
