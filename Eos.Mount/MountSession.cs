@@ -35,7 +35,7 @@ internal sealed partial class MountSession(
             return;
 
         var toldToLeave = AwaitHandoverAsync();
-        var journal = new Journal(inherited.GetValueOrDefault(MessageKind.Journal), file =>
+        var journal = new RestartJournal(inherited.GetValueOrDefault(MessageKind.Journal), file =>
             supervisor.Send(MessageKind.Journal, file)
         );
         var parts = inherited.TryGetValue(MessageKind.Device, out var device)
@@ -66,7 +66,7 @@ internal sealed partial class MountSession(
         Task.Factory.StartNew(blocking, default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     private async Task<MountContext> MountAsync(
-        Journal journal,
+        RestartJournal journal,
         Func<MountRow, FuseChannel, NodeTable, MountContext> assemble
     )
     {

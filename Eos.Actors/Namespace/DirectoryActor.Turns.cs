@@ -22,8 +22,8 @@ public sealed partial class DirectoryActor
 
     /// <summary>A turn that waits for the journal.</summary>
     /// <param name="Written">The number of events that it has written, including buffered ones.</param>
-    /// <param name="HasUnstoredOpens">Whether the resulting state has opens that are not persisted yet.</param>
-    private sealed record PendingTurn(Turn Turn, int Written, bool IsVisible, bool HasUnstoredOpens);
+    /// <param name="HasBufferedOpens">Whether the resulting state has opens that are not persisted yet.</param>
+    private sealed record PendingTurn(Turn Turn, int Written, bool IsVisible, bool HasBufferedOpens);
 
     private void Enqueue(object message)
     {
@@ -144,7 +144,7 @@ public sealed partial class DirectoryActor
             TombstoneTimer.Start(Context.System, _dependencies.Directories(), new Condense(_id, _ops.Next()));
         if (turn.IsCompaction)
             _snapshots.BeginIdleCleanup(turn.After);
-        if (!pending.HasUnstoredOpens)
+        if (!pending.HasBufferedOpens)
             _snapshots.Stored(pending.Written, turn.After, LastSequenceNr);
         if (turn.IsCompaction)
             HandleCompacted();

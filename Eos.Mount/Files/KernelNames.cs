@@ -37,7 +37,7 @@ internal sealed record PathRetry(Instant Since, Rights Opens)
 /// <param name="isBusy">Checks whether a request for the given directory is in progress.</param>
 internal sealed class KernelNames(
     FuseChannel channel,
-    Journal journal,
+    RestartJournal journal,
     TimeSpan cache,
     IClock clock,
     Action<Exception, string> logError,

@@ -45,7 +45,7 @@ internal sealed record MountContext(
     Callers Callers,
     FuseChannel Channel,
     NodeTable Nodes,
-    Journal Journal,
+    RestartJournal Journal,
     Spools Spools,
     Action<string> Log
 )

@@ -22,7 +22,7 @@ internal sealed partial record NodeRow(
     public readonly partial record struct NameRow([Field(1)] ulong Parent, [Field(2)] string Name);
 
     /// <summary>Adds the nodes that have changed since the last call to the journal.</summary>
-    public static void JournalChanges(NodeTable nodes, Journal journal)
+    public static void JournalChanges(NodeTable nodes, RestartJournal journal)
     {
         while (nodes.Changed.TryDequeue(out var node))
         {
@@ -35,7 +35,7 @@ internal sealed partial record NodeRow(
     }
 
     /// <summary>Restores the node table of the previous worker.</summary>
-    public static NodeTable Inherit(Journal journal)
+    public static NodeTable Inherit(RestartJournal journal)
     {
         var rows = journal.Inherited(Table.Nodes, Codec);
         var nodes = rows.ToDictionary(row => row.Key, row => row.Value.ToNode(row.Key));

@@ -66,7 +66,7 @@ internal sealed class MountedFile : IDisposable
             new Callers(client, allowsOthers: false, isTrusted: false, logins: null, id),
             new FuseChannel(_sink),
             nodes,
-            new Eos.Mount.Journal(null, _ => { }),
+            new Eos.Mount.RestartJournal(null, _ => { }),
             new Spools(spool, new SupervisorLink(_sink), []),
             _ => { }
         )

@@ -17,7 +17,7 @@ public sealed class KernelNamesTests
 
     private readonly NodeTable _nodes = new(new Status(default, "/eos", EntryOf(EntryKind.Directory, 7)));
     private SafeFileHandle? _journalFile;
-    private Eos.Mount.Journal _journal = null!;
+    private Eos.Mount.RestartJournal _journal = null!;
     private KernelNames _names = null!;
 
     public KernelNamesTests() => StartWorker();

@@ -27,7 +27,7 @@ internal enum Table : ushort
 /// Stores the state that the next worker needs, in an in-memory file that the supervisor holds open. Row changes are
 /// saved in atomic batches. Use this class only on the mount's scheduler.
 /// </summary>
-internal sealed class Journal
+internal sealed class RestartJournal
 {
     private const int MinCompactionSize = 4 << 20;
 
@@ -40,7 +40,7 @@ internal sealed class Journal
 
     /// <param name="earlier">The journal file of the previous worker, or null for the first worker.</param>
     /// <param name="keep">Passes a new journal file to the supervisor, replacing the old one.</param>
-    public Journal(SafeFileHandle? earlier, Action<SafeFileHandle> keep)
+    public RestartJournal(SafeFileHandle? earlier, Action<SafeFileHandle> keep)
     {
         _sendToSupervisor = keep;
         _file = earlier;
