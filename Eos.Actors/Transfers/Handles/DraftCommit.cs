@@ -144,7 +144,11 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
             if (damage is not null)
                 throw damage;
             _isPeerError = true;
-            throw new TransferFault(fault.Fs, fault.Why, fault.Message) { IsIncomplete = !isSent };
+            throw new TransferFault(fault.Fs, fault.Why, fault.Message)
+            {
+                Reason = fault.Reason,
+                IsIncomplete = !isSent,
+            };
         }
         finally
         {

@@ -36,7 +36,7 @@ internal static class SimClientCommits
         }
         catch (PeerFault fault)
         {
-            throw new TransferFault(fault.Fs, fault.Why, fault.Message);
+            throw new TransferFault(fault.Fs, fault.Why, fault.Message) { Reason = fault.Reason };
         }
     }
 }

@@ -131,7 +131,7 @@ internal sealed class SimMount(SimServers world, string path, ulong id)
             return next;
 
         Errors.Add(error.Why);
-        throw new TransferFault(error.Failed ?? head, error.Why, error.Text);
+        throw new TransferFault(error.Failed ?? head, error.Why, error.Text) { Reason = error.Reason };
     }
 
     /// <param name="bytes">The data, or empty to set the length.</param>
