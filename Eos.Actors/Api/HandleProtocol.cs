@@ -45,6 +45,13 @@ internal static partial class HandleProtocol
         [Field(110)]
         public ImmutableArray<FsId> Avoided { get; init; } = [];
 
+        /// <summary>
+        /// When an outage of the draft's server began, or null if there was none since the last commit. A later update
+        /// that has gone on without that server causes EEXIST.
+        /// </summary>
+        [Field(8)]
+        public Instant? AbsentSince { get; init; }
+
         string IRequest.Command => "Reopen";
 
         ImmutableArray<(string Key, string Text)> IRequest.Subject => [("fid", File.ToString())];

@@ -20,6 +20,7 @@ internal static class HandleRequests
                 head => new HandleProtocol.Reopen(head, ask.Capability, ask.File, ask.Modified, ask.NewSize)
                 {
                     GoneSince = ask.DisconnectedAt,
+                    AbsentSince = ask.AbsentSince,
                     IsInPlace = ask.IsInPlace,
                     FirstOffset = (ulong)ask.FirstOffset,
                     Avoided = ask.Avoided,

@@ -25,12 +25,15 @@ internal sealed class Uplink
     private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(1);
 
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly UplinkDependencies _dependencies;
+    private long _respondedAt;
     private volatile RosterState? _roster;
     private volatile Links _links = new(null, [], false);
 
     /// <param name="gateways">The initial list of gateways.</param>
     public Uplink(ActorSystem system, UplinkDependencies parts, GatewayList gateways)
     {
+        _dependencies = parts;
         Actor = system.ActorOf(Props.Create(() => new UplinkActor(parts, gateways, this)), UplinkProtocol.UplinkName);
         CoordinatedShutdown
             .Get(system)
@@ -61,6 +64,13 @@ internal sealed class Uplink
         get => _links;
         set => _links = value;
     }
+
+    /// <summary>Like <see cref="Links.IsConnected"/>, but also false just after the process was frozen.</summary>
+    public bool HasRecentResponse =>
+        _dependencies.Clock.Now - new Instant(Volatile.Read(ref _respondedAt))
+        < _dependencies.Settings.Interval * (_dependencies.Settings.SilenceIntervals + 1);
+
+    public void RecordResponse() => Volatile.Write(ref _respondedAt, _dependencies.Clock.Now.Nanoseconds);
 
     /// <param name="Best">The gateway that receives requests, or null if none is known.</param>
     /// <param name="Answering">The addresses of the selected gateways that respond.</param>

@@ -132,6 +132,7 @@ internal sealed class UplinkActor : ReceiveActor, IWithTimers
         if (_gateways.RecordReceipt(DirectLanes.HostPortOf(Sender.Path.Address)) is not { } gateway)
             return;
         _unanswered = 0;
+        _uplink.RecordResponse();
         if (receipt.GapAt > gateway.FilledAt)
         {
             gateway.Sent = receipt.Has;

@@ -63,7 +63,10 @@ internal sealed class Incarnation
         _actors = new ActorMeter((ExtendedActorSystem)system);
         Runtime = new NodeRuntime(system, system.Settings.Config, options, settings, folder, () =>
             _roster?.Signing.Keys
-        );
+        )
+        {
+            IsInService = () => _uplink?.HasRecentResponse ?? IsAlive,
+        };
     }
 
     public NodeRuntime Runtime { get; }

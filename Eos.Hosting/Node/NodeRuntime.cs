@@ -44,6 +44,9 @@ internal sealed class NodeRuntime(
     private volatile EosClient? _root;
     private volatile bool _mayCommit;
 
+    /// <inheritdoc cref="DataParts.IsInService"/>
+    public Func<bool> IsInService { get; init; } = () => true;
+
     public HttpDoors Endpoints => _endpoints ?? throw Starting();
 
     /// <summary>The expiry of the HTTPS certificate in use, or null if no TLS port is open.</summary>
@@ -81,6 +84,7 @@ internal sealed class NodeRuntime(
             {
                 Filesystems = () => _mayCommit ? Filesystems.Values.Select(filesystem => filesystem.Gate) : [],
                 Gateway = () => Root,
+                IsInService = IsInService,
                 Deletion = DeletionGate.Of(system),
                 Ring = KeyRing.Find(system),
                 Carried = Transfers.InlineReads.Of(system),

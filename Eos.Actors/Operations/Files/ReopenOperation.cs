@@ -22,10 +22,15 @@ internal sealed class ReopenOperation(HandleProtocol.Reopen request, VirtualIden
         return await UploadAsync(await AscendAsync(Opened.Directory, new([OpenedPath.Name])) ?? OpenedPath, size);
     }
 
+    private static bool WasModified(FileRecord file, Instant? since) =>
+        file.Times.Modified > since && file.Times.Changed > since;
+
     private async Task<IFinal> ChangeAsync(EosPath real, DirectoryProtocol.Found found)
     {
-        var times = ((FileEntry)found.Entry!).File.Times;
-        if (times.Modified > request.GoneSince && times.Changed > request.GoneSince)
+        var file = ((FileEntry)found.Entry!).File;
+        if (WasModified(file, request.AbsentSince) && !file.Content.Locations.Contains(Opened.Locations[0]))
+            return Refuse(Errno.Exists, $"{real}: was modified by another writer while its data server was offline");
+        if (WasModified(file, request.GoneSince))
             return Refuse(Errno.Exists, $"{real}: was modified by another writer after its client disconnected");
         return await UpdateAsync(
             new HeldFile(who, real, found, Opened.Locations[0])
@@ -42,7 +47,8 @@ internal sealed class ReopenOperation(HandleProtocol.Reopen request, VirtualIden
     {
         var holder = HandleHolder.Read(Opened.Handle!);
         var replaces = default(FileId?);
-        if (request.GoneSince is not null)
+        var isLate = request.GoneSince is not null || request.AbsentSince is not null;
+        if (isLate)
         {
             var (there, end) = await LookUpInParentAsync(path);
             if (end is not null)
@@ -51,7 +57,7 @@ internal sealed class ReopenOperation(HandleProtocol.Reopen request, VirtualIden
             if (replaces is not null && replaces != holder.Replaces)
                 return Refuse(Errno.Exists, $"{path}: another file has taken the name since it was opened");
         }
-        var overwrites = request.GoneSince is null ? holder.Overwrites : replaces is not null;
+        var overwrites = isLate ? replaces is not null : holder.Overwrites;
         // On the first attempt, a replica on the disk of the draft can take over its data.
         var mayTakeDraft = request.File == Opened.File && size > DraftOffers.DefaultCopiedBytes;
         var upload = new OpenWrite(request.Head, path.ToString(), size, overwrites, null)

@@ -39,6 +39,9 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
     /// </summary>
     public Instant? MayBeCutSince { get; init; }
 
+    /// <summary>Returns <see cref="DraftReopenRequest.AbsentSince"/>, which can change between attempts.</summary>
+    public Func<Instant?> AbsentSince { get; init; } = () => null;
+
     UpdateKind IUpdateWriter.Kind => draft.MinLength is null ? UpdateKind.Write : UpdateKind.Resize;
 
     /// <summary>
@@ -88,6 +91,7 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
         var ask = new DraftReopenRequest(draft.Capability, draft.Basis.File, Modified, size)
         {
             DisconnectedAt = MayBeCutSince ?? _goneSince ?? (MayBeResent ? dependencies.Server.Clock.Now : null),
+            AbsentSince = AbsentSince(),
             IsInPlace = _isInPlace,
             Avoided = draft.Basis.IsStored ? avoided.ByUpdate : byUpload,
             FirstOffset = Math.Min(

@@ -42,6 +42,9 @@ internal sealed class DraftWriter
     /// <inheritdoc cref="DraftCommit.MayBeCutSince"/>
     private Instant? _mayBeCutSince;
 
+    /// <summary>The latest outage of the server that no uncommitted change has outlasted.</summary>
+    private Instant? _pastOutage;
+
     /// <summary>An upper bound on the number of changed blocks, and the last block written.</summary>
     private long _blocks;
     private long _lastBlock;
@@ -53,6 +56,7 @@ internal sealed class DraftWriter
         _gate = gate;
         _draft = draft;
         _onEnded = ended;
+        _pastOutage = parts.Outages.LatestBegan;
         _mayBeCutSince = draft is { Basis.MayBeCut: true, MinLength: not null } ? draft.Modified : null;
         _capability = SignedCapability.Peek(draft.Capability)!;
         _lane = gate.Meter.Scheduler.For(_capability);
@@ -89,6 +93,9 @@ internal sealed class DraftWriter
 
     /// <summary>Whether all changes come in one request, which the client resends if it gets no response.</summary>
     public bool IsOneRequest { get; set; }
+
+    /// <summary>When an earlier process last had the draft open, or null if its client has opened it here.</summary>
+    public Instant? OrphanedAt { get; init; }
 
     public bool HasCheckpoint => _draft.Basis.HasCheckpoint;
 
@@ -239,6 +246,7 @@ internal sealed class DraftWriter
 
     private async Task AdmitAsync(long at, long bytes, CancellationToken cancel)
     {
+        await _dependencies.WaitUntilInServiceAsync(cancel);
         var end = (ulong)at + (ulong)bytes;
         if (end > _capability.Allowed && _draft.Basis.IsStored)
         {
@@ -342,6 +350,8 @@ internal sealed class DraftWriter
             LastAttempt = _lastAttempt,
             IsOneRequest = IsOneRequest,
             MayBeCutSince = _mayBeCutSince,
+            AbsentSince = () =>
+                OrphanedAt ?? (_dependencies.Outages.LatestBegan is var at && at != _pastOutage ? at : null),
         };
         try
         {
@@ -357,6 +367,7 @@ internal sealed class DraftWriter
             _lastAttempt = commit.LastAttempt;
         }
         _mayBeCutSince = null;
+        _pastOutage = _dependencies.Outages.LatestBegan;
         _hasCommitted = true;
     }
 

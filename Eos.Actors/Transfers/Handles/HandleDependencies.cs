@@ -16,15 +16,34 @@ internal sealed record HandleDependencies(
     TimeSpan Timeout
 )
 {
+    private static readonly TimeSpan OutagePollInterval = TimeSpan.FromMilliseconds(100);
+
     /// <summary>How long a commit is retried while it conflicts with other writers.</summary>
     public TimeSpan ConflictTimeout { get; init; } = TimeSpan.FromMinutes(4);
 
     public DeletionGate Deletion { get; init; } = new();
 
+    public ServerOutages Outages { get; init; } = new(() => true, Server.Clock);
+
     public RenewFile Renew { get; init; } = (_, _, _) => Task.CompletedTask;
 
     /// <summary>Reports a close to a gateway, given the capability of the open.</summary>
     public Func<string, FileId, Task> Closed { get; init; } = (_, _) => Task.CompletedTask;
+
+    /// <summary>
+    /// Delays a write during an outage. It may be from a client that has given up, and would make the draft look newer
+    /// than what that client has written elsewhere since.
+    /// </summary>
+    /// <exception cref="EosException">EAGAIN if the outage outlasts <see cref="Timeout"/>.</exception>
+    public async ValueTask WaitUntilInServiceAsync(CancellationToken cancel)
+    {
+        for (var waited = TimeSpan.Zero; !Outages.Poll(); waited += OutagePollInterval)
+        {
+            if (waited >= Timeout)
+                throw new EosException(Errno.TryAgain, "the data server is cut off from the cluster");
+            await Pause(OutagePollInterval).WaitAsync(cancel);
+        }
+    }
 
     /// <summary>Reports a close to a gateway if required. Returns null unless a workflow event failed.</summary>
     public async Task<TransferRefusal?> NotifyClosedAsync(Capability opened, FileId file)
@@ -61,6 +80,9 @@ internal sealed record DraftReopenRequest(string Capability, FileId File, Instan
 {
     /// <summary>When the client disconnected, or null if the client requested the commit.</summary>
     public Instant? DisconnectedAt { get; init; }
+
+    /// <inheritdoc cref="Api.HandleProtocol.Reopen.AbsentSince"/>
+    public Instant? AbsentSince { get; init; }
 
     /// <summary>Whether a whole file goes to the open's own filesystems without reserving space.</summary>
     public bool IsInPlace { get; init; }

@@ -13,7 +13,7 @@ internal sealed class OpenHandles(HandleDependencies dependencies, TimeSpan resu
     /// <summary>How long an ordinary draft is kept and its commit retried.</summary>
     public static readonly TimeSpan DraftLifetime = TimeSpan.FromDays(7);
 
-    /// <summary>The sweep interval. Sweeps touch open drafts, which records when the server last ran.</summary>
+    /// <summary>The sweep interval. Sweeps touch open drafts, which records when the server last served.</summary>
     public static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(10);
 
     /// <summary>The drafts that are in use.</summary>
@@ -45,13 +45,19 @@ internal sealed class OpenHandles(HandleDependencies dependencies, TimeSpan resu
         {
             var isOld = dependencies.Server.Clock.Now - changed > DraftLifetime;
             if (_inUse.ContainsKey(name))
-                await lane.RunAsync(() => gate.Drafts.Touch(name));
+                await lane.RunAsync(() => TouchIfInService(gate, name));
             else if ((isOld || _settled.GetValueOrDefault(name) != changed) && _inUse.TryAdd(name, true))
                 await SweepAsync(gate, name, changed);
         }
     }
 
     public Task DisconnectAsync(WriteHandle handle) => DisconnectAsync(handle, dependencies.Server.Clock.Now);
+
+    private void TouchIfInService(IFilesystemGate gate, string name)
+    {
+        if (dependencies.Outages.Poll())
+            gate.Drafts.Touch(name);
+    }
 
     private async Task DisconnectAsync(WriteHandle handle, Instant since)
     {
@@ -102,11 +108,11 @@ internal sealed class OpenHandles(HandleDependencies dependencies, TimeSpan resu
         }
     }
 
-    private WriteHandle Register(IFilesystemGate gate, Draft draft, Action ended)
+    private WriteHandle Register(IFilesystemGate gate, Draft draft, Action ended, Instant? orphanedAt = null)
     {
         WriteHandle handle = null!;
         handle = new WriteHandle(
-            new DraftWriter(dependencies, gate, draft, End),
+            new DraftWriter(dependencies, gate, draft, End) { OrphanedAt = orphanedAt },
             _writers,
             dependencies.Settings.ClientTimeout
         );
@@ -149,7 +155,7 @@ internal sealed class OpenHandles(HandleDependencies dependencies, TimeSpan resu
             if (age > (writer.IsAllOrNothing && writer.IsChanged ? resumeTimeout : DraftLifetime))
                 await writer.AbandonAsync();
             else if (writer.CommitsOnDisconnect)
-                await DisconnectAsync(Register(gate, draft, () => { }), changed + SweepInterval);
+                await DisconnectAsync(Register(gate, draft, () => { }, changed), changed + SweepInterval);
             else if (!writer.IsAllOrNothing || !writer.IsChanged)
                 _settled[name] = changed;
         }

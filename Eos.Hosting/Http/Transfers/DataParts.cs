@@ -33,6 +33,9 @@ public sealed record DataParts(Func<FsId, IFilesystemGate?> Find, Func<Capabilit
 
     internal DeletionGate Deletion { get; init; } = new();
 
+    /// <summary>Whether the cluster has confirmed this node so recently that it counts on it.</summary>
+    internal Func<bool> IsInService { get; init; } = () => true;
+
     internal DataServerParts With(IPeers peers, ILogger log) =>
         new(Find, Keys, peers, Clock, text => log.LogInformation("{Text}", text))
         {
@@ -43,6 +46,7 @@ public sealed record DataParts(Func<FsId, IFilesystemGate?> Find, Func<Capabilit
         new(server, settings, server.Reopen, Task.Delay, TransferRetryPolicy.DefaultTimeout)
         {
             Deletion = Deletion,
+            Outages = new(IsInService, Clock),
             Renew = (capability, file, cancel) => Gateway().RenewAsync(capability, file, cancel),
             Closed = (capability, file) => Gateway().ClosedAsync(capability, file),
         };

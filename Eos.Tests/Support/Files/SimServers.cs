@@ -151,6 +151,7 @@ internal sealed class SimServers
             new HandleProtocol.Reopen(h, ask.Capability, ask.File, ask.Modified, ask.NewSize)
             {
                 GoneSince = ask.DisconnectedAt,
+                AbsentSince = ask.AbsentSince,
                 Avoided = ask.Avoided,
             };
         switch (Ask(Request, holder))

@@ -1,0 +1,120 @@
+using Eos.Kernel;
+using Eos.Tests.Support.Files;
+using Eos.Transfers;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Simulation;
+
+/// <summary>The server of a draft is frozen or cut off, and returns after its file was written without it.</summary>
+public class AbsentDraftServerSimulation
+{
+    private const string Path = $"{InlineWorld.Folder}/f";
+
+    [Theory]
+    [InlineData("disconnect")]
+    [InlineData("close")]
+    [InlineData("restart")]
+    public void A_draft_is_not_committed_over_what_was_written_during_an_outage_of_its_server(string end) =>
+        FirstDay.Run(
+            async world =>
+            {
+                var server = await Server.OpenDraftAsync(world);
+                server.IsInService = false;
+                await WriteWithoutAsync(world, server.Node.Id);
+
+                await server.EndAsync(end);
+
+                Assert.Equal("new.123", world.Read("f"));
+            },
+            nodes: 4
+        );
+
+    [Theory]
+    [InlineData("disconnect")]
+    [InlineData("close")]
+    [InlineData("restart")]
+    public void A_draft_is_committed_after_an_outage_if_nobody_has_written_meanwhile(string end) =>
+        FirstDay.Run(
+            async world =>
+            {
+                var server = await Server.OpenDraftAsync(world);
+                server.IsInService = false;
+                await world.PauseAsync(TimeSpan.FromSeconds(5));
+
+                await server.EndAsync(end);
+
+                Assert.Equal("AAd.123", world.Read("f"));
+            },
+            nodes: 4
+        );
+
+    [Fact]
+    public void A_write_waits_until_its_server_is_in_service_again() =>
+        FirstDay.Run(async world =>
+        {
+            var server = await Server.OpenDraftAsync(world);
+            server.IsInService = false;
+
+            var write = server.Handle.WriteAsync(2, "B"u8.ToArray(), default);
+            await world.PauseAsync(TimeSpan.FromMilliseconds(300));
+            Assert.False(write.IsCompleted);
+            server.IsInService = true;
+
+            Assert.Null(await write);
+            Assert.Null(await server.Handle.CloseAsync(default));
+            Assert.Equal("AAB.123", world.Read("f"));
+        });
+
+    private static async Task WriteWithoutAsync(InlineWorld world, FsId absent)
+    {
+        await world.PauseAsync(TimeSpan.FromSeconds(5));
+        var open = world.Servers.Open(h => new OpenUpdate(h, Path) { Avoided = [absent] });
+        using var peers = new SimPeers(world.Servers, () => false);
+        await peers.StoreAsync(
+            DraftReopenRequest.GrantOf(open.Capability),
+            null,
+            (body, end) => UpdateFrames.WriteAsync(body, 0, "new"u8.ToArray(), end).AsTask(),
+            world.Eos.Now,
+            default
+        );
+        await world.PauseAsync(TimeSpan.FromSeconds(2));
+    }
+
+    private sealed class Server(SimNode node)
+    {
+        private OpenHandles _handles = null!;
+
+        public SimNode Node => node;
+
+        public bool IsInService { get; set; } = true;
+
+        public WriteHandle Handle { get; private set; } = null!;
+
+        public static async Task<Server> OpenDraftAsync(InlineWorld world)
+        {
+            await new SimMount(world.Servers, Path, id: 1).CreateAsync("old.123"u8.ToArray());
+            var open = world.Servers.Open(h => new OpenUpdate(h, Path) { Opening = Opening.Handle });
+            var server = new Server(world.Servers[open.Locations[0]]);
+            var dependencies = server.Node.Process.Parts with { Outages = new(() => server.IsInService, world.Eos) };
+            server._handles = new OpenHandles(dependencies, SimProcess.ResumeTimeout);
+            server.Handle = (await server._handles.OpenAsync(open.Capability, isAgain: false, default)).Value!;
+            Assert.Null(await server.Handle.WriteAsync(0, "AA"u8.ToArray(), default));
+            return server;
+        }
+
+        /// <summary>The overdue sweep runs first, as in a process that wakes.</summary>
+        public async Task EndAsync(string end)
+        {
+            await _handles.SweepAsync(node.Process.Gate);
+            IsInService = true;
+            await (
+                end switch
+                {
+                    "disconnect" => _handles.DisconnectAsync(Handle),
+                    "close" => Handle.CloseAsync(default),
+                    _ => new OpenHandles(node.Process.Parts, SimProcess.ResumeTimeout).SweepAsync(node.Process.Gate),
+                }
+            );
+        }
+    }
+}
