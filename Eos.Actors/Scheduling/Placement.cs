@@ -20,11 +20,19 @@ public sealed record Candidate(
     ulong Headroom
 )
 {
+    private const ulong AssumedFree = 1UL << 50;
+
     /// <summary>The free space beyond the headroom, in bytes.</summary>
     public ulong Usable => Free > Headroom ? Free - Headroom : 0;
 
     /// <summary>Whether the filesystem would be writable if its node were running and had booted it.</summary>
     internal bool IsDown { get; init; }
+
+    /// <summary>
+    /// Returns the filesystem as it will be once it is up. One that has not booted yet reports no free space, and is
+    /// assumed to have enough.
+    /// </summary>
+    internal Candidate AsIfUp() => IsDown ? this with { Writable = true, Free = Free == 0 ? AssumedFree : Free } : this;
 
     /// <summary>Whether the disk fails or its node is about to restart, so that uploads prefer fewer copies.</summary>
     internal bool IsAvoided { get; init; }

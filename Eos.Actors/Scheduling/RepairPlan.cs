@@ -251,12 +251,7 @@ internal static class RepairPlan
             return new RepairStep.Copy(LeastBusy(q, wanted, target), replaced?.Fs);
 
         // The failure is temporary if a node that is down could take the copy after it restarts.
-        var later = q.Candidates.Select(candidate =>
-            candidate with
-            {
-                Writable = candidate.Writable || candidate.IsDown,
-            }
-        );
+        var later = q.Candidates.Select(candidate => candidate.AsIfUp());
         var mayPass = Placement.Choose(wanted, [.. later]).Refusal is null;
         var where = health.Layout.IsCoded ? "" : " on another node";
         return new RepairStep.Stuck(

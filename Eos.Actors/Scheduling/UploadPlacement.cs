@@ -40,7 +40,7 @@ internal static class UploadPlacement
         var whole = Placement.Choose(now, candidates);
         if (whole.Refusal is null)
             return whole;
-        var allBack = candidates.Select(c => c with { Writable = c.Writable || c.IsDown }).ToList();
+        var allBack = candidates.Select(c => c.AsIfUp()).ToList();
         if (Placement.Choose(request, allBack).Refusal is not null)
             return whole;
 

@@ -115,12 +115,7 @@ internal sealed class ConversionJob(SourceItem item, Conversion wanted, JobStart
             return (places, null);
 
         // The failure is transient if filesystems are only offline or still deleting old copies.
-        var later = candidates.ConvertAll(candidate =>
-            candidate with
-            {
-                Writable = candidate.Writable || candidate.IsDown,
-            }
-        );
+        var later = candidates.ConvertAll(candidate => candidate.AsIfUp());
         return (
             [],
             refusal with

@@ -15,8 +15,12 @@ public sealed class MachineDeathTests(ITestOutputHelper output)
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(13);
 
     [MortalSiteFact]
-    public Task Every_kind_of_writer_and_reader_goes_on_through_every_kind_of_death() =>
-        DeathTable.RunAsync([], Limit, output.WriteLine);
+    public Task Every_kind_of_writer_and_reader_goes_on_when_a_node_stops_running() =>
+        DeathTable.RunAsync(["--deaths", "kill,frozen,power-loss,reboot"], Limit, output.WriteLine);
+
+    [MortalSiteFact]
+    public Task Every_kind_of_writer_and_reader_goes_on_when_a_machine_loses_its_packets() =>
+        DeathTable.RunAsync(["--deaths", "drop-in,drop-out,silent"], Limit, output.WriteLine);
 
     [MortalSiteFact("pgbench")]
     public Task PostgreSQL_on_a_mount_loses_no_transaction_while_each_machine_loses_power() =>

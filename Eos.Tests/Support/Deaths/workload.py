@@ -84,13 +84,16 @@ class Workload:
         self.wake()
 
     def longest_stall(self, since: float) -> tuple[float, float]:
-        """Returns by how much a call has taken longer than the median of its kind, and when that call began."""
+        """Returns by how much a call has exceeded the median of its kind after a time, and when that call began."""
         medians = {
             name: statistics.median_low(call.seconds for call in self.calls if call.name == name)
             for name in {call.name for call in self.calls}
         }
         later = [call for call in self.calls if call.began + call.seconds > since]
-        return max(((call.seconds - medians[call.name], call.began) for call in later), default=(0, since))
+        stalls = [
+            (min(call.seconds - medians[call.name], call.began + call.seconds - since), call.began) for call in later
+        ]
+        return max(stalls, default=(0, since))
 
     def _run(self) -> None:
         try:

@@ -70,7 +70,11 @@ public class ViewTests
     [Fact]
     public void An_upload_gets_fewer_replicas_while_a_restarted_node_boots_its_filesystem()
     {
-        var booting = Report(3, sequence: 2) with { Health = new(FstProtocol.BootStatus.Booting, Errno.None, "") };
+        var booting = Report(3, sequence: 2) with
+        {
+            Health = new(FstProtocol.BootStatus.Booting, Errno.None, ""),
+            Usage = new(0, 0, 10, 0, 0, 0),
+        };
         var candidates = ViewRules.Candidates(_three.Apply(booting, Now), Now, Silence);
 
         var (chosen, error) = UploadPlacement.Choose(new("default", Replicas: 3, Size: 1, Turn: 0), candidates, []);
