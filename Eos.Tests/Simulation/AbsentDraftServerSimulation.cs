@@ -107,6 +107,10 @@ public class AbsentDraftServerSimulation
         {
             await _handles.SweepAsync(node.Process.Gate);
             IsInService = true;
+
+            // A real disk updates a draft's time when the stopping node releases its reserved space.
+            foreach (var (name, _) in node.Process.Gate.Drafts.List())
+                node.Process.Gate.Drafts.Touch(name);
             await (
                 end switch
                 {

@@ -45,6 +45,9 @@ internal sealed class DraftWriter
     /// <summary>The latest outage of the server that no uncommitted change has outlasted.</summary>
     private Instant? _pastOutage;
 
+    /// <summary>The time of the last change that an earlier writer has left uncommitted, or null.</summary>
+    private Instant? _orphanedAt;
+
     /// <summary>An upper bound on the number of changed blocks, and the last block written.</summary>
     private long _blocks;
     private long _lastBlock;
@@ -57,6 +60,7 @@ internal sealed class DraftWriter
         _draft = draft;
         _onEnded = ended;
         _pastOutage = parts.Outages.LatestBegan;
+        _orphanedAt = draft is { Bytes: > 0, Basis.IsStored: true } ? draft.Modified : null;
         _mayBeCutSince = draft is { Basis.MayBeCut: true, MinLength: not null } ? draft.Modified : null;
         _capability = SignedCapability.Peek(draft.Capability)!;
         _lane = gate.Meter.Scheduler.For(_capability);
@@ -93,9 +97,6 @@ internal sealed class DraftWriter
 
     /// <summary>Whether all changes come in one request, which the client resends if it gets no response.</summary>
     public bool IsOneRequest { get; set; }
-
-    /// <summary>When an earlier process last had the draft open, or null if its client has opened it here.</summary>
-    public Instant? OrphanedAt { get; init; }
 
     public bool HasCheckpoint => _draft.Basis.HasCheckpoint;
 
@@ -351,7 +352,7 @@ internal sealed class DraftWriter
             IsOneRequest = IsOneRequest,
             MayBeCutSince = _mayBeCutSince,
             AbsentSince = () =>
-                OrphanedAt ?? (_dependencies.Outages.LatestBegan is var at && at != _pastOutage ? at : null),
+                _orphanedAt ?? (_dependencies.Outages.LatestBegan is var at && at != _pastOutage ? at : null),
         };
         try
         {
@@ -366,7 +367,7 @@ internal sealed class DraftWriter
         {
             _lastAttempt = commit.LastAttempt;
         }
-        _mayBeCutSince = null;
+        _mayBeCutSince = _orphanedAt = null;
         _pastOutage = _dependencies.Outages.LatestBegan;
         _hasCommitted = true;
     }

@@ -108,11 +108,11 @@ internal sealed class OpenHandles(HandleDependencies dependencies, TimeSpan resu
         }
     }
 
-    private WriteHandle Register(IFilesystemGate gate, Draft draft, Action ended, Instant? orphanedAt = null)
+    private WriteHandle Register(IFilesystemGate gate, Draft draft, Action ended)
     {
         WriteHandle handle = null!;
         handle = new WriteHandle(
-            new DraftWriter(dependencies, gate, draft, End) { OrphanedAt = orphanedAt },
+            new DraftWriter(dependencies, gate, draft, End),
             _writers,
             dependencies.Settings.ClientTimeout
         );
@@ -155,7 +155,7 @@ internal sealed class OpenHandles(HandleDependencies dependencies, TimeSpan resu
             if (age > (writer.IsAllOrNothing && writer.IsChanged ? resumeTimeout : DraftLifetime))
                 await writer.AbandonAsync();
             else if (writer.CommitsOnDisconnect)
-                await DisconnectAsync(Register(gate, draft, () => { }, changed), changed + SweepInterval);
+                await DisconnectAsync(Register(gate, draft, () => { }), changed + SweepInterval);
             else if (!writer.IsAllOrNothing || !writer.IsChanged)
                 _settled[name] = changed;
         }
