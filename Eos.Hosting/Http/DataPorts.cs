@@ -63,7 +63,7 @@ internal sealed class DataPorts(
         };
         var parts = data.With(_peers, server.Logger);
         var files = new DataServer(parts, settings.Transfers);
-        var handleParts = data.ForHandles(parts, settings.Transfers);
+        var handleParts = data.ForHandles(parts, settings.Transfers, server.Logger);
         var handles = _handles = new HandleMaintainer(
             handleParts,
             data.Filesystems,

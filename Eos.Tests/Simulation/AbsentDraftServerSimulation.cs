@@ -25,6 +25,7 @@ public class AbsentDraftServerSimulation
                 await server.EndAsync(end);
 
                 Assert.Equal("new.123", world.Read("f"));
+                Assert.Equal(end == "close" ? 0 : 1, server.Warnings.Count);
             },
             nodes: 4
         );
@@ -88,6 +89,8 @@ public class AbsentDraftServerSimulation
 
         public bool IsInService { get; set; } = true;
 
+        public List<string> Warnings { get; } = [];
+
         public WriteHandle Handle { get; private set; } = null!;
 
         public static async Task<Server> OpenDraftAsync(InlineWorld world)
@@ -95,7 +98,11 @@ public class AbsentDraftServerSimulation
             await new SimMount(world.Servers, Path, id: 1).CreateAsync("old.123"u8.ToArray());
             var open = world.Servers.Open(h => new OpenUpdate(h, Path) { Opening = Opening.Handle });
             var server = new Server(world.Servers[open.Locations[0]]);
-            var dependencies = server.Node.Process.Parts with { Outages = new(() => server.IsInService, world.Eos) };
+            var dependencies = server.Node.Process.Parts with
+            {
+                Outages = new(() => server.IsInService, world.Eos),
+                Warn = server.Warnings.Add,
+            };
             server._handles = new OpenHandles(dependencies, SimProcess.ResumeTimeout);
             server.Handle = (await server._handles.OpenAsync(open.Capability, isAgain: false, default)).Value!;
             Assert.Null(await server.Handle.WriteAsync(0, "AA"u8.ToArray(), default));
@@ -116,7 +123,13 @@ public class AbsentDraftServerSimulation
                 {
                     "disconnect" => _handles.DisconnectAsync(Handle),
                     "close" => Handle.CloseAsync(default),
-                    _ => new OpenHandles(node.Process.Parts, SimProcess.ResumeTimeout).SweepAsync(node.Process.Gate),
+                    _ => new OpenHandles(
+                        node.Process.Parts with
+                        {
+                            Warn = Warnings.Add,
+                        },
+                        SimProcess.ResumeTimeout
+                    ).SweepAsync(node.Process.Gate),
                 }
             );
         }

@@ -25,6 +25,9 @@ internal sealed record HandleDependencies(
 
     public ServerOutages Outages { get; init; } = new(() => true, Server.Clock);
 
+    /// <summary>Logs the loss of acknowledged writes. A node's log omits the data server's other notices.</summary>
+    public Action<string> Warn { get; init; } = Server.Notice;
+
     public RenewFile Renew { get; init; } = (_, _, _) => Task.CompletedTask;
 
     /// <summary>Reports a close to a gateway, given the capability of the open.</summary>

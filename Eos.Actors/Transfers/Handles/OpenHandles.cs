@@ -61,10 +61,11 @@ internal sealed class OpenHandles(HandleDependencies dependencies, TimeSpan resu
 
     private async Task DisconnectAsync(WriteHandle handle, Instant since)
     {
-        if (await handle.DisconnectAsync(since) is { } refusal)
-            dependencies.Server.Notice(
-                $"can't commit the changes to file {handle.File} after its client disconnected: {refusal.Text}"
-            );
+        if (await handle.DisconnectAsync(since) is not { } refusal)
+            return;
+
+        var log = refusal.Why == Errno.Exists ? dependencies.Warn : dependencies.Server.Notice;
+        log($"can't commit the changes to file {handle.File} after its client disconnected: {refusal.Text}");
     }
 
     private async Task<WriteHandle> FindOrBeginAsync(string text, bool isAgain, CancellationToken cancel)
@@ -165,7 +166,7 @@ internal sealed class OpenHandles(HandleDependencies dependencies, TimeSpan resu
         }
         catch (DiskFault fault)
         {
-            dependencies.Server.Notice($"draft {name} of filesystem {gate.Id} is discarded: {fault.Message}");
+            dependencies.Warn($"draft {name} of filesystem {gate.Id} is discarded: {fault.Message}");
             await lane.RunAsync(() => Draft.Remove(shelf, name));
         }
         finally

@@ -42,10 +42,11 @@ public sealed record DataParts(Func<FsId, IFilesystemGate?> Find, Func<Capabilit
             Reopen = (ask, cancel) => Gateway().ReopenAsync(ask, cancel),
         };
 
-    internal HandleDependencies ForHandles(DataServerParts server, Transfers.TransferSettings settings) =>
+    internal HandleDependencies ForHandles(DataServerParts server, Transfers.TransferSettings settings, ILogger log) =>
         new(server, settings, server.Reopen, Task.Delay, TransferRetryPolicy.DefaultTimeout)
         {
             Deletion = Deletion,
+            Warn = text => log.LogWarning("{Text}", text),
             Outages = new(IsInService, Clock),
             Renew = (capability, file, cancel) => Gateway().RenewAsync(capability, file, cancel),
             Closed = (capability, file) => Gateway().ClosedAsync(capability, file),
