@@ -116,8 +116,9 @@ public class AbsentDraftServerSimulation
             IsInService = true;
 
             // A real disk updates a draft's time when the stopping node releases its reserved space.
-            foreach (var (name, _) in node.Process.Gate.Drafts.List())
-                node.Process.Gate.Drafts.Touch(name);
+            var drafts = ((Eos.Fst.IFilesystemGate)node.Process.Gate).Drafts;
+            foreach (var (name, _) in drafts.List())
+                drafts.Touch(name);
             await (
                 end switch
                 {
