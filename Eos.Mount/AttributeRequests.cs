@@ -66,14 +66,29 @@ internal sealed class AttributeRequests(MountContext mount)
         var needs = (Rights)request.U32();
         if (!node.IsRemoved)
             await CheckAccessAsync(node, request.Caller, needs);
+        if (mount.Names.IsStale(node, request) && SystemCalls.TakesPath(request.Pid) == true)
+            mount.Names.ThrowIfStale(node, request); // The kernel retries `chdir` and `access`, but not `fchdir`.
         if (needs.HasFlag(Rights.Enter) && !node.IsDirectory && (node.Stored.Attributes.Mode & Modes.AllExecute) == 0)
             throw new EosException(Errno.AccessDenied, "the file is not executable");
     }
 
-    public Task ReadLinkAsync(FuseRequest request)
+    /// <summary>Returns a link's target. A call goes on to that target, so a replaced link must not be followed.</summary>
+    public async Task ReadLinkAsync(FuseRequest request)
     {
-        request.Respond(NameBytes.ToBytes(mount.Nodes[request.Node].Stored.Target));
-        return Task.CompletedTask;
+        var link = mount.Nodes[request.Node];
+        if (link is { IsSynthetic: false, IsRemoved: false } && !mount.Names.IsFoundByRetry(link, request))
+            await ConfirmLinkAsync(link, request);
+        request.Respond(NameBytes.ToBytes(link.Stored.Target));
+    }
+
+    private async Task ConfirmLinkAsync(Node link, FuseRequest request)
+    {
+        if (mount.Leases.IsCurrent(link, request.Caller))
+            mount.Names.ThrowIfStale(link, request);
+        else if (
+            await mount.Walker.ConfirmIfByNameAsync(link, request) && link.LastLookup is { Parent: { } parent } seen
+        )
+            mount.Leases.AcquirePath(parent, seen.Stamp, isUrgent: true);
     }
 
     /// <summary>Reports the caller's quota in the directory, or else the raw capacity of all spaces.</summary>

@@ -32,6 +32,8 @@ internal sealed class FileOpener(MountContext mount, OpenFiles files)
         using var turn = await (handle.Writes ? mutex.AcquireAsync() : mutex.AcquireSharedAsync());
         handle.Reader.ExpectsWholeFile = _wholeFileReaders.Contains(request.Pid);
         var isLeased = made is null && !node.IsRemoved && await mount.LeasedOpens.TryOpenAsync(handle);
+        if (isLeased)
+            mount.Names.ThrowIfStale(node, request); // The lease may cover a name that the file has got meanwhile.
         if (isLeased && _locations.TryGetValue(node.LastOpen!, out var location))
             handle.Reader.Adopt(location);
         var (asked, path) = (mount.Leases.Stamp(handle.Client), isLeased ? null : NodeTable.PathOf(node));

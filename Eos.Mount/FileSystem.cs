@@ -139,8 +139,7 @@ internal sealed class FileSystem
     private static bool NeedsCaller(Opcode opcode) =>
         opcode
             is not (
-                Opcode.ReadLink
-                or Opcode.ReadDirectory
+                Opcode.ReadDirectory
                 or Opcode.ReleaseDirectory
                 or Opcode.Read
                 or Opcode.Write
@@ -181,6 +180,7 @@ internal sealed class FileSystem
     private async Task ServeAsync(FuseRequest request)
     {
         _mount.PendingRequests.Begin(request);
+        _mount.Names.OnRequest(request);
         try
         {
             if (_handlers.ContainsKey(request.Opcode) && NeedsCaller(request.Opcode))

@@ -30,6 +30,7 @@ internal sealed class LookupRequests(MountContext mount)
         }
 
         var parent = Nodes[request.Node];
+        await mount.Walker.ThrowIfElsewhereAsync(parent, name, request);
         if (TryRespondFromCache(request, parent, name))
             return;
 
@@ -45,6 +46,7 @@ internal sealed class LookupRequests(MountContext mount)
 
     public void AnswerEntry(FuseRequest request, Node node, TimeSpan life)
     {
+        node.StaleName?.FoundBy = request.Pid;
         if (!request.Respond(new FuseResponse().Entry(node.Id, node.Attributes, life)))
             Nodes.Forget(node.Id, 1);
     }

@@ -40,10 +40,7 @@ internal sealed class DirectoryWalker(NodeTable nodes, NodeLocator finder, Kerne
             await nodes.AwaitRenamesAsync();
         }
 
-        var isTaken =
-            before is not null
-            && before == NodeTable.PathOf(directory)
-            && await NodeLocator.FindAsync(request.Caller, Address.In(directory, name).Path, Rights.None) is not null;
+        var isTaken = before is not null && await ExistsAsync(before, name, request);
         try
         {
             return await FollowAsync([directory], request, LookAsync, walksAgain: isTaken);
@@ -58,6 +55,13 @@ internal sealed class DirectoryWalker(NodeTable nodes, NodeLocator finder, Kerne
             var now = Address.In(directory, name);
             return request.Caller.AskAsync<Status>(head => new Look(now.ApplyTo(head), now.Path, Rights.None), default);
         }
+    }
+
+    /// <summary>Fails with ESTALE if a lookup may have used a directory's old path, where the name exists.</summary>
+    public async Task ThrowIfElsewhereAsync(Node directory, string name, FuseRequest request)
+    {
+        if (names.FormerPathOf(directory, request) is { } former && await ExistsAsync(former, name, request))
+            names.ThrowIfStale(directory, request);
     }
 
     /// <summary>
@@ -93,6 +97,19 @@ internal sealed class DirectoryWalker(NodeTable nodes, NodeLocator finder, Kerne
         if (!node.IsRemoved)
             await ConfirmNameAsync(node, request);
         return true;
+    }
+
+    private static async Task<bool> ExistsAsync(string directory, string name, FuseRequest request)
+    {
+        try
+        {
+            return await NodeLocator.FindAsync(request.Caller, NodeTable.Join(directory, name), Rights.None)
+                is not null;
+        }
+        catch (EosException refused) when (refused.Why is Errno.AccessDenied or Errno.NameTooLong)
+        {
+            return false; // A working directory is usable whatever has taken its old path.
+        }
     }
 
     private async Task<bool> HasParentMovedAsync(Node node, FuseRequest request)

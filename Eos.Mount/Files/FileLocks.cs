@@ -348,7 +348,8 @@ internal sealed partial class FileLocks(OpenFile file, MountContext mount)
     {
         try
         {
-            return await mount.Locator.LocateAsync(file.Node, client);
+            // A file in another user's private directory still exists, so its locks must not become local.
+            return await mount.Locator.LocateAsync(file.Node, client, ifHidden: Errno.AccessDenied);
         }
         catch (EosException gone) when (gone.Why == Errno.Stale)
         {

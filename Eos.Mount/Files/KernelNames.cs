@@ -5,23 +5,44 @@ using static Eos.Api.MountProtocol;
 namespace Eos.Mount;
 
 /// <summary>Records that the kernel may reach a node through a name that no longer leads to it.</summary>
-internal sealed class StaleName(Instant learnedAt, Instant until)
+/// <param name="path">The node's path under that name, or null if it was unknown.</param>
+/// <param name="earlierUntil">The <see cref="UsableUntil"/> of the node's earlier names.</param>
+internal sealed class StaleName(string? path, Instant learnedAt, Instant expiresAt, Instant earlierUntil)
 {
+    private Instant _until = expiresAt;
+
+    public string? Path => path;
+
     public Instant LearnedAt => learnedAt;
 
-    /// <summary>The time after which no request can have come through the name.</summary>
-    public Instant Until { get; set; } = until;
+    /// <summary>The time after which the kernel resolves no path through an old name of the node.</summary>
+    public Instant UsableUntil => _until > earlierUntil ? _until : earlierUntil;
+
+    /// <summary>The last thread to which a lookup has returned the node under its current name, or null.</summary>
+    public uint? FoundBy { get; set; }
 
     /// <summary>Completes when the kernel's entry has been invalidated.</summary>
     public TaskCompletionSource Invalidated { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public bool WasReported { get; set; }
+
+    /// <summary>Records that the kernel no longer uses the name from the given time on.</summary>
+    public void EndAt(Instant time) => _until = time < _until ? time : _until;
 }
 
 /// <summary>A system call that has received ESTALE, and for which the kernel resolves the path again.</summary>
 /// <param name="Opens">The rights that the call needs if it opens a file.</param>
 internal sealed record PathRetry(Instant Since, Rights Opens)
 {
+    /// <summary>
+    /// Whether the thread's next open or change is the retry. Otherwise the call may have been a <c>stat</c>, whose end
+    /// the mount does not see, or the retry itself.
+    /// </summary>
+    public bool IsExpected { get; init; } = true;
+
+    /// <summary>The symbolic links that the retry has followed.</summary>
+    public HashSet<Node> FollowedLinks => field ??= [];
+
     /// <summary>Whether a lookup has failed, so that later lookups belong to other calls.</summary>
     public bool HasEnded { get; set; }
 
@@ -34,22 +55,22 @@ internal sealed record PathRetry(Instant Since, Rights Opens)
 /// learns that a name has changed, it invalidates the kernel's entry. A request that may already have come through that
 /// entry fails with ESTALE, after which the kernel resolves the path again, but only once per system call.
 /// </summary>
+/// <remarks>
+/// A request does not say whether it came through a name or from a working directory. It is judged by when its call can
+/// have begun, so a slow server or a paused mount only causes a retry.
+/// </remarks>
 /// <param name="isBusy">Checks whether a request for the given directory is in progress.</param>
+/// <param name="ageOf">Returns the max age of a thread, or null if it is unknown, as all are by default.</param>
 internal sealed class KernelNames(
     FuseChannel channel,
     RestartJournal journal,
     TimeSpan cache,
     IClock clock,
     Action<Exception, string> logError,
-    Predicate<Node> isBusy
+    Predicate<Node> isBusy,
+    Func<uint, TimeSpan?>? ageOf = null
 )
 {
-    /// <summary>The max time from the kernel's use of an entry to the resulting request.</summary>
-    private static readonly TimeSpan Margin = TimeSpan.FromSeconds(1);
-
-    /// <summary>A name that the server has confirmed within this time needs no second check.</summary>
-    private static readonly TimeSpan JustConfirmed = TimeSpan.FromMilliseconds(1);
-
     private static readonly TimeSpan MaxRetryTime = TimeSpan.FromMinutes(1),
         MaxInvalidationWait = TimeSpan.FromMilliseconds(500);
 
@@ -65,21 +86,17 @@ internal sealed class KernelNames(
         .ToDictionary(row => (uint)row.Key, row => new PathRetry(clock.Now, row.Value));
 
     private readonly List<(Node Node, StaleName Stale, (Node Parent, string Name) Name)> _toInvalidate = [];
+    private readonly CallStarts _calls = new(clock, ageOf ?? (_ => null));
     private bool _isInvalidating;
 
-    /// <summary>The latest <see cref="StaleName.Until"/>, after which no node needs to be checked.</summary>
-    private Instant _staleUntil;
-
-    /// <summary>Handles the loss of a node's newest name. Call it before the node is returned to the kernel.</summary>
+    /// <summary>Handles the loss of a node's name. Call it before the node is returned to the kernel.</summary>
     /// <param name="isGone">False if the name remains, but requests will be checked against another hard link.</param>
     public void OnNameChanged(Node node, (Node Parent, string Name) name, bool isGone)
     {
-        if (!MayCacheName(node))
-            return;
-
-        var stale = node.StaleName = new StaleName(clock.Now, node.LookedUpAt + cache + Margin);
-        _staleUntil = clock.Now + cache + Margin;
-        if (isGone)
+        var path = NodeTable.PathOf(name.Parent) is { } above ? NodeTable.Join(above, name.Name) : null;
+        var expiresAt = ExpiryOf(node);
+        var stale = node.StaleName = new StaleName(path, clock.Now, expiresAt, node.StaleName?.UsableUntil ?? default);
+        if (isGone && clock.Now < expiresAt)
             _toInvalidate.Add((node, stale, name));
         else
             stale.Invalidated.SetResult();
@@ -102,11 +119,11 @@ internal sealed class KernelNames(
             ? Task.WhenAny(pending, Task.Delay(MaxInvalidationWait))
             : Task.CompletedTask;
 
-    /// <summary>Checks whether a change of attributes may have reached the node through an unconfirmed name.</summary>
+    /// <summary>Checks whether a request that also serves descriptors may have reached the node by a name.</summary>
     public bool NeedsConfirmation(Node node, FuseRequest request)
     {
-        var isConfirmed = !MayCacheName(node) || clock.Now - node.LastLookup?.Stamp.SentAt < JustConfirmed;
-        if (isConfirmed && !(clock.Now < node.StaleName?.Until))
+        var mayBeCached = node.Names.Count > 0 && !_calls.BeganAfter(request, ExpiryOf(node));
+        if (!mayBeCached && (node.StaleName is not { } stale || _calls.BeganAfter(request, stale.UsableUntil)))
             return false;
 
         // A call on a descriptor must follow the file, and the kernel would not retry it.
@@ -114,54 +131,66 @@ internal sealed class KernelNames(
             || (SystemCalls.TakesPath(request.Pid) ?? request.Pid != node.OpenedBy);
     }
 
+    /// <summary>Checks whether the request may have used an old name of the node or an ancestor.</summary>
+    public bool IsStale(Node node, FuseRequest request) =>
+        NodeTable.WithAncestors([node]).Exists(at => MayHaveUsedOldName(at, request));
+
     /// <summary>Fails with ESTALE if the request may have used an old name of the node or an ancestor.</summary>
     public void ThrowIfStale(Node node, FuseRequest request)
     {
-        var now = clock.Now;
-        if (now >= _staleUntil)
+        if (!IsStale(node, request))
             return;
 
-        var retry = _retries.GetValueOrDefault(request.Pid);
-
-        // A link follows the failed lookup of its new name.
-        var mayContinue = retry is { HasEnded: false } || request.Opcode == Opcode.Link;
         foreach (var at in NodeTable.WithAncestors([node]))
-        {
-            if (at.StaleName is not { } stale || now >= stale.Until)
-                continue;
-
-            // Threads outside the mount's PID namespace all have the id 0, so their retries cannot be recognized.
-            var isRetry =
-                request.Pid == 0
-                    ? stale.WasReported
-                    : retry is not null
-                        && (retry.Since >= stale.LearnedAt || (mayContinue && at.LookedUpAt >= retry.Since));
-            stale.WasReported = true;
-            if (!isRetry)
-                throw NodeTable.StaleError();
-        }
+            at.StaleName?.WasReported = true;
+        throw NodeTable.StaleError();
     }
+
+    /// <summary>Returns the old path by which a lookup may have reached a directory, or null if there is none.</summary>
+    public string? FormerPathOf(Node directory, FuseRequest request)
+    {
+        string? path = null;
+        foreach (var at in NodeTable.WithAncestors([directory]))
+        {
+            if (path is not null)
+                path = NodeTable.Join(path, at.Names[^1].Name);
+            else if (at.StaleName?.FoundBy != request.Pid && MayHaveUsedOldName(at, request))
+                path = at.StaleName!.Path;
+        }
+
+        return path;
+    }
+
+    /// <summary>Checks whether a retry has just looked up a symbolic link, so that its name needs no check.</summary>
+    public bool IsFoundByRetry(Node link, FuseRequest request) =>
+        RetryOf(request) is { } retry && link.LookedUpAt >= retry.Since && retry.FollowedLinks.Add(link);
 
     /// <summary>Returns the retry to which a request belongs, or null if it is a first attempt.</summary>
     public PathRetry? RetryOf(FuseRequest request) =>
         _retries.GetValueOrDefault(request.Pid) is { HasEnded: false } retry ? retry : null;
 
+    public void OnRequest(FuseRequest request) => _calls.OnRequest(request);
+
     public void OnResponse(FuseRequest request, Errno error)
     {
         // These requests can occur while the kernel resolves a path.
-        if (request.Opcode is Opcode.GetAttributes or Opcode.Access or Opcode.ReadLink or Opcode.GetExtended)
+        if (request.Opcode is Opcode.GetAttributes or Opcode.GetExtended)
             return;
 
         // The kernel sends these in the background, so they may be left over from the thread's earlier calls.
         if (request.Opcode is Opcode.Read or Opcode.Write or Opcode.Release or Opcode.ReleaseDirectory)
             return;
 
+        var endsCall = request.Opcode is not (Opcode.Lookup or Opcode.ReadLink);
+        if (endsCall)
+            _calls.OnCallEnded(request.Pid);
         if (error == Errno.Stale && request.HasCaller)
         {
-            _retries[request.Pid] = new PathRetry(clock.Now, request.Opens);
+            var isExpected = endsCall && RetryOf(request) is not { IsExpected: true };
+            _retries[request.Pid] = new PathRetry(clock.Now, request.Opens) { IsExpected = isExpected };
             journal.Put(Table.Retries, request.Pid, RetryCodec, request.Opens);
         }
-        else if (request.Opcode != Opcode.Lookup)
+        else if (endsCall)
         {
             RemoveRetry(request.Pid);
         }
@@ -174,6 +203,7 @@ internal sealed class KernelNames(
 
     public void RemoveExpired()
     {
+        _calls.Tick();
         foreach (var (thread, retry) in _retries)
             if (clock.Now - retry.Since > MaxRetryTime)
                 RemoveRetry(thread);
@@ -185,7 +215,25 @@ internal sealed class KernelNames(
             journal.Remove(Table.Retries, thread);
     }
 
-    private bool MayCacheName(Node node) => node.Names.Count > 0 && clock.Now - node.LookedUpAt < cache + Margin;
+    /// <summary>Returns when the kernel's entries for a node expire. A pause may have delayed their start.</summary>
+    private Instant ExpiryOf(Node node) =>
+        (_calls.ResumedAt > node.LookedUpAt ? _calls.ResumedAt : node.LookedUpAt) + cache + CallStarts.Margin;
+
+    private bool MayHaveUsedOldName(Node node, FuseRequest request) =>
+        node.StaleName is { } stale && !IsRetry(node, stale, request) && !_calls.BeganAfter(request, stale.UsableUntil);
+
+    private bool IsRetry(Node node, StaleName stale, FuseRequest request)
+    {
+        // Threads outside the mount's PID namespace all have the id 0, so their retries cannot be recognized.
+        if (request.Pid == 0)
+            return stale.WasReported;
+        if (!_retries.TryGetValue(request.Pid, out var retry))
+            return false;
+
+        // A link follows the failed lookup of its new name.
+        var mayContinue = retry.IsExpected && (!retry.HasEnded || request.Opcode == Opcode.Link);
+        return retry.Since >= stale.LearnedAt || (mayContinue && node.LookedUpAt >= retry.Since);
+    }
 
     private async Task InvalidateAsync()
     {
@@ -199,8 +247,8 @@ internal sealed class KernelNames(
             );
             foreach (var (node, stale, _) in batch)
             {
-                if (node is { IsDirectory: true } or { Stored.OtherLinks: 0 } && clock.Now + Margin < stale.Until)
-                    stale.Until = clock.Now + Margin;
+                if (node is { IsDirectory: true } or { Stored.OtherLinks: 0 })
+                    stale.EndAt(clock.Now);
                 stale.Invalidated.SetResult();
             }
         }

@@ -18,28 +18,14 @@ internal sealed record NameObservation(RequestStamp Stamp, Node? Parent, string 
 /// </summary>
 internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
 {
-    private const int MaxHeld = 50_000,
-        MaxPositions = 64;
-
     /// <summary>The max age of cached data. Permissions can change without a recall, as when a token expires.</summary>
     private static readonly TimeSpan MaxResponseAge = TimeSpan.FromSeconds(45);
 
     /// <summary>How long after a change a directory is not leased, since a lease would delay the next change.</summary>
     private static readonly TimeSpan QuietTime = TimeSpan.FromMilliseconds(100);
 
-    private readonly Dictionary<ulong, HeldLease> _held = [];
-    private readonly HashSet<ulong> _toAcquire = [];
-    private readonly HashSet<ulong> _toRelease = [];
+    private readonly HeldLeases _held = new();
 
-    /// <summary>Recent positions in this epoch. A request sent after a tick reflects at least its position.</summary>
-    private readonly List<(long Tick, ulong Position)> _positions = [];
-
-    /// <summary>The tasks that wait for the response to a renewal, by its sequence number.</summary>
-    private readonly Dictionary<ulong, TaskCompletionSource> _awaited = [];
-
-    private ulong _epoch;
-    private ulong _sentSequence;
-    private ulong _acknowledgedSequence;
     private Instant? _confirmedAt;
     private long _invalidatedAt;
 
@@ -53,7 +39,7 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
     public bool AreBinding { get; private set; }
 
     /// <summary>Whether the next renewal releases leases.</summary>
-    public bool HasPendingReleases => _toRelease.Count > 0;
+    public bool HasPendingReleases => _held.HasPendingReleases;
 
     /// <summary>The logical time of the last change by this mount.</summary>
     public long ChangedAt { get; private set; }
@@ -143,7 +129,13 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
             )
         );
 
-    /// <summary>Acquires all leases that <see cref="IsCurrent"/> needs for a response to a request by path.</summary>
+    /// <summary>Checks whether a node's name and attributes reflect all acknowledged changes.</summary>
+    public bool IsCurrent(Node node, EosClient caller) =>
+        TtlOf(node, caller) is not null
+        && node.LastLookup is { Parent: { } directory, Stamp: var asked }
+        && IsCurrent(directory, asked, caller);
+
+    /// <summary>Acquires all leases that make a response to a request by path current.</summary>
     /// <param name="isUrgent">Whether similar requests are likely to follow immediately.</param>
     /// <returns>False if the directory is not leased.</returns>
     public bool AcquirePath(Node directory, RequestStamp asked, bool isUrgent)
@@ -158,7 +150,7 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
             Acquire(above, asked);
         foreach (var id in asked.Dependencies.AddRange(ancestors.LastOrDefault(directory).ItemPath))
             Acquire(id, asked);
-        if (isUrgent && _toAcquire.Count > 0)
+        if (isUrgent && _held.HasPendingAcquisitions)
             RequestRenewal();
         return true;
     }
@@ -217,7 +209,7 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
     /// <summary>Awaits a change by this mount and releases the directory's lease, which avoids a recall.</summary>
     public async Task TrackChangeAsync(Node node, Task change)
     {
-        if (AreBinding && DirectoryOf(node) is { } leased && _held.ContainsKey(leased.Stored.Id))
+        if (AreBinding && DirectoryOf(node) is { } leased && _held.Contains(leased.Stored.Id))
         {
             Release(leased);
             RequestRenewal();
@@ -232,7 +224,7 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
             ChangedAt = nodes.Tick();
             node.LastLookup = null;
             if (node.Stored.Home != 0)
-                Release(node.Stored.Home);
+                _held.Release(node.Stored.Home);
             if (DirectoryOf(node) is { } directory)
                 Release(directory);
             else if (!node.IsRemoved)
@@ -249,7 +241,7 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
     public void Release(Node changed)
     {
         changed.ChangedAt = clock.Now;
-        Release(changed.Stored.Id);
+        _held.Release(changed.Stored.Id);
     }
 
     /// <summary>Invalidates all cached responses, because one proved stale before its recall arrived.</summary>
@@ -258,61 +250,29 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
     /// <summary>Requests a renewal with the leases acquired so far, and waits for its response.</summary>
     public Task RenewAsync()
     {
-        if (!_awaited.TryGetValue(_sentSequence + 1, out var next))
-            _awaited[_sentSequence + 1] = next = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        var next = _held.AwaitNextRenewalAsync();
         RequestRenewal();
-        return next.Task;
+        return next;
     }
 
     /// <summary>Builds the next renewal request. Pass its response to <see cref="Accept"/>.</summary>
-    public Renewal NextRenewal(ulong mount, string place)
-    {
-        var taken = Drain(_toAcquire).ConvertAll(directory => new Lease(directory, _held[directory].Position));
-        foreach (var lease in taken)
-            _held[lease.Directory].SentIn = _sentSequence + 1;
-        return new Renewal(mount, place, _epoch, ++_sentSequence, [.. taken], [.. Drain(_toRelease)]);
-
-        static List<ulong> Drain(HashSet<ulong> waiting)
-        {
-            var some = waiting.Take(MaxInMessage).ToList();
-            waiting.ExceptWith(some);
-            return some;
-        }
-    }
+    public Renewal NextRenewal(ulong mount, string place) => _held.NextRenewal(mount, place);
 
     /// <param name="sentAt">The time at which the renewal was sent.</param>
     public void Accept(Terms terms, Instant sentAt)
     {
-        if (terms.Epoch != _epoch)
-        {
-            _held.Clear();
-            _toAcquire.Clear();
-            _toRelease.Clear();
-            _positions.Clear();
-        }
-
-        _epoch = terms.Epoch;
         _confirmedAt = sentAt - terms.Lag;
         AreBinding = terms.IsBinding;
-        foreach (var id in terms.Recalled)
+        foreach (var directory in _held.Accept(terms, nodes.Tick()))
         {
-            if (_held.Remove(id, out var ended))
-                ended.Directory?.ChangedAt = clock.Now;
-            if (ended is { Directory: null })
+            if (directory is null)
                 _dependencyChangedAt = clock.Now;
-            if (_toAcquire.Remove(id))
-                _toRelease.Add(id);
-            if (id == Configuration || RightsLeases.Contains(id))
-                InvalidateAll(); // A share or a membership may have ended.
+            else
+                directory.ChangedAt = clock.Now;
         }
 
-        if (_epoch != 0)
-            _positions.Add((nodes.Tick(), terms.Position));
-        if (_positions.Count > MaxPositions)
-            _positions.RemoveAt(0);
-        _acknowledgedSequence = _sentSequence;
-        if (_awaited.Remove(_sentSequence, out var awaited))
-            awaited.SetResult();
+        if (terms.Recalled.Any(id => id == Configuration || RightsLeases.Contains(id)))
+            InvalidateAll(); // A share or a membership may have ended.
     }
 
     /// <summary>Acquires a lease even if the directory has just changed.</summary>
@@ -338,23 +298,9 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
             Hold(id, null, asked);
     }
 
-    private bool Hold(ulong id, Node? directory, RequestStamp asked)
-    {
-        if (_held.ContainsKey(id))
-            return true;
-
-        var at = _positions.FindLastIndex(answer => answer.Tick < asked.Tick);
-        if (at < 0 || asked.Tick < ChangedAt || cache == TimeSpan.Zero)
-            return false;
-
-        if (_held.Count >= MaxHeld)
-            foreach (var (old, _) in _held.OrderBy(one => one.Value.AskedAt).Take(MaxInMessage).ToList())
-                Release(old);
-        _held[id] = new HeldLease(directory, asked.Tick, _positions[at].Position);
-        _toRelease.Remove(id);
-        _toAcquire.Add(id);
-        return true;
-    }
+    private bool Hold(ulong id, Node? directory, RequestStamp asked) =>
+        _held.Contains(id)
+        || (asked.Tick >= ChangedAt && cache > TimeSpan.Zero && _held.TryAdd(id, directory, asked.Tick));
 
     private bool CoversPath(Node directory, RequestStamp asked) =>
         NodeTable.AncestorsOf(directory) is { } ancestors
@@ -363,8 +309,7 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
 
     private bool Covers(Node directory, RequestStamp asked) => Covers(directory.Stored.Id, asked);
 
-    private bool Covers(ulong id, RequestStamp asked) =>
-        _held.GetValueOrDefault(id) is { } held && held.AskedAt <= asked.Tick && held.SentIn <= _acknowledgedSequence;
+    private bool Covers(ulong id, RequestStamp asked) => _held.Covers(id, asked.Tick);
 
     /// <summary>Records a lookup. Returns false if the node has no known name or a newer lookup exists.</summary>
     private bool TryObserve(Node node, RequestStamp asked)
@@ -379,19 +324,5 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
             _ => null,
         };
         return node.LastLookup is not null;
-    }
-
-    private void Release(ulong directory)
-    {
-        _toAcquire.Remove(directory);
-        if (_held.Remove(directory))
-            _toRelease.Add(directory);
-    }
-
-    /// <summary>A lease that covers requests sent at or after <c>AskedAt</c>.</summary>
-    private sealed record HeldLease(Node? Directory, long AskedAt, ulong Position)
-    {
-        /// <summary>The sequence number of the renewal that reported the lease to the server.</summary>
-        public ulong SentIn { get; set; } = ulong.MaxValue;
     }
 }

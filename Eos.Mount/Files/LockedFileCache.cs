@@ -49,10 +49,7 @@ internal sealed class LockedFileCache(OpenFile file, MountContext mount)
             && Node.IsSameVersion(cached with { Attributes = stored.Attributes }, stored)
         );
 
-    private bool IsCurrent(EosClient client) =>
-        mount.Leases.TtlOf(Node, client) is not null
-        && Node.LastLookup is { Parent: { } directory, Stamp: var asked }
-        && mount.Leases.IsCurrent(directory, asked, client);
+    private bool IsCurrent(EosClient client) => mount.Leases.IsCurrent(Node, client);
 
     private async Task FetchAsync(EosClient client, bool usesLeases)
     {

@@ -56,8 +56,14 @@ internal sealed record MountContext(
     public IClock SeriesClock { get; init; } = BootClock.Instance;
 
     public KernelNames Names =>
-        field ??= new KernelNames(Channel, Journal, Options.Cache, BootClock.Instance, LogError, directory =>
-            PendingRequests.Running.Any(request => request.Node == directory.Id)
+        field ??= new KernelNames(
+            Channel,
+            Journal,
+            Options.Cache,
+            BootClock.Instance,
+            LogError,
+            directory => PendingRequests.Running.Any(request => request.Node == directory.Id),
+            CallerState.AgeOf
         );
 
     public NodeLocator Locator => field ??= new NodeLocator(Nodes, Leases, Top, NotifyKernelOfMove);

@@ -68,7 +68,7 @@ internal sealed class NodeLocator(NodeTable nodes, Leases leases, TopFolderCache
             return true;
 
         if (nodes.Find(parent, name) == node)
-            nodes.RemoveName((parent, name));
+            nodes.ForgetName((parent, name));
         return false;
     }
 
@@ -76,8 +76,14 @@ internal sealed class NodeLocator(NodeTable nodes, Leases leases, TopFolderCache
     /// Refreshes a node and its path, following renames. Fails with ESTALE if it was removed, or if it is a directory
     /// that has left the mounted one, where its file handle must not lead.
     /// </summary>
+    /// <param name="ifHidden">The error if the node is now where the caller cannot see it, as in a recycle bin.</param>
     /// <returns>The path of the node's <see cref="Address"/>.</returns>
-    public async Task<string> LocateAsync(Node node, EosClient client, Rights needs = Rights.None)
+    public async Task<string> LocateAsync(
+        Node node,
+        EosClient client,
+        Rights needs = Rights.None,
+        Errno ifHidden = Errno.Stale
+    )
     {
         if (node.IsRemoved)
             throw NodeTable.StaleError();
@@ -87,7 +93,7 @@ internal sealed class NodeLocator(NodeTable nodes, Leases leases, TopFolderCache
         ulong[] numbers = [node.Successor?.Value ?? node.Stored.Id, node.Stored.Id, Node.FileInodeOf(node.Stored)];
         foreach (var number in numbers.Distinct())
         {
-            if (await TryRefreshAsync(node, client, Address.IdPathOf(node, number), needs) is not { } path)
+            if (await TryRefreshByIdAsync(node, client, number, needs, ifHidden) is not { } path)
                 continue;
 
             if (node.IsDirectory && node != nodes.Root && !await IsInsideAsync(path, client))
@@ -145,6 +151,21 @@ internal sealed class NodeLocator(NodeTable nodes, Leases leases, TopFolderCache
         }
         catch (EosException missing) when (missing.Why is Errno.NoEntry or Errno.NotADirectory or Errno.NotSupported)
         {
+            return null;
+        }
+    }
+
+    private async Task<string?> TryRefreshByIdAsync(Node node, EosClient client, ulong id, Rights needs, Errno ifHidden)
+    {
+        try
+        {
+            return await TryRefreshAsync(node, client, Address.IdPathOf(node, id), needs);
+        }
+        catch (EosException denied) when (denied.Why == Errno.AccessDenied && ifHidden == Errno.Stale)
+        {
+            // The denial is the caller's answer only if it is about the rights to an entry that the caller can see.
+            if (needs != Rights.None && await TryRefreshByIdAsync(node, client, id, Rights.None, ifHidden) is not null)
+                throw;
             return null;
         }
     }

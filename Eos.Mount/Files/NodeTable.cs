@@ -38,6 +38,8 @@ internal sealed class NodeTable
         }
     }
 
+    public IClock Clock { get; init; } = BootClock.Instance;
+
     public LocalIds Ids { get; set; } = LocalIds.Unmapped;
 
     /// <inheritdoc cref="KernelNames.OnNameChanged"/>
@@ -110,7 +112,7 @@ internal sealed class NodeTable
     public void CountLookup(Node node)
     {
         node.LookupCount++;
-        node.LookedUpAt = BootClock.Instance.Now;
+        node.LookedUpAt = Clock.Now;
         MarkChanged(node);
     }
 
@@ -280,6 +282,13 @@ internal sealed class NodeTable
         DropNames(node);
     }
 
+    /// <summary>Records that another client has removed a name or given it to another entry.</summary>
+    public void ForgetName((Node Parent, string Name) name)
+    {
+        if (RemoveName(name) is { } node)
+            OnNameChanged(node, name, true);
+    }
+
     /// <summary>Replaces a node's cached names with the path at which it was found.</summary>
     public void Relocate(Node node, string place)
     {
@@ -290,9 +299,10 @@ internal sealed class NodeTable
     /// <summary>Adds a name to a node as its newest name.</summary>
     public void AddName(Node node, Node parent, string name)
     {
-        // The kernel itself moves the entry of a directory that it finds under another name.
-        if (node is { IsDirectory: false, Names: [.., var newest] } && newest != (parent, name))
-            OnNameChanged(node, newest, node.Stored.OtherLinks == 0);
+        if (node.Names is [.., var newest] && newest != (parent, name))
+            OnNameChanged(node, newest, node.IsDirectory || node.Stored.OtherLinks == 0);
+        if (Find(parent, name) != node)
+            ForgetName((parent, name));
         RemoveName((parent, name));
         MarkChanged(node);
         if (node.IsDirectory || node.Stored.OtherLinks == 0)
@@ -319,7 +329,7 @@ internal sealed class NodeTable
     private Node Create(Entry entry)
     {
         var inode = Node.InodeOf(entry);
-        var node = new Node(_byId.ContainsKey(inode) ? ++_lastLocalId : inode, entry);
+        var node = new Node(_byId.ContainsKey(inode) ? ++_lastLocalId : inode, entry) { LookedUpAt = Clock.Now };
         return _byId[node.Id] = _byInode[inode] = node;
     }
 

@@ -56,6 +56,9 @@ internal sealed class FuseRequest : IDisposable
     /// <summary>The rights that the request needs if it opens a file.</summary>
     public Api.MountProtocol.Rights Opens { get; set; }
 
+    /// <summary>The earliest time at which the kernel can have queued the request, or null if it is unknown.</summary>
+    public Instant? QueuedAfter { get; set; }
+
     public bool IsAnswered { get; private set; }
 
     /// <summary>Whether the calling process has received a signal.</summary>

@@ -13,9 +13,11 @@ internal static class SystemCalls
     /// <summary>The number of <c>utimensat</c>, which is <c>futimens</c> if its path is null.</summary>
     private static readonly string SetTimes = IsArm ? "88" : "280";
 
-    /// <summary>The other calls that change the mode, owner, times or extended attributes of a path.</summary>
+    /// <summary>The other calls that enter a path, check access to it, or change its attributes.</summary>
     private static readonly string[] ByPath = (
-        IsArm ? "5 6 14 15 53 54 452 463 466" : "90 92 94 132 188 189 197 198 235 260 261 268 452 463 466"
+        IsArm
+            ? "5 6 14 15 48 49 51 53 54 439 452 463 466"
+            : "21 80 90 92 94 132 161 188 189 197 198 235 260 261 268 269 439 452 463 466"
     ).Split();
 
     /// <summary>Checks whether a thread's current call takes a path. Returns null if it cannot be inspected.</summary>

@@ -8,19 +8,85 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Mount;
 
-/// <summary>Tests the kernel's one retry of an open of a file with the two names <c>a</c> and <c>b</c>.</summary>
-public sealed class KernelNamesTests
+/// <summary>Tests which opens of a file the kernel must retry, because they may have used an old name.</summary>
+public sealed class KernelNamesTests : IClock
 {
     private const int HeaderLength = 40,
         OpcodeOffset = 4,
         ThreadOffset = 32;
 
-    private readonly NodeTable _nodes = new(new Status(default, "/eos", EntryOf(EntryKind.Directory, 7)));
+    private static readonly TimeSpan Cache = TimeSpan.FromSeconds(1),
+        LongTime = TimeSpan.FromSeconds(30);
+
+    private readonly NodeTable _nodes;
+    private TimeSpan? _threadAge;
     private SafeFileHandle? _journalFile;
     private Eos.Mount.RestartJournal _journal = null!;
     private KernelNames _names = null!;
 
-    public KernelNamesTests() => StartWorker();
+    public KernelNamesTests()
+    {
+        _nodes = new(new Status(default, "/eos", EntryOf(EntryKind.Directory, 7))) { Clock = this };
+        StartWorker();
+    }
+
+    public Instant Now { get; private set; } = new(1);
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_open_is_retried_once_however_late_the_mount_learns_that_its_name_has_changed(bool isReplaced)
+    {
+        var file = LookUp("a");
+        Run(LongTime);
+        if (isReplaced)
+            _nodes.Add(_nodes.Root, "a", EntryOf(EntryKind.File, 2), _nodes.Tick());
+        else
+            _nodes.ForgetNames(file);
+        Run(LongTime);
+
+        Assert.Equal([Errno.Stale, Errno.None, Errno.None], [Open(file), Open(file), Open(file)]);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_call_that_began_after_the_name_had_expired_is_not_retried(bool isNewThread)
+    {
+        var file = LookUp("a");
+        Run(LongTime);
+        if (isNewThread)
+            _threadAge = Cache;
+        else
+            Open(file);
+        _nodes.ForgetNames(file);
+
+        Assert.Equal(Errno.None, Open(file));
+    }
+
+    [Fact]
+    public void A_name_does_not_expire_while_the_mount_is_paused_before_its_response()
+    {
+        var file = LookUp("a");
+        Now += LongTime;
+        Open(file);
+        _nodes.ForgetNames(file);
+
+        Assert.Equal(Errno.Stale, Open(file));
+    }
+
+    [Fact]
+    public void The_retry_of_a_stat_does_not_excuse_a_later_open()
+    {
+        using var lookup = RequestOf(Opcode.Lookup);
+        lookup.Caller = new EosClient(null!, Claim.Nobody);
+        _names.OnResponse(lookup, Errno.Stale);
+        var file = LookUp("a");
+        Run(Cache / 2);
+        _nodes.ForgetNames(file);
+
+        Assert.Equal(Errno.Stale, Open(file));
+    }
 
     [Theory]
     [InlineData(nameof(Opcode.Release))]
@@ -77,14 +143,21 @@ public sealed class KernelNamesTests
     private void StartWorker()
     {
         _journal = new(_journalFile, file => _journalFile = file);
-        _names = new(null!, _journal, TimeSpan.FromMinutes(1), BootClock.Instance, (_, _) => { }, _ => false);
+        _names = new(null!, _journal, Cache, this, (_, _) => { }, isBusy: _ => true, _ => _threadAge);
         _nodes.OnNameChanged = _names.OnNameChanged;
+    }
+
+    private void Run(TimeSpan time)
+    {
+        for (var end = Now + time; Now < end; _names.RemoveExpired())
+            Now += Cache / 4;
     }
 
     private Node LookUp(string name) => _nodes.Add(_nodes.Root, name, EntryOf(EntryKind.File, 1), _nodes.Tick());
 
     private Errno Open(Node file)
     {
+        Now += TimeSpan.FromMilliseconds(1);
         using var request = RequestOf(Opcode.Open);
         request.Caller = new EosClient(null!, Claim.Nobody);
         var error = Record.Exception(() => _names.ThrowIfStale(file, request)) is EosException stale

@@ -1,0 +1,53 @@
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>Tests calls by a path that the kernel has cached, and that another client has since changed.</summary>
+[Collection(nameof(MountCollection))]
+public sealed class MountNameTests(MountedInstance eos)
+{
+    [FuseFact("python3", "pgrep")]
+    public Task A_call_reaches_the_new_entry_although_the_node_answers_late() => RunDelayedAsync("node");
+
+    [FuseFact("python3", "pgrep")]
+    public Task A_call_reaches_the_new_entry_although_the_mount_was_paused() => RunDelayedAsync("mount");
+
+    [FuseFact]
+    public Task A_path_works_after_its_old_directory_has_gone_to_the_bin_or_to_a_private_directory() =>
+        eos.RunAsync(
+            """
+            mkdir m; eos mount m --path $E --cache 60 --allow-other; eos recycle config --add-bin $E
+            eos mkdir $E/private; eos chmod 700 $E/private
+            for name in removed moved; do as 4001 mkdir m/$name; as 4001 ls m/$name; done
+            eos rm -r $E/removed; eos mv $E/moved $E/private/moved
+            for name in removed moved; do
+                eos mkdir $E/$name; as 4001 sh -c "echo new > m/$name/f"; is new "$(eos cat $E/$name/f)"
+            done
+            eos umount m
+            """
+        );
+
+    [FuseFact("python3")]
+    public Task An_idle_program_keeps_working_in_its_moved_directory_although_another_has_taken_the_path() =>
+        eos.RunAsync(
+            """
+            mkdir $A/out; cd $A/out
+            python3 -c '
+            import os, time
+            opened = os.open(".", os.O_PATH)
+            time.sleep(3)
+            other = os.environ["B"]; os.rename(f"{other}/out", f"{other}/kept"); os.makedirs(f"{other}/out/d")
+            os.mkdir("d"); os.fchdir(opened); os.chmod(".", 0o750); open("f", "w").close()'
+            is "d f 750" "$(ls $B/kept | xargs) $(uncache; stat -c %a $B/kept)"; is d "$(ls $B/out)"
+            """
+        );
+
+    private Task RunDelayedAsync(string delayed) =>
+        eos.RunAsync(
+            $$"""
+            node=$(eos status | grep -oPm1 ' http=\K\S+') expires=$((EPOCHSECONDS + 900))
+            token=$(eos token --path $E/ --tree --permission rwxm --owner root --group root --expires $expires)
+            EOSAUTHZ=$token python3 $REPOSITORY/Eos.Tests/Support/mount-delays.py {{delayed}} $node
+            """
+        );
+}
