@@ -50,6 +50,26 @@ public class AbsentDraftServerSimulation
         );
 
     [Fact]
+    public void A_draft_is_not_committed_over_newer_data_after_a_repair_has_given_its_disk_a_replica_again() =>
+        FirstDay.Run(
+            async world =>
+            {
+                var server = await Server.OpenDraftAsync(world);
+                server.IsInService = false;
+                await WriteWithoutAsync(world, server.Node.Id);
+                Assert.DoesNotContain(server.Node.Id, world.Servers.Find(Path)!.Content.Locations);
+                world.Eos.Must(h => new TagPlace(h, Path, server.Node.Id, Eos.Api.PlaceTag.Add));
+                var repaired = world.Servers.Find(Path)!;
+
+                await server.EndAsync("disconnect");
+
+                Assert.Contains("while its data server was offline", Assert.Single(server.Warnings));
+                Assert.Equal(repaired.Open, world.Servers.Find(Path)!.Open);
+            },
+            nodes: 4
+        );
+
+    [Fact]
     public void A_write_waits_until_its_server_is_in_service_again() =>
         FirstDay.Run(async world =>
         {

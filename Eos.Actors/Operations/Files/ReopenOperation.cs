@@ -25,10 +25,17 @@ internal sealed class ReopenOperation(HandleProtocol.Reopen request, VirtualIden
     private static bool WasModified(FileRecord file, Instant? since) =>
         file.Times.Modified > since && file.Times.Changed > since;
 
+    /// <summary>
+    /// Checks whether the draft's filesystem has lost its replica since the open, where it came first. A repair may
+    /// have created a new one there, but lists it last.
+    /// </summary>
+    private bool HasLostReplica(FileRecord file) =>
+        file.Content.Locations.FirstOrDefault(Opened.Locations.Contains) != Opened.Locations[0];
+
     private async Task<IFinal> ChangeAsync(EosPath real, DirectoryProtocol.Found found)
     {
         var file = ((FileEntry)found.Entry!).File;
-        if (WasModified(file, request.AbsentSince) && !file.Content.Locations.Contains(Opened.Locations[0]))
+        if (WasModified(file, request.AbsentSince) && HasLostReplica(file))
             return Refuse(Errno.Exists, $"{real}: was modified by another writer while its data server was offline");
         if (WasModified(file, request.GoneSince))
             return Refuse(Errno.Exists, $"{real}: was modified by another writer after its client disconnected");

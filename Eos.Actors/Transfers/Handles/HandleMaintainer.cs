@@ -36,6 +36,7 @@ internal sealed class HandleMaintainer : IAsyncDisposable
         if (filesystems is not null)
             _ = SweepAsync(filesystems);
         _ = RenewAsync();
+        _ = WatchForOutagesAsync();
     }
 
     public HandleServer Server { get; }
@@ -81,6 +82,12 @@ internal sealed class HandleMaintainer : IAsyncDisposable
     {
         while (await DelayUnlessStoppedAsync(OpenHandles.SweepInterval))
             await RunAndLogErrorsAsync(() => Server.RenewAsync(_end.Token));
+    }
+
+    private async Task WatchForOutagesAsync()
+    {
+        while (await DelayUnlessStoppedAsync(ServerOutages.TickInterval))
+            _dependencies.Outages.Tick();
     }
 
     private async Task<bool> DelayUnlessStoppedAsync(TimeSpan pause)

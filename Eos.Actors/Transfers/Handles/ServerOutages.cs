@@ -9,7 +9,13 @@ namespace Eos.Transfers;
 /// <param name="isInService">Whether the cluster has confirmed this node so recently that it counts on it.</param>
 internal sealed class ServerOutages(Func<bool> isInService, IClock clock)
 {
+    public static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>A longer time without a tick means that the process was frozen.</summary>
+    private static readonly TimeSpan MaxTickGap = 3 * TickInterval;
+
     private readonly Lock _gate = new();
+    private Instant? _lastTick;
     private Instant _lastInService = clock.Now;
     private Instant? _latestBegan;
 
@@ -24,13 +30,26 @@ internal sealed class ServerOutages(Func<bool> isInService, IClock clock)
         }
     }
 
+    /// <summary>
+    /// Call this every <see cref="TickInterval"/>. A server that wakes may be confirmed by the cluster before anything
+    /// polls, and then only the missed ticks show the outage.
+    /// </summary>
+    public void Tick()
+    {
+        lock (_gate)
+        {
+            Poll();
+            _lastTick = clock.Now;
+        }
+    }
+
     /// <summary>Returns whether the server is in service now, and records that.</summary>
     public bool Poll()
     {
         lock (_gate)
         {
             var now = clock.Now;
-            if (!isInService())
+            if (now - _lastTick > MaxTickGap || !isInService())
             {
                 _latestBegan = _lastInService;
                 return false;
