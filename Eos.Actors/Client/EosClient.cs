@@ -208,7 +208,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         NotNull(path).OpenUpdateAsync(path, Opening.Transfer, cancel);
 
     internal Task<Redirect> OpenUpdateAsync(string path, Opening opening, CancellationToken cancel) =>
-        AskAsync<Redirect>(head => new OpenUpdate(head, path) { Opening = opening }, cancel);
+        this.OpenUpdateAsync(head => new OpenUpdate(head, path) { Opening = opening }, cancel);
 
     /// <summary>Opens an existing file for reading and writing at any offset.</summary>
     public OpenedFile Open(string path) => new(NotNull(path), _transfer.Value, path, link.Transfer.Replay);

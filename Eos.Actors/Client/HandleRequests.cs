@@ -39,6 +39,17 @@ internal static class HandleRequests
             .WithoutTimeout()
             .AskAsync<Done>(head => new WorkflowProtocol.FileClosed(head, capability, file), default);
 
+    /// <summary>Opens an update, with a new request if the locations change meanwhile, as in a failover.</summary>
+    public static Task<Redirect> OpenUpdateAsync(
+        this EosClient client,
+        Func<Head, IRequest> request,
+        CancellationToken cancel
+    ) =>
+        Conflicts.RetryAsync(
+            () => client.AskAsync<Redirect>(request, cancel),
+            error => error.Reason == ErrorReason.ReplicasMoved
+        );
+
     public static Task<Redirect> UpdateHeldAsync(
         this EosClient client,
         string capability,
@@ -46,7 +57,7 @@ internal static class HandleRequests
         ImmutableArray<FsId> avoided,
         CancellationToken cancel
     ) =>
-        client.AskAsync<Redirect>(
+        client.OpenUpdateAsync(
             head => new HandleProtocol.UpdateHeld(head, capability)
             {
                 FirstOffset = (ulong)firstOffset,

@@ -146,7 +146,7 @@ public sealed class OpenedFile : IAsyncDisposable
         _tokens.Add(cancel);
         if (!intent.IsWhole)
         {
-            await Conflicts.RetryAsync(() => GetCapabilityAsync(cancel), HaveReplicasMoved);
+            await GetCapabilityAsync(cancel);
             return;
         }
         if (intent.MakesParents)
@@ -209,11 +209,7 @@ public sealed class OpenedFile : IAsyncDisposable
         _tokens.Clear();
     }
 
-    private Task<Redirect> OpenAsync(CancellationToken cancel) =>
-        Conflicts.RetryAsync(() => OpenAsync(new([], []), default, cancel), HaveReplicasMoved);
-
-    /// <summary>An open fails with EBUSY if the file's locations change meanwhile, as they do in a failover.</summary>
-    private bool HaveReplicasMoved(EosException error) => error.Why == Errno.Busy && _newFileOptions is null;
+    private Task<Redirect> OpenAsync(CancellationToken cancel) => OpenAsync(new([], []), default, cancel);
 
     /// <param name="resends">See <see cref="EarlierUploads.Resends"/>.</param>
     private async Task<Redirect> OpenAsync(AvoidedFilesystems avoided, FileId resends, CancellationToken cancel)

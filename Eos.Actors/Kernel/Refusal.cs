@@ -73,6 +73,9 @@ internal enum ErrorReason
     Revoked = 18,
     UserDisabled = 19,
     DeletionPaused = 20,
+
+    /// <summary>A resent open of an update has met its first attempt, whose locations are outdated.</summary>
+    ReplicasMoved = 21,
 }
 
 /// <summary>

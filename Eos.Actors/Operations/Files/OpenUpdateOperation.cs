@@ -22,6 +22,14 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
     /// <summary>The time after which a series needs a new open, which checks the quota and the disks.</summary>
     private static readonly TimeSpan MaxSeriesTime = TimeSpan.FromSeconds(1);
 
+    private static readonly Refusal ReplicasMovedError = new(
+        Errno.Busy,
+        "its replicas have moved while it was being opened"
+    )
+    {
+        Reason = ErrorReason.ReplicasMoved,
+    };
+
     /// <summary>The file if it is already open; if null, the path is resolved and permissions are checked.</summary>
     internal HeldFile? Held { get; init; }
 
@@ -209,7 +217,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             return Refuse(reply, path);
         // A retry gets the open of the first attempt, which cannot commit to a replica created since.
         if (targets.Locations.Except(open.Plan.Locations).Any() || open.Plan.Fill != plan.Fill)
-            return Refuse(Errno.Busy, $"{path}: its replicas have moved while it was being opened");
+            return Refuse(ReplicasMovedError, path);
         if (targets.StartsFill)
             await Context.OrderAsync(
                 [fills.OrderFor(FillPolicy.Start(file.Content, fill!), targets.Locations)],

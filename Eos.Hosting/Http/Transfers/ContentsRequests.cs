@@ -105,7 +105,7 @@ internal sealed class ContentsRequests(
         {
             await Preconditions.CheckAsync(call);
             var range = call.Request.ContentType == UpdateFrames.MediaType ? null : UpdateRange.Find(call.Request);
-            var redirect = await call.Client.AskAsync<GatewayProtocol.Redirect>(
+            var redirect = await call.Client.OpenUpdateAsync(
                 head => new GatewayProtocol.OpenUpdate(head, call.Path) { FirstOffset = range?.MinOffset ?? 0 },
                 call.Cancel
             );

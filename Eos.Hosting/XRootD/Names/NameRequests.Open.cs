@@ -128,7 +128,7 @@ internal sealed partial class NameRequests
         return await OpenWholeAsync(caller, path, whole, refused, cancel);
 
         Task<GatewayProtocol.Redirect> UpdateAsync(ImmutableArray<FsId> avoided) =>
-            caller.AskAsync<GatewayProtocol.Redirect>(
+            caller.OpenUpdateAsync(
                 head => new GatewayProtocol.OpenUpdate(head, path.Path)
                 {
                     Opening = opening,

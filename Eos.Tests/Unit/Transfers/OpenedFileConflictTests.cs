@@ -24,6 +24,17 @@ public sealed class OpenedFileConflictTests
         Assert.Equal(4, gateway.Opens);
     }
 
+    [Fact]
+    public async Task The_open_of_a_direct_update_is_repeated_if_the_replicas_move_meanwhile()
+    {
+        var gateway = new MovingReplicas(dataPort: 1);
+        await using var client = new EosClient(gateway, Claim.Nobody);
+
+        await client.OpenUpdateAsync("/f");
+
+        Assert.Equal(2, gateway.Opens);
+    }
+
     /// <summary>Rejects every other open.</summary>
     private sealed class MovingReplicas(int dataPort) : IGatewayLink
     {
@@ -42,7 +53,7 @@ public sealed class OpenedFileConflictTests
             if (request is AskVersion)
                 yield return new Liveness(op, IsOffline: false);
             else if (++Opens % 2 == 1)
-                yield return new Refused(op, Errno.Busy, "its replicas have moved");
+                yield return new Refused(op, Errno.Busy, "reworded") { Reason = ErrorReason.ReplicasMoved };
             else
                 yield return new Redirect(op, "127.0.0.1", dataPort, "/f", "cap", default, default, 0);
         }
