@@ -15,6 +15,7 @@ from xml.etree import ElementTree
 from system import Failure
 
 BUCKETS = "/eos/dev/s3"
+MAX_BUFFERED_BODY = 1 << 20
 
 
 class Client(Protocol):
@@ -70,11 +71,17 @@ def trust_instance() -> ssl.SSLContext:
 def send(
     connection: http.client.HTTPConnection, method: str, target: str, body: bytes | None, headers: Mapping[str, str]
 ) -> tuple[bytes, http.client.HTTPMessage]:
+    """A node cannot repeat a streamed upload whose replica dies midway. Real clients resend it after a 503."""
     what = f"{method} {target} at {connection.host}"
     try:
         connection.request(method, target, body, headers)
         response = connection.getresponse()
         content = response.read()
+        if response.status == http.HTTPStatus.SERVICE_UNAVAILABLE and len(body or b"") > MAX_BUFFERED_BODY:
+            connection.close()
+            connection.request(method, target, body, headers)
+            response = connection.getresponse()
+            content = response.read()
     except (OSError, http.client.HTTPException) as error:
         connection.close()
         raise Failure(f"{what}: {error!r}") from error
