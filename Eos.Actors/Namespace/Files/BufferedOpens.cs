@@ -27,7 +27,7 @@ internal sealed partial class BufferedOpens(long recoveredAt, ulong epoch)
     private const int MaxReportedUnknown = 4096;
     private const int MaxResent = 4096;
 
-    /// <summary>The opens with a receipt valid for this activation that it has granted or recreated.</summary>
+    /// <summary>The opens that this activation has granted, or recreated from their receipts.</summary>
     private readonly HashSet<OpenId> _granted = [];
 
     /// <summary>The opens reported to filesystems as unknown, whose data may have been dropped.</summary>

@@ -129,7 +129,8 @@ internal sealed class NamespaceFailover(Action<string> tell)
         tell(
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"{_kv.Count}: {harm}: {Line($"{there.Count} directories there", there)}; {Line("elsewhere", elsewhere)}; KV {kv.TotalSeconds:0.00} s"
+                $"{_kv.Count}: {harm}: {Line($"{there.Count} directories there", there)}; "
+                    + $"{Line("elsewhere", elsewhere)}; KV {kv.TotalSeconds:0.00} s"
             )
         );
     }

@@ -77,7 +77,7 @@ public sealed class FileCheckTests
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-        /// <summary>The ports store every file twice, although its layout has one replica.</summary>
+        /// <summary>The test's data ports store two replicas, so the layout must say so too.</summary>
         private static FileInformation WithTwoReplicas(FileInformation info)
         {
             var content = info.File.Content with
