@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Eos.Kernel;
 
 namespace Eos.Identity;
 
@@ -8,17 +9,14 @@ namespace Eos.Identity;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class UserFiles
 {
-    public static async Task<UserBook> ReadAsync() =>
-        UserBook.Parse(
-            await TextAsync("/etc/passwd").ConfigureAwait(false),
-            await TextAsync("/etc/group").ConfigureAwait(false)
-        );
+    public static Task<UserBook> ReadAsync() =>
+        Ambient.RunBlockingAsync(() => UserBook.Parse(ReadText("/etc/passwd"), ReadText("/etc/group")));
 
-    private static async Task<string> TextAsync(string path)
+    private static string ReadText(string path)
     {
         try
         {
-            return await File.ReadAllTextAsync(path).ConfigureAwait(false);
+            return File.ReadAllText(path);
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Eos.Fst;
+using Eos.Kernel;
 using Eos.Remoting;
 using Eos.Views;
 using static Eos.Namespace.DirectoryProtocol;
@@ -33,7 +34,7 @@ public sealed partial class DirectoryActor
         if (answer is not null && (isQuery || _recall.IsCompleted))
             asker.Tell(answer);
         else if (answer is not null)
-            _ = _recall.PipeTo(asker, Self, () => answer);
+            asker.TellAfter(_recall, answer, Self);
     }
 
     /// <summary>Sends or queues a deletion. It awaits any recall, during which mounts report open files.</summary>
@@ -108,7 +109,7 @@ public sealed partial class DirectoryActor
             else
                 self.Tell(command.Done(), self);
         }
-        catch (Kernel.EosException)
+        catch (EosException)
         {
             // The index could not be read. The outbox retries the command.
         }

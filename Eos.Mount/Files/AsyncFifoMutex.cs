@@ -14,11 +14,12 @@ internal sealed class AsyncFifoMutex
     /// <summary>Acquires the mutex exclusively. Dispose the result to release it.</summary>
     public async Task<IDisposable> AcquireAsync()
     {
-        var before = Task.WhenAll([_last, .. _shared]);
+        Task[] before = [_last, .. _shared];
         var turn = new Releaser();
         _last = turn.Task;
         _shared.Clear();
-        await before;
+        foreach (var earlier in before) // WhenAll would take a detour through the thread pool.
+            await earlier;
         return turn;
     }
 

@@ -170,7 +170,7 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
         await RequestDelegationAsync(writer, asksAgain || isLeftover);
         if (Exceeds(_quota.MaxSize) && _quota.RemainingLag is { } rest)
         {
-            await Task.Delay(rest);
+            await Ambient.DelayAsync(rest);
             _quota.CommittedAt = null;
             await RequestDelegationAsync(writer, again: true);
         }
@@ -301,7 +301,7 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
         {
             // Each commit of a series confirms the delegation. Other clients wait least if its end needs no tick.
             while (file.Series.TimeLeft is { } rest)
-                await Task.Delay(rest + TimeSpan.FromMilliseconds(1));
+                await Ambient.DelayAsync(rest + TimeSpan.FromMilliseconds(1));
             using var turn = await file.Mutex.AcquireAsync();
             if (file.Series.IsActive)
                 return;

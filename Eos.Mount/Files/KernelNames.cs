@@ -114,10 +114,15 @@ internal sealed class KernelNames(
     }
 
     /// <summary>Waits briefly until the kernel has dropped the node's old name.</summary>
-    public static Task AwaitInvalidationAsync(Node node) =>
-        node.StaleName?.Invalidated.Task is { IsCompleted: false } pending
-            ? Task.WhenAny(pending, Task.Delay(MaxInvalidationWait))
+    public static Task AwaitInvalidationAsync(Node node)
+    {
+        return node.StaleName?.Invalidated.Task is { IsCompleted: false } pending
+            ? Task.WhenAny(OnSchedulerAsync(pending), Ambient.DelayAsync(MaxInvalidationWait))
             : Task.CompletedTask;
+
+        // WhenAny alone would take a detour through the thread pool.
+        static async Task OnSchedulerAsync(Task task) => await task;
+    }
 
     /// <summary>Checks whether a request that also serves descriptors may have reached the node by a name.</summary>
     public bool NeedsConfirmation(Node node, FuseRequest request)
@@ -146,7 +151,7 @@ internal sealed class KernelNames(
         throw NodeTable.StaleError();
     }
 
-    /// <summary>Returns the old path by which a lookup may have reached a directory, or null if there is none.</summary>
+    /// <summary>Returns the old path by which a lookup may have reached a directory, or null if it has none.</summary>
     public string? FormerPathOf(Node directory, FuseRequest request)
     {
         string? path = null;

@@ -15,7 +15,7 @@ internal static class MountRetries
         {
             Suspects = client.Suspects,
             TimeoutErrno = Errno.InputOutput,
-            Pause = Task.Delay,
+            Pause = Ambient.DelayAsync,
         };
 
     /// <summary>Runs attempts to read a file until one succeeds or fails permanently.</summary>

@@ -112,7 +112,7 @@ internal sealed class FuseChannel(SafeFileHandle device)
 
     /// <summary>Stores data in the page cache, which may raise the size. This waits for pending reads.</summary>
     public Task StoreAsync(ulong node, long offset, byte[] bytes) =>
-        Task.Run(() =>
+        Ambient.RunBlockingAsync(() =>
             Send(
                 0,
                 Store,
@@ -121,12 +121,13 @@ internal sealed class FuseChannel(SafeFileHandle device)
         );
 
     /// <summary>Invalidates a node's cached data. This waits for pending reads, so it runs on another thread.</summary>
-    public Task InvalidateDataAsync(ulong node, long from = 0) => Task.Run(() => Invalidate(node, from));
+    public Task InvalidateDataAsync(ulong node, long from = 0) =>
+        Ambient.RunBlockingAsync(() => Invalidate(node, from));
 
     /// <summary>Makes the kernel look up names again. This waits for requests in their directories.</summary>
     /// <param name="evicts">Whether to also evict the names and their nodes, as Linux always does before 6.2.</param>
     public Task InvalidateEntriesAsync(List<(ulong Parent, string Name)> names, bool evicts) =>
-        Task.Run(() =>
+        Ambient.RunBlockingAsync(() =>
         {
             foreach (var (parent, name) in names)
             {

@@ -54,7 +54,7 @@ internal sealed record ProcessLogin(uint Uid, string Token, string Key, string C
     public static async Task RequireNoSecretAsync(uint pid)
     {
         const string prefix = Encryption.SecretVariable + "=";
-        var reading = Task.Run(() => EnvironmentOf(pid));
+        var reading = Ambient.RunBlockingAsync(() => EnvironmentOf(pid));
         await ((Task)reading.WaitAsync(EnvironmentTimeout)).ConfigureAwait(
             ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext
         );

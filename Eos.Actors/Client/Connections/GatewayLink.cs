@@ -19,7 +19,7 @@ public sealed class GatewayLink : IGatewayLink, ITransportListener
     private readonly IGatewayTransport _transport;
     private readonly PendingRequests _pending;
     private readonly LinkWatchdog _silence;
-    private readonly Timer _timer;
+    private readonly ITimer _timer;
     private bool _isTicking;
     private volatile bool _isDisposed;
 
@@ -28,7 +28,7 @@ public sealed class GatewayLink : IGatewayLink, ITransportListener
         _transport = transport;
         _pending = new PendingRequests(settings, transport.Send, transport.SendAgain, SystemClock.Instance);
         _silence = new LinkWatchdog(_pending.Ping, transport.DiagnoseAsync, HandleProblem, SystemClock.Instance);
-        _timer = new Timer(_ => OnTick());
+        _timer = Ambient.Time.CreateTimer(_ => OnTick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         Transfer = settings.Transfer;
         transport.Start(this);
     }
@@ -200,6 +200,6 @@ public sealed class GatewayLink : IGatewayLink, ITransportListener
         if (_isTicking)
             _timer.Change(Tick, Tick);
         else
-            _timer.Change(Timeout.Infinite, Timeout.Infinite);
+            _timer.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 }

@@ -15,9 +15,9 @@ public sealed partial class BootClock : IClock
     private const int BootTime = 7;
 
     public Instant Now =>
-        OperatingSystem.IsLinux() && ReadClock(BootTime, out var time) == 0
+        Ambient.SimulatedTime is null && OperatingSystem.IsLinux() && ReadClock(BootTime, out var time) == 0
             ? new Instant(time.Seconds * 1_000_000_000 + time.Nanoseconds)
-            : Instant.Epoch + TimeProvider.System.GetElapsedTime(0);
+            : Instant.Epoch + Ambient.Time.GetElapsedTime(0);
 
     private struct Time
     {

@@ -45,5 +45,5 @@ public interface IClock
 public sealed class SystemClock : IClock
 {
     public static readonly SystemClock Instance = new();
-    public Instant Now => Instant.From(TimeProvider.System.GetUtcNow());
+    public Instant Now => Instant.From(Ambient.Time.GetUtcNow());
 }
