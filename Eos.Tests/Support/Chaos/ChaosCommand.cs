@@ -14,6 +14,7 @@ internal static class ChaosCommand
                ./eos chaos --files [MINUTES [SEED]]          open files of root:// while nodes are killed: has every replica what was answered?
                ./eos chaos --services [MINUTES [SEED]]       nodes are killed, disks damaged and filled: does all heal without a command?
                ./eos chaos --mount [MINUTES [SEED]]          two mounts while nodes are killed: does each open see what was closed?
+               ./eos chaos --names [MINUTES [SEED]]          mounts and all protocols rename in shared folders: does each call reach the right file?
                ./eos chaos --protocols [MINUTES [SEED]]      random users, interfaces and features: does each step match a model?
                ./eos chaos --upgrade [PROGRAM.dll]           three nodes are upgraded one by one while users work: does a request fail?
                ./eos chaos --disaster [ROUNDS [SEED]]        a stored file or folder is deleted, rolled back or damaged: does the runbook save every file?
@@ -21,6 +22,7 @@ internal static class ChaosCommand
                ./eos chaos --power-loss [OPTION...]          one of three first-day machines dies: how long does each kind of writer stall?
                ./eos chaos --sim [--minutes N | --seeds A..B | --failover KILLS]
                ./eos chaos --sim --files [MINUTES | --seeds A..B]   open files on simulated disks
+               ./eos chaos --sim --names [MINUTES | --seeds A..B]   the same as --names, on simulated nodes and mounts
                ./eos chaos --failover [KILLS [PRESET]]
                ./eos chaos --boot KEYS [ROUNDS]
                ./eos chaos --catch-up MIB
@@ -32,6 +34,12 @@ internal static class ChaosCommand
             return Files.OpenFilesRuns.Execute(first, last, TimeSpan.FromDays(365));
         if (args is ["--sim", "--files", ..] && MinutesOf(args.ElementAtOrDefault(2)) is { } simulated)
             return Files.OpenFilesRuns.Execute(1, ulong.MaxValue, simulated);
+        if (args is ["--sim", "--names", "--seeds", var seeds] && Raft.SimChaos.Range(seeds) is var (from, to))
+            return Naming.NameSimulations.Execute(from, to, TimeSpan.FromDays(365));
+        if (args is ["--sim", "--names", ..] && MinutesOf(args.ElementAtOrDefault(2)) is { } searched)
+            return Naming.NameSimulations.Execute(1, ulong.MaxValue, searched);
+        if (args is ["--names", ..] && MinutesOf(args.ElementAtOrDefault(1)) is { } renamed)
+            return await Naming.RealSite.RunAsync(renamed, SeedOf(args.ElementAtOrDefault(2)));
         if (args is ["--files", ..] && MinutesOf(args.ElementAtOrDefault(1)) is { } real)
             return await FileChaos.RunAsync(real, SeedOf(args.ElementAtOrDefault(2)));
         if (args is ["--services", ..] && MinutesOf(args.ElementAtOrDefault(1)) is { } tended)

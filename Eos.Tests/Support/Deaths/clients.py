@@ -2,6 +2,7 @@
 
 import base64
 import email.utils
+import hashlib
 import hmac
 import http.client
 import re
@@ -16,6 +17,12 @@ from system import Failure
 
 BUCKETS = "/eos/dev/s3"
 MAX_BUFFERED_BODY = 1 << 20
+
+
+class HttpFailure(Failure):
+    def __init__(self, status: int, text: str) -> None:
+        super().__init__(text)
+        self.status = status
 
 
 class Client(Protocol):
@@ -87,7 +94,7 @@ def send(
         raise Failure(f"{what}: {error!r}") from error
     # S3 reports the failure of a long copy or completion in the body of a response with status 200.
     if response.status >= 300 or (method != "GET" and b"<Error>" in content):
-        raise Failure(f"{what}: {response.status} {content.decode(errors='replace').strip()}")
+        raise HttpFailure(response.status, f"{what}: {response.status} {content.decode(errors='replace').strip()}")
     return content, response.headers
 
 
@@ -103,51 +110,72 @@ class WebDav:
         return send(self._connection, "GET", path, None, self._headers)[0]
 
     def make_folder(self, path: str) -> None:
-        send(self._connection, "MKCOL", path, None, self._headers)
+        self.call("MKCOL", path, {})
+
+    def call(self, method: str, path: str, headers: dict[str, str]) -> bytes:
+        return send(self._connection, method, path, None, self._headers | headers)[0]
 
     def list_paths(self, folder: str) -> set[str]:
-        listing = send(self._connection, "PROPFIND", f"{folder}/", None, self._headers | {"Depth": "1"})[0]
+        listing = self.call("PROPFIND", f"{folder}/", {"Depth": "1"})
         return {str(href.text) for href in ElementTree.fromstring(listing).iterfind(".//{*}href")} - {f"{folder}/"}
+
+
+def split_key(path: str) -> tuple[str, str]:
+    """Returns the path of the bucket, and the key."""
+    bucket, key = path.removeprefix(f"{BUCKETS}/").split("/", 1)
+    return f"{BUCKETS}/{bucket}/", key
 
 
 class S3:
     """Names each object by its path in Eos."""
 
-    def __init__(self, host: str, key: str, secret: str) -> None:
-        self._connection = http.client.HTTPSConnection(host, 8445, context=trust_instance())
+    def __init__(self, host: str, key: str, secret: str, timeout: float | None = None) -> None:
+        self._connection = http.client.HTTPSConnection(host, 8445, timeout=timeout, context=trust_instance())
         self._key = key
         self._secret = secret
 
     def create(self, path: str, data: bytes) -> None:
-        self._call("PUT", path, data)
+        self.call("PUT", path, data)
 
     def read(self, path: str) -> bytes:
-        return self._call("GET", path, None)[0]
+        return self.call("GET", path, None)[0]
 
     def copy(self, source: str, path: str) -> None:
-        self._call("PUT", path, b"", source.removeprefix(BUCKETS))
+        self.call("PUT", path, b"", source.removeprefix(BUCKETS))
+
+    def list_files(self, folder: str) -> list[str]:
+        bucket, prefix = split_key(folder)
+        listing = self.call("GET", bucket, None, unsigned_query=f"?delimiter=/&prefix={prefix}/")[0]
+        return [str(key.text).split("/")[-1] for key in ElementTree.fromstring(listing).iterfind(".//{*}Key")]
+
+    def delete_together(self, paths: list[str]) -> None:
+        objects = "".join(f"<Object><Key>{split_key(path)[1]}</Key></Object>" for path in paths)
+        body = f"<Delete>{objects}</Delete>".encode()
+        md5 = base64.b64encode(hashlib.md5(body).digest()).decode()
+        self.call("POST", f"{split_key(paths[0])[0]}?delete", body, md5=md5)
 
     def begin_upload(self, path: str) -> str:
-        response = self._call("POST", f"{path}?uploads", b"")[0]
+        response = self.call("POST", f"{path}?uploads", b"")[0]
         return str(re.findall("<UploadId>(.*)</UploadId>", response.decode())[0])
 
     def upload_part(self, path: str, upload: str, number: int, data: bytes) -> str:
         """Returns the part's element for the completion."""
-        tag = self._call("PUT", f"{path}?partNumber={number}&uploadId={upload}", data)[1]["ETag"]
+        tag = self.call("PUT", f"{path}?partNumber={number}&uploadId={upload}", data)[1]["ETag"]
         return f"<Part><PartNumber>{number}</PartNumber><ETag>{tag}</ETag></Part>"
 
     def complete_upload(self, path: str, upload: str, parts: list[str]) -> None:
         body = f"<CompleteMultipartUpload>{''.join(parts)}</CompleteMultipartUpload>"
-        self._call("POST", f"{path}?uploadId={upload}", body.encode())
+        self.call("POST", f"{path}?uploadId={upload}", body.encode())
 
-    def _call(
-        self, method: str, path: str, body: bytes | None, source: str = ""
+    def call(
+        self, method: str, path: str, body: bytes | None, source: str = "", md5: str = "", unsigned_query: str = ""
     ) -> tuple[bytes, http.client.HTTPMessage]:
         """Signs the request with version 2."""
         target = path.removeprefix(BUCKETS)
         copy = {"x-amz-copy-source": source} if source else {}
         date = email.utils.formatdate(usegmt=True)
-        signed = "\n".join([method, "", "", date, *(f"{name}:{value}" for name, value in copy.items()), target])
+        signed = "\n".join([method, md5, "", date, *(f"{name}:{value}" for name, value in copy.items()), target])
         signature = base64.b64encode(hmac.digest(self._secret.encode(), signed.encode(), "sha1")).decode()
         headers = copy | {"Date": date, "Authorization": f"AWS {self._key}:{signature}"}
-        return send(self._connection, method, target, body, headers)
+        checksum = {"Content-MD5": md5} if md5 else {}
+        return send(self._connection, method, target + unsigned_query, body, headers | checksum)

@@ -94,15 +94,22 @@ class Instance:
         return WebDav(http.client.HTTPSConnection(host, 8444, context=trust_instance()), self.token)
 
     def s3(self, host: str) -> S3:
-        return S3(host, find("KEY_ID=(.+)", self._s3_key), find("ACCESS_KEY=(.+)", self._s3_key))
+        return S3(host, *self.s3_credentials)
+
+    def mount(self, name: str, path: str, *options: str) -> Path:
+        folder = LAPTOP / name
+        folder.mkdir()
+        self.start(name, "eos", "mount", folder, "--path", path, "--foreground", "--spool", LAPTOP, *options)
+        wait_until(folder.is_mount, f"{path} is mounted")
+        return folder
+
+    def signal_client(self, name: str, number: signal.Signals) -> None:
+        os.killpg(self._programs[name].pid, number)
 
     def mount_agent(self) -> str:
         """Mounts the user's home at the first call. Returns the address of its agent."""
         if "mount" not in self._agents:
-            folder = LAPTOP / "mount"
-            folder.mkdir()
-            self._start("mount", "eos", "mount", folder, "--path", HOME, "--foreground", "--spool", LAPTOP)
-            wait_until(folder.is_mount, "the home is mounted")
+            folder = self.mount("mount", HOME)
             script = Path(__file__).with_name("mount_agent.py")
             self._start_agent("mount", [sys.executable, script], [folder, HOME])
         return self._agents["mount"]
@@ -129,17 +136,18 @@ class Instance:
     def _enroll(self) -> None:
         LAPTOP.mkdir()
         run(*as_user("eos", "login", find(r"(https://\S+)", self.admin(f"user add {USER}"))), text="una's password\n")
-        self._s3_key = run(*as_user("eos", "s3", "key", "add"))
+        key = run(*as_user("eos", "s3", "key", "add"))
+        self.s3_credentials = find("KEY_ID=(.+)", key), find("ACCESS_KEY=(.+)", key)
         token = self.admin(f"token --path /eos/dev/ --tree --permission rwx --owner {USER} --expires 7d")
         self.token = token.split()[-1]
 
         for layout in LAYOUTS:
-            self._create_bucket(f"{BUCKETS}/{layout}")
+            self.create_bucket(f"{BUCKETS}/{layout}")
         self.set_layouts({f"{BUCKETS}/{layout}": layout for layout in LAYOUTS})
         run("install", "-D", "/mnt/ca.pem", "/mnt/authorities/ca.pem")
         run("openssl", "rehash", "/mnt/authorities")
 
-    def _create_bucket(self, path: str) -> None:
+    def create_bucket(self, path: str) -> None:
         def create() -> bool:
             self.s3("host1").create(path, b"")
             return True
@@ -163,11 +171,11 @@ class Instance:
 
     def _start_agent(self, client: str, program: list[object], arguments: list[object]) -> None:
         address = LAPTOP / f"{client}.socket"
-        self._start(client if client not in self._programs else f"{client}-agent", *program, address, *arguments)
+        self.start(client if client not in self._programs else f"{client}-agent", *program, address, *arguments)
         wait_until(address.exists, f"the agent of the {client} client listens")
         self._agents[client] = str(address)
 
-    def _start(self, name: str, *command: object) -> None:
+    def start(self, name: str, *command: object) -> None:
         with (LAPTOP / f"{name}.log").open("w") as log:
             self._programs[name] = subprocess.Popen(
                 as_user(*command), stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True
