@@ -63,6 +63,8 @@ public static class Manifests
         ReportRead.Manifest,
         NameMoved.Manifest,
         NameForgotten.Manifest,
+        TimedCommandWire.Manifest,
+        TooLate.Manifest,
         .. ClientMessages.All,
         .. FilesystemWire.Manifests,
         .. RaftWire.Manifests,

@@ -23,6 +23,7 @@ internal static class NodeShards
         IActorRef instance,
         AwakeDirectories awake,
         Func<DirectoryId, Task> changed,
+        LeaseHolders holders,
         NodeRoster? roster,
         IClock clock
     )
@@ -47,6 +48,7 @@ internal static class NodeShards
             ConfigurationVersion = () => view.ConfigurationVersion,
             Awake = awake,
             Changed = changed,
+            Holders = holders,
             Uptime = CreateUptime(system, clock),
             FindHome = hidden =>
                 UsesRaftJournal(system)

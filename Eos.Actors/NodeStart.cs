@@ -28,6 +28,8 @@ namespace Eos;
 /// <summary>Starts a node's actors in the order of their dependencies. See <see cref="EosNode.Start"/>.</summary>
 internal sealed class NodeStart(ActorSystem system, Func<CapabilityKey> key, IClock clock, EosGroup? group, string name)
 {
+    private const string GatewayName = "gateway";
+
     private readonly Cluster _cluster = Cluster.Get(system);
 
     private string OwnAddress => $"{_cluster.SelfAddress.Host}:{_cluster.SelfAddress.Port}";
@@ -96,6 +98,7 @@ internal sealed class NodeStart(ActorSystem system, Func<CapabilityKey> key, ICl
             instance,
             awake,
             mounts.Gate.NoteChange,
+            new LeaseHolders(system, system.NameOf(GatewayName), MembersWithGateway),
             group?.Roster,
             clock
         );
@@ -122,6 +125,7 @@ internal sealed class NodeStart(ActorSystem system, Func<CapabilityKey> key, ICl
             Locations = new ShardLocations(shards),
             Awake = awake,
             Mounts = mounts,
+            Leases = CreateNameLeases(rows?.Session),
             Ports = CreatePortProbe(settings),
             Carried = InlineReads.Of(system),
             Roster = group?.Roster,
@@ -131,7 +135,7 @@ internal sealed class NodeStart(ActorSystem system, Func<CapabilityKey> key, ICl
             Meter = traffic,
             Audit = Auditing.Start(system, clock),
         };
-        var gateway = system.StartActor(GatewayActor.Props(parts), "gateway");
+        var gateway = system.StartActor(GatewayActor.Props(parts), GatewayName);
         services = services with { Gateway = gateway, Master = master };
         StartServices([.. ServiceTable.OnNode(services), .. ServiceTable.OnGateway(services)]);
         if (group?.Roster is { } roster)
@@ -236,6 +240,16 @@ internal sealed class NodeStart(ActorSystem system, Func<CapabilityKey> key, ICl
                 .Where(_cluster.System.MayHaveGateway)
                 .Select(m => m.Address),
         ];
+
+    private ImmutableArray<Address> MembersWithGateway() =>
+        [.. _cluster.State.Members.Where(_cluster.System.MayHaveGateway).Select(m => m.Address)];
+
+    private NameLeases CreateNameLeases(NodeSession? session) =>
+        new(BootClock.Instance)
+        {
+            SessionEnd = () => session?.HeldUntil ?? NameLeases.Never,
+            IsMember = () => _cluster.SelfMember.Status is MemberStatus.Up or MemberStatus.Leaving,
+        };
 
     private GatewaySettings ReadGatewaySettings() =>
         GatewaySettings.From(

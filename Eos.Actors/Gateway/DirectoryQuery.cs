@@ -9,6 +9,9 @@ internal sealed record DirectoryQuery(IForDirectory Message, bool IsTimed)
 {
     public TaskCompletionSource<DirectoryProtocol.IReply?> Reply { get; } = new();
 
+    /// <summary>The fence of a command that was addressed by a leased path, or null.</summary>
+    public CommandFence? Fence { get; init; }
+
     /// <summary>Returns the operation id that correlates a message with its reply.</summary>
     public static OpId OpOf(IForDirectory message) =>
         message switch

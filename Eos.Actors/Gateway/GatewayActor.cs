@@ -61,8 +61,11 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         _workerProps = RequestWorker.Props(parts);
         _startedAt = parts.Clock.Now;
         _instance = parts.Instance.IsNobody() ? InstanceState.Empty : null;
-        _cache = new PathCache(settings.PathCacheTtl, settings.PathCacheGrace, settings.PathCacheSize);
-        MovedNamesActor.Start(Context, _cache, parts.Clock);
+        _cache = new PathCache(settings.PathCacheTtl, settings.PathCacheGrace, settings.PathCacheSize)
+        {
+            Leases = parts.Leases,
+        };
+        MovedNamesActor.Start(Context, _cache);
         var accountLog = Logging.GetLogger(Context.System, "accounts");
         _operationContext = CreateOperationContext(parts) with { LogAccess = line => accountLog.Info("{0}", line) };
         _renewals = new LoginRenewals(_ops.Next);

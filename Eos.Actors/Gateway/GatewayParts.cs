@@ -80,6 +80,8 @@ public sealed record GatewayParts(
 
     internal Mounts.MountServices Mounts { get; init; } = new(ActorRefs.Nobody, new(BootClock.Instance), new());
 
+    internal NameLeases Leases { get; init; } = new(BootClock.Instance);
+
     /// <summary>The monotonic clock for timeouts.</summary>
     public IClock SteadyClock { get; init; } = BootClock.Instance;
 }

@@ -1,30 +1,33 @@
 using Akka.Actor;
-using Eos.Kernel;
+using Eos.Namespace;
 using Eos.Operations;
 
 namespace Eos.Gateway;
 
 /// <summary>
-/// Removes the names of directories that other gateways have moved from the path cache. A request that follows the move
-/// would otherwise read or write the moved directory by its old path.
+/// Gives up the gateway's leases on the names that directories recall. It confirms a recall once the commands that were
+/// addressed by those names have been answered, or can no longer be applied.
 /// </summary>
 internal sealed class MovedNamesActor : ReceiveActor
 {
-    private const string Name = "moved-names";
-
-    public MovedNamesActor(PathCache cache, IClock clock) =>
+    public MovedNamesActor(PathCache cache) =>
         Receive<NameMoved>(moved =>
         {
-            cache.ForgetMoved(moved.Source, moved.Name, clock.Now);
-            cache.ForgetMoved(moved.Target, moved.NewName, clock.Now);
-            Sender.Tell(new NameForgotten());
+            var commands = cache.Recall(moved);
+            if (commands.Count == 0)
+                Sender.Tell(new NameForgotten());
+            else
+                _ = AwaitAsync(commands, cache.Leases).PipeTo(Sender, success: () => new NameForgotten());
         });
 
     /// <summary>Starts the child of a gateway.</summary>
-    public static void Start(IActorContext gateway, PathCache cache, IClock clock) =>
-        gateway.ActorOf(Props.Create(() => new MovedNamesActor(cache, clock)), Name);
+    public static void Start(IActorContext gateway, PathCache cache) =>
+        gateway.ActorOf(Props.Create(() => new MovedNamesActor(cache)), NameMoved.Recipient);
 
-    /// <summary>Waits until each other gateway has answered, or its cache has expired.</summary>
+    /// <summary>
+    /// Reports a move to the other gateways, since a directory on a node of 0.7.0 recalls nothing. Waits until each has
+    /// answered, or its cache has expired.
+    /// </summary>
     /// <param name="worker">The context of a child of this node's gateway.</param>
     public static async Task AnnounceAsync(IActorContext worker, GatewayParts parts, NameMoved moved)
     {
@@ -32,12 +35,21 @@ internal sealed class MovedNamesActor : ReceiveActor
         if (timeout == TimeSpan.Zero)
             return;
 
-        var path = worker.Parent.Path / Name;
+        var path = worker.Parent.Path / NameMoved.Recipient;
         Task replies = Task.WhenAll(
             parts
                 .OtherGateways()
                 .Select(node => worker.System.ActorSelection(path.ToStringWithAddress(node)).Ask(moved, timeout))
         );
         await replies.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private static async Task AwaitAsync(List<CommandPin> commands, NameLeases leases)
+    {
+        foreach (var pin in commands)
+        {
+            while (!pin.Released.IsCompleted && pin.Deadline - leases.Now is var left && left > TimeSpan.Zero)
+                await pin.Released.WaitAsync(left).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
     }
 }

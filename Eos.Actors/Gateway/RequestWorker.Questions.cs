@@ -20,12 +20,10 @@ namespace Eos.Gateway;
 /// </summary>
 internal sealed partial class RequestWorker : IOperationContext
 {
-    private readonly Dictionary<(DirectoryId, OpId), DirectoryQuery> _pendingQueries = [];
     private readonly HashSet<TaskCompletionSource<SystemProtocol.IndexRows?>> _rowReads = [];
     private TreePartWindow? _window;
     private PendingOrders? _orders;
     private PendingInlineRequests? _inline;
-    private int _resends;
     private TaskCompletionSource? _nextAnswer;
     private NodeSurvey? _survey;
     private MoverProtocol.MoveDirectory? _moving;
@@ -36,26 +34,19 @@ internal sealed partial class RequestWorker : IOperationContext
     /// <summary>Whether a late or duplicate reply without an operation id may still arrive.</summary>
     private bool _mayGetLateReply;
 
-    public int OpenQuestions => _pendingQueries.Count;
+    private DirectoryQueries Queries => field ??= new(_parts, Timers);
 
-    int IOperationContext.Resends => _resends;
+    public int OpenQuestions => Queries.Count;
 
-    public Task<DirectoryProtocol.IReply?> AskDirectoryAsync(IForDirectory message, TimeSpan? timeout = null)
-    {
-        if (TreeSnapshotRouter.Handles(message.Directory, _request!.Facts))
-            return TreeSnapshotRouter.AskAsync(message, _request.Facts, this);
+    int IOperationContext.Resends => Queries.Resends;
 
-        RoundTripMeter.Count(isParallel: _pendingQueries.Count > 0 || _inline is not null);
-        _parts.Directories.Tell(message, Self);
-        _hasAsked = true;
-        var op = DirectoryQuery.OpOf(message);
-        var key = (message.Directory, op);
-        var question = new DirectoryQuery(message, IsTimed: timeout is not null);
-        _pendingQueries.Add(key, question);
-        if (timeout is { } time)
-            Timers.StartSingleTimer(key, new GatewaySignals.StopWaiting(message.Directory, op), time);
-        return question.Reply.Task;
-    }
+    public Task<DirectoryProtocol.IReply?> AskDirectoryAsync(IForDirectory message, TimeSpan? timeout = null) =>
+        AskDirectoryAsync(message, timeout, path: null);
+
+    Task<DirectoryProtocol.IReply?> IOperationContext.AskWhileLeasedAsync(
+        DirectoryProtocol.ICommand command,
+        ImmutableStack<HeldName> path
+    ) => AskDirectoryAsync(command, timeout: null, path);
 
     public void TellDirectory(IForDirectory message)
     {
@@ -195,7 +186,7 @@ internal sealed partial class RequestWorker : IOperationContext
     )
     {
         var now = _parts.SteadyClock.Now;
-        RoundTripMeter.Count(isParallel: _pendingQueries.Count > 0);
+        RoundTripMeter.Count(isParallel: Queries.Count > 0);
         _inline = new(requests[0].Op, requests.Count, now + InlineFilesystems.TimeoutOf(requests));
         SetAlarm(now);
         foreach (var bulk in requests.OfType<Transfers.BulkReplica>())
@@ -291,17 +282,18 @@ internal sealed partial class RequestWorker : IOperationContext
         return answer.Task;
     }
 
-    /// <summary>Completes a directory query. After an Unknown reply, it stays open and is retried.</summary>
-    private void Complete(DirectoryProtocol.IReply reply)
+    private Task<DirectoryProtocol.IReply?> AskDirectoryAsync(
+        IForDirectory message,
+        TimeSpan? timeout,
+        ImmutableStack<HeldName>? path
+    )
     {
-        var key = (reply.Directory, reply.Op);
-        if (reply is DirectoryProtocol.Unknown || !_pendingQueries.Remove(key, out var question))
-            return;
-        _parts.Locations.Learn(reply.Directory, Sender.Path.Address);
-        if (question.IsTimed)
-            Timers.Cancel(key);
-        question.Reply.SetResult(reply);
-        SignalAnswer();
+        if (TreeSnapshotRouter.Handles(message.Directory, _request!.Facts))
+            return TreeSnapshotRouter.AskAsync(message, _request.Facts, this);
+
+        RoundTripMeter.Count(isParallel: Queries.Count > 0 || _inline is not null);
+        _hasAsked = true;
+        return Queries.AskAsync(message, Self, timeout, path, _request.Facts);
     }
 
     private void SignalAnswer() => Interlocked.Exchange(ref _nextAnswer, null)?.SetResult();
@@ -313,12 +305,6 @@ internal sealed partial class RequestWorker : IOperationContext
             return;
         read.Question.SetResult(read.Rows);
         SignalAnswer(); // A query to a snapshot ends with a row read.
-    }
-
-    private void StopWaiting((DirectoryId, OpId) key)
-    {
-        if (_pendingQueries.Remove(key, out var question))
-            question.Reply.SetResult(null);
     }
 
     private void Complete(INodeReply reply)
@@ -359,9 +345,7 @@ internal sealed partial class RequestWorker : IOperationContext
     /// </summary>
     private void Repeat()
     {
-        _resends += _pendingQueries.Count;
-        foreach (var question in _pendingQueries.Values)
-            _parts.Directories.Tell(question.Message, Self);
+        Queries.ResendAll();
         if (_moving is { } order)
             _parts.Mover.Tell(order, Self);
         Order([.. _orders?.Unanswered ?? []]);

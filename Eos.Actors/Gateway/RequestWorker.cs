@@ -24,6 +24,10 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
     private OpId _run;
     private Instant _startedAt;
     private Task<IFinal> _running = null!;
+
+    /// <summary>The response if it is known before the worker is done, or else null.</summary>
+    private IFinal? _outcome;
+    private Task _afterResponse = Task.CompletedTask;
     private IActorRef _client = ActorRefs.Nobody;
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -42,6 +46,18 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
             ? ((IOperationContext)this).WaitAsync(replies)
             : Task.CompletedTask;
 
+    Task IOperationContext.GiveUpAsync(string reason)
+    {
+        _outcome = new Unknown(_request!.Op, reason);
+        return new TaskCompletionSource().Task;
+    }
+
+    Task IOperationContext.FinishAfterResponseAsync(Task work)
+    {
+        _afterResponse = Task.WhenAll(_afterResponse, work);
+        return Task.CompletedTask;
+    }
+
     Task IOperationContext.DelayAsync(TimeSpan time)
     {
         var done = new StepDone(_run, null);
@@ -58,6 +74,7 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
         _retryDelay = _settings.RetryInterval;
         StartDeadline();
         ScheduleRetry(_retryDelay);
+        _outcome = null;
         _running = request.Operation.RunAsync(this);
     }
 
@@ -87,10 +104,11 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
         switch (message)
         {
             case DirectoryProtocol.IReply reply:
-                Complete(reply);
+                if (Queries.Complete(reply, Sender))
+                    SignalAnswer();
                 break;
             case GatewaySignals.StopWaiting over:
-                StopWaiting((over.Directory, over.Op));
+                Queries.StopWaiting(over);
                 break;
             case INodeReply reply:
                 Complete(reply);
@@ -132,19 +150,22 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
         }
     }
 
-    private void EndInlineRequests()
-    {
-        var inline = _inline;
-        _inline = null;
-        inline?.End();
-    }
+    private void EndInlineRequests() => Interlocked.Exchange(ref _inline, null)?.End();
 
     /// <summary>Replies if the operation is done. Rethrows its exception, which stops the worker.</summary>
     private void AnswerIfDone()
     {
-        if (_request is not { } request || !_running.IsCompleted)
+        if (_request is not { } request || (!_running.IsCompleted && _outcome is null))
             return;
-        var answer = _running.GetAwaiter().GetResult();
+        var answer = _outcome ??= _running.GetAwaiter().GetResult();
+        if (answer is Done && !_afterResponse.IsCompleted)
+        {
+            _client.Tell(answer);
+            _client = ActorRefs.Nobody; // A retry of the client replaces it.
+            return;
+        }
+        if (_afterResponse.Exception is { } fault)
+            throw fault;
         Answer(
             request,
             answer is Refused refused && request.Facts.Elsewhere(refused.Why) is { } to
@@ -159,7 +180,7 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
     /// </summary>
     private void Answer(GatewaySignals.Run request, IFinal result)
     {
-        var isFree = _running.IsCompleted && !_mayGetLateReply && _complete is null;
+        var isFree = _running.IsCompleted && _afterResponse.IsCompleted && !_mayGetLateReply && _complete is null;
         _request = null;
         Finish(request, result, isFree);
         if (!isFree)
@@ -167,9 +188,7 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
             Context.Stop(Self);
             return;
         }
-        foreach (var key in _pendingQueries.Keys)
-            Timers.Cancel(key);
-        _pendingQueries.Clear();
+        Queries.Clear();
         _rowReads.Clear();
         _window = null;
         _inline = null;
@@ -180,6 +199,7 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
 
     private void Finish(GatewaySignals.Run request, IFinal result, bool isFree)
     {
+        result = _outcome as Done ?? result;
         _client.Tell(result);
         Context.Parent.Tell(
             new GatewaySignals.Finished(

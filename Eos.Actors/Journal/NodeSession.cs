@@ -54,6 +54,9 @@ public sealed class NodeSession
     /// </summary>
     public bool Holds => _clock.Now.Nanoseconds < Volatile.Read(ref _heldUntil);
 
+    /// <summary>The time on the monotonic clock until which the session is certainly valid.</summary>
+    internal Instant HeldUntil => new(Volatile.Read(ref _heldUntil));
+
     /// <summary>The time since the node's start or its last outage, such as a pause or a loss of the quorum.</summary>
     internal TimeSpan Uptime => IsInOutage ? TimeSpan.Zero : _clock.Now - new Instant(Volatile.Read(ref _upSince));
 

@@ -54,6 +54,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format that records which keys each version of the configuration changed.</summary>
     public const int ConfigurationDeltasFormat = 8;
 
+    /// <summary>The first format in which all directories lease the names of their subdirectories.</summary>
+    public const int NameLeasesFormat = 9;
+
     /// <summary>
     /// Each range runs from the highest level of the previous release to this build's own. An instance with an older
     /// format is converted to the lowest one before it serves.

@@ -121,6 +121,7 @@ public sealed partial class DirectoryActor
         var unknown = _unstored
             .Concat(_waiting)
             .Concat(_awaitingIdIndex)
+            .Concat(_names?.Waiting ?? [])
             .Select(request => (request.Asker, Unknown: UnansweredRequests.UnknownOf(request.Message)))
             .Concat(_afterHandover.Values.SelectMany(answers => answers).Select(a => (a.Asker, a.Unknown)));
         foreach (var (asker, answer) in unknown)

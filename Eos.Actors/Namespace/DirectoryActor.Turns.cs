@@ -84,10 +84,10 @@ public sealed partial class DirectoryActor
             });
             return true;
         }
-        Turn turn;
+        Turn? turn;
         try
         {
-            if (!_pager.Try(() => Decide(message), out turn!))
+            if (!_pager.Try(() => Admit(message, asker), out turn))
                 return false;
         }
         catch (NumbersAwayException)
@@ -96,6 +96,8 @@ public sealed partial class DirectoryActor
             return true;
         }
 
+        if (turn is null)
+            return true;
         var isVisible = turn.IsVisibleChangeOf(_state);
         _state = turn.After;
         _reports = turn.Reports;
@@ -117,10 +119,14 @@ public sealed partial class DirectoryActor
             PersistAllAsync(events, _ => { });
     }
 
+    /// <summary>Returns the message's turn, or null if it has been set aside until a recall ends.</summary>
+    private Turn? Admit(object message, IActorRef asker) =>
+        _names is null ? Decide(message) : _names.Admit(_state, _reports, Decide(message), message, asker);
+
     private Turn Decide(object message) =>
         DirectoryTurn.Run(
             _state,
-            message,
+            TimedCommand.Unwrap(message),
             new TurnContext(Facts, _reports, _opens, _dependencies.View, _ops.Next(), _dependencies.KeepsRows)
         );
 

@@ -24,6 +24,7 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
     private readonly DeletionGate _deletion = DeletionGate.Of(Context.System);
     private readonly DirectoryPager _pager;
     private readonly DirectorySnapshots _snapshots;
+    private readonly NameGate? _names;
     private DirectoryState _state = DirectoryState.Unborn;
     private PendingReports _reports = PendingReports.None;
     private BufferedOpens _opens = new(0, 0);
@@ -46,6 +47,7 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
             parts.Settings.SnapshotEvery,
             FirstPageKey(_ops)
         );
+        _names = parts.Holders is { } holders ? new(id, Self, holders, FirstPageKey(_ops)) : null;
         RecoverState();
         HandleMessages();
         HandleStorage();
@@ -85,6 +87,8 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
         {
             _opens = new BufferedOpens(LastSequenceNr, FirstPageKey(_ops));
             _dependencies.Awake.Add(_id, Self, _dependencies.Holds);
+            if (_state.Counts.Directories > 0 || _replayed.Count > 0)
+                _names?.InheritLeases();
             FetchPagesOfReplayed();
             StartIdleTimer();
             RunTurns();
@@ -100,6 +104,11 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
         Command<StoreHandovers>(Enqueue);
         Command<Tick>(Enqueue);
         Command<Stop>(Enqueue);
+        Command<NameGate.RecallEnded>(ended =>
+        {
+            _names!.End(ended, _waiting);
+            RunTurns();
+        });
         Command<IdleCheck>(HandleIdleCheck);
         Command<SendDrops>(_ => SendQueuedDrops());
         Command<Sleep>(_ => BeginPassivation());

@@ -46,6 +46,9 @@ public sealed record DirectoryParts(
     /// <inheritdoc cref="Facts.ConfigurationVersion"/>
     internal Func<ulong> ConfigurationVersion { get; init; } = () => 0;
 
+    /// <summary>The gateways that lease the names of subdirectories, or null if no leases are granted.</summary>
+    internal LeaseHolders? Holders { get; init; }
+
     public AwakeDirectories Awake { get; init; } = new();
 
     /// <summary>The actor that receives a directory's memory reports, and the min interval between them.</summary>

@@ -27,7 +27,7 @@ internal static class UnansweredRequests
 
     /// <summary>Returns a message's Unknown reply, or null if the sender expects none or retries anyway.</summary>
     public static object? UnknownOf(object message) =>
-        message switch
+        TimedCommand.Unwrap(message) switch
         {
             ICommand c => new Unknown(c.Directory, c.Call.Op),
             IQuery q => new Unknown(q.Directory, q.Op),

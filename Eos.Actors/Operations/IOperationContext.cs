@@ -30,6 +30,20 @@ public interface IOperationContext
     /// <param name="patience">The timeout after which null is returned, or null to wait indefinitely.</param>
     Task<DirectoryProtocol.IReply?> AskDirectoryAsync(IForDirectory message, TimeSpan? patience = null);
 
+    /// <summary>Sends a command that the directory applies only while the leases on its path hold.</summary>
+    /// <returns>The reply, or null if the leases have ended and the command has had no effect.</returns>
+    internal Task<DirectoryProtocol.IReply?> AskWhileLeasedAsync(
+        DirectoryProtocol.ICommand command,
+        ImmutableStack<HeldName> path
+    ) => AskDirectoryAsync(command);
+
+    /// <summary>Abandons the request with an unknown outcome, so that its client repeats it. Never completes.</summary>
+    internal Task GiveUpAsync(string reason) => throw new EosException(Errno.TryAgain, reason);
+
+    /// <summary>Lets the response go out before the work has ended, if the operation itself ends earlier.</summary>
+    /// <param name="work">Queries that have been sent, and whose result the client does not need.</param>
+    internal Task FinishAfterResponseAsync(Task work) => work;
+
     /// <summary>Sends a message to a directory once, without a delivery guarantee.</summary>
     void TellDirectory(IForDirectory message);
 
@@ -59,7 +73,7 @@ public interface IOperationContext
     /// <summary>Moves a directory to another parent, retrying until there is a reply.</summary>
     Task<MoverProtocol.IReply> MoveDirectoryAsync(MoverProtocol.MoveDirectory order);
 
-    /// <summary>Reports a directory's move to other gateways, and waits until they have dropped its names.</summary>
+    /// <summary>Reports a directory's move to the other gateways, while older nodes may be running.</summary>
     internal Task AnnounceMoveAsync(NameMoved moved) => Task.CompletedTask;
 
     /// <summary>Reads index rows with a key prefix, starting after a key.</summary>

@@ -24,10 +24,16 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
         Who.Geotag.Length > 0 ? Who.Geotag : Facts.ForwardedFrom ?? Facts.Settings.Geotag;
 
     /// <summary>Executes the request.</summary>
-    public Task<IFinal> RunAsync(IOperationContext context)
+    public async Task<IFinal> RunAsync(IOperationContext context)
     {
         Context = context;
-        return RunAsync();
+        var response = await RunAsync();
+
+        // An id is resolved through its path, and a move of a directory on that path must not hide the entry.
+        var mayHaveMoved = response is Refused { Why: Errno.NoEntry } && Session.HasMissedDirectory;
+        return mayHaveMoved && await Parser.HasIdMovedAsync()
+            ? new Unknown(Op, "a directory was moved during the request")
+            : response;
     }
 
     protected abstract Task<IFinal> RunAsync();

@@ -12,6 +12,9 @@ namespace Eos.Operations;
 public sealed class RemoveDirectoryOperation(RemoveDirectory request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {
+    /// <summary>Whether the removal is one step of another operation, which goes on only when it is complete.</summary>
+    internal bool IsStep { get; init; }
+
     protected override async Task<IFinal> RunAsync()
     {
         var (path, refused) = await ParseAsync(request.Path);
@@ -52,12 +55,15 @@ public sealed class RemoveDirectoryOperation(RemoveDirectory request, VirtualIde
 
     private async Task<IFinal> UnlinkAsync(EosPath path, DirectoryRecord parent, ChildEntry child)
     {
-        var error = await RemoveDirectoryAsync($"{path}", parent, child, Call);
+        var error = await TryRemoveAsync();
         if (error is { Why: Errno.NotEmpty } && await new UploadMover(Facts, Context).VacateAsync(path, child.Id))
-            error = await RemoveDirectoryAsync($"{path}", parent, child, Call);
+            error = await TryRemoveAsync();
         if (error is { Why: Errno.NotEmpty } && await RemoveFolderMarkerAsync(child.Id))
-            error = await RemoveDirectoryAsync($"{path}", parent, child, Call);
+            error = await TryRemoveAsync();
         return error is null ? new Done(Op) : Refuse(error);
+
+        Task<Refusal?> TryRemoveAsync() =>
+            new EntryMover(Session).RemoveDirectoryAsync($"{path}", parent, child, Call, endsRequest: !IsStep);
     }
 
     /// <summary>Removes the S3 folder marker that represents a directory, unless it is a retained version.</summary>

@@ -1,3 +1,6 @@
+using Eos.Namespace;
+using Eos.Operations;
+using Eos.Tests.Support;
 using Eos.Tests.Support.Files;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -8,6 +11,8 @@ namespace Eos.Tests.Simulation;
 /// </summary>
 public class DirectoryStepCountTests
 {
+    private const string Bin = "/eos/dev/proc/recycle/";
+
     private static readonly string[] Files = [.. Enumerable.Range(0, 10).Select(n => $"f{n}")];
 
     [Fact]
@@ -59,6 +64,37 @@ public class DirectoryStepCountTests
             var count = await CountAsync(world, () => tree.RunAsync(tree.RemoveDirectory("sub")));
             Assert.Equal(new(RoundTrips: 7, Commits: 4, Syncs: 0, Bytes: 0), count);
         });
+
+    [Fact]
+    public void The_copy_of_a_removed_directory_in_the_bin_gets_no_actor()
+    {
+        var eos = new NamespaceInMemory();
+        eos.Must(h => new ChangeAttributes(h, "/eos/dev", NoOptions.Add(RecycleBin.Key, Bin), "", false));
+        eos.Must(h => new MakeDirectory(h, "/eos/dev/sub", false, null));
+
+        eos.Must(h => new RemoveDirectory(h, "/eos/dev/sub") { IsRecycled = true });
+
+        var copy = eos.SentMessages.OfType<DirectoryProtocol.MakeChild>().Last(made => made.Template is not null).Child;
+        Assert.DoesNotContain(eos.SentMessages, message => message.Directory == copy);
+    }
+
+    [Fact]
+    public void Files_that_move_to_another_directory_share_the_commit_that_settles_their_moves()
+    {
+        var eos = new NamespaceInMemory();
+        eos.Must(h => new MakeDirectory(h, "/eos/dev/from/to", true, null));
+        Array.ForEach([.. Files, "to/first"], name => eos.Put($"/eos/dev/from/{name}"));
+        eos.DelaysHandoverWrites = true;
+        var before = eos.Commits;
+
+        foreach (var name in Files)
+            eos.Must(h => new Rename(h, $"/eos/dev/from/{name}", $"/eos/dev/from/to/{name}", false));
+
+        Assert.Equal(3 * Files.Length, eos.Commits - before);
+        eos.CrashDirectories();
+        eos.Heal();
+        eos.MustBeOneTree();
+    }
 
     private static async Task<Steps> CountAsync(InlineWorld world, Func<Task> work)
     {

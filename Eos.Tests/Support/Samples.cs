@@ -63,6 +63,8 @@ public static class Samples
                 }[random.Next(3)],
                 random
             );
+        if (type == typeof(DirectoryProtocol.ICommand))
+            return Of(typeof(DirectoryProtocol.Seal), random);
         if (type == typeof(KvProtocol.IEntry))
             return Of(
                 random.Next(2) == 0 ? typeof(KvProtocol.UserCommands) : typeof(SystemProtocol.AppendJournal),

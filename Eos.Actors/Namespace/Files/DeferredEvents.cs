@@ -5,7 +5,7 @@ namespace Eos.Namespace;
 
 /// <summary>
 /// Selects the events that wait for a directory's next journal write. A crash may lose them, because stored state
-/// produces each again: the parent's entry has a new directory's seed, and an outbox repeats its handovers.
+/// produces each again: the parent's entry has a new directory's seed, and a source repeats its handovers and moves.
 /// </summary>
 internal static class DeferredEvents
 {
@@ -23,6 +23,7 @@ internal static class DeferredEvents
         {
             { Message: Adopt, Decision.Reply: Done { IsDeferred: true } } => true,
             { Message: Done { IsDeferred: true } } => true,
+            { Message: SettleMove { MayDefer: true }, Decision.Events: [MoveSettled] } => true,
 
             // The reply to a tape notice names no directory. It is stored at once, so that the notice is not repeated.
             { Message: Done { Directory.Value: > 0 }, Decision.Events: [HandoverEnded] } => true,

@@ -238,8 +238,11 @@ public static class MoveRules
     }
 
     /// <summary>Settles a file's move. The mover settles a sub-directory's, after updating its parent id.</summary>
-    private static ImmutableArray<Effect> SettleEffects(DirectoryId source, OpId op, DirectoryEntry? entry) =>
-        entry is ChildEntry ? [] : [new Effect.SendCommand(new SettleMove(source, new Call(op, 0, Caller.Root)))];
+    private static ImmutableArray<Effect> SettleEffects(DirectoryId source, OpId op, DirectoryEntry? entry)
+    {
+        var settle = new SettleMove(source, new Call(op, 0, Caller.Root)) { MayDefer = entry is FileEntry };
+        return entry is ChildEntry ? [] : [new Effect.SendCommand(settle)];
+    }
 
     /// <summary>Discards a move's outcome once the target has it. Runs in the source directory.</summary>
     public static Decision SettleMove(DirectoryState s, SettleMove c, Facts facts)

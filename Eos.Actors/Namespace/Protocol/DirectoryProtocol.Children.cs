@@ -1,5 +1,6 @@
 using Eos.Api;
 using Eos.Kernel;
+using Eos.Wire;
 
 namespace Eos.Namespace;
 
@@ -115,7 +116,13 @@ public static partial class DirectoryProtocol
     /// <param name="Seed">The record with which to initialize the sub-directory.</param>
     [Message("dir.child-made")]
     public sealed partial record ChildMade(DirectoryId Directory, OpId Op, [Field(3)] DirectoryRecord Seed)
-        : IRememberedReply;
+        : IRememberedReply
+    {
+        /// <summary>The lease on the new name. Null on a retry.</summary>
+        [NotEncoded("remembered")]
+        [Field(13)]
+        internal NameGrant? Grant { get; init; }
+    }
 
     /// <param name="Removed">True if the entry was removed, false if the removal is aborted for good.</param>
     [Message("dir.removal-decided")]

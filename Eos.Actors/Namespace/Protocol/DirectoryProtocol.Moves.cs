@@ -89,6 +89,10 @@ public static partial class DirectoryProtocol
     [Message("dir.settle-move")]
     public sealed partial record SettleMove(DirectoryId Directory, Call Call) : IMove
     {
+        /// <summary>Whether the event may wait, because a move that the source repeats is settled again.</summary>
+        [Field(3)]
+        internal bool MayDefer { get; init; }
+
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => MoveRules.SettleMove(directory, this, facts);
     }
 

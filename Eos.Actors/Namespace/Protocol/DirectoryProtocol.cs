@@ -278,6 +278,10 @@ public static partial class DirectoryProtocol
         /// <summary>The saver's <see cref="PrivatePaths"/> below the name, or in the directory without one.</summary>
         [Field(12)]
         internal string PrivateBelow { get; init; } = "";
+
+        /// <summary>The lease on the name of a subdirectory, or null.</summary>
+        [Field(13)]
+        internal NameGrant? Grant { get; init; }
     }
 
     [Message("dir.page")]

@@ -25,7 +25,7 @@ public class DirectoryClient
         _session = new(head, who, facts)
         {
             Context = context!,
-            ReadLinked = ReadLinkedAsync,
+            ReadLinked = link => LinkedDirectory.ReadAttributesAsync(link, Facts, Context),
             OnStranded = (directory, file) => Shared.RelocateStrandedAsync(directory, file),
         };
         _walker = new(_session);
@@ -43,6 +43,9 @@ public class DirectoryClient
         (DirectoryId Node, int Depth)? QuotaAbove
     )
     {
+        /// <summary>The names through which the path was resolved. It leads here as long as they hold.</summary>
+        internal ImmutableStack<HeldName> Names { get; init; } = [];
+
         /// <summary>The nearest bucket above the directory that has or had versioning, or null.</summary>
         internal DirectoryRecord? BucketAbove { get; init; }
 
@@ -131,6 +134,7 @@ public class DirectoryClient
     protected bool HasIndexes => _session.HasIndexes;
     protected (DirectoryId Keeper, FileEntry File)? Detached => _parser.Detached;
     private protected DirectorySession Session => _session;
+    private protected PathParser Parser => _parser;
     private protected SharedFiles Shared => SharedFiles.Of(_session);
 
     /// <inheritdoc cref="DirectorySession.Walked"/>
@@ -384,17 +388,4 @@ public class DirectoryClient
         EntryRoles.OfName(name) == EntryRole.HardLinkTarget && reply is DirectoryProtocol.Refused { Why: Errno.Busy }
             ? null
             : FailureOf(reply, path);
-
-    /// <summary>
-    /// Reads the attributes of a linked directory as root, because the caller need not have access to it.
-    /// </summary>
-    private async Task<ImmutableSortedDictionary<string, string>> ReadLinkedAsync(string link)
-    {
-        var none = ImmutableSortedDictionary<string, string>.Empty;
-        if (EosPath.Parse(link).Path is not { } path)
-            return none;
-        var (place, end) = await new PathWalker(DirectorySession.OfRoot(Facts, Context)).GetCachedDirectoryAsync(path);
-        var all = end is null ? place.Record.Attributes : none;
-        return all.RemoveRange(all.Keys.Where(key => key == AttributeRules.LinkKey || DavRules.IsKey(key)));
-    }
 }

@@ -34,6 +34,7 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
         [DirectoryId.Root] = RootSeed,
     };
 
+    private readonly ResolvedPaths _resolved = new();
     private Caller? _caller;
 
     public IOperationContext Context { get; set; } = null!;
@@ -54,6 +55,9 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
 
     /// <summary>The directories on all paths that this session has resolved.</summary>
     public IReadOnlyCollection<DirectoryId> Walked => _seeds.Keys;
+
+    /// <inheritdoc cref="ResolvedPaths.HasMissedDirectory"/>
+    public bool HasMissedDirectory => _resolved.HasMissedDirectory;
 
     /// <summary>Creates a root session for steps that Eos performs on its own behalf.</summary>
     public static DirectorySession OfRoot(OperationFacts facts, IOperationContext context) =>
@@ -141,6 +145,7 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
         {
             DirectoryProtocol.Refused refused => refused.Refusal.At(path),
             DirectoryProtocol.MoveRefused refused => refused.Refusal.At(path),
+            DirectoryProtocol.LinkWanted => new Refusal(Errno.TryAgain, $"{path}: was changed concurrently"),
             _ => new Refusal(Errno.NoEntry, $"{path}: no such file or directory"),
         };
 
@@ -150,14 +155,38 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
 
     /// <summary>Sends a message to a directory, initializing it from its seed and retrying if necessary.</summary>
     /// <param name="timeout">The time after which null is returned, or null to wait indefinitely.</param>
-    public async Task<DirectoryProtocol.IReply?> AskAsync(IForDirectory message, TimeSpan? timeout = null)
+    public Task<DirectoryProtocol.IReply?> AskAsync(IForDirectory message, TimeSpan? timeout = null) =>
+        timeout is null && _resolved.FindFor(message, Op) is { } place
+            ? _resolved.SendAsync(this, place, (DirectoryProtocol.ICommand)message)
+            : AskAsync(message, timeout, path: null);
+
+    /// <summary>Sends a message to the directory at a resolved path.</summary>
+    /// <returns>Null if the path may have changed in the meantime. The message then had no effect.</returns>
+    public async Task<DirectoryProtocol.IReply?> AskAtAsync(DirectoryClient.Place place, IForDirectory message)
     {
-        var reply = await Context.AskDirectoryAsync(message, timeout);
+        var isLeased = place.Names.Any(name => name.Lease is not null);
+        var reply = await AskAsync(message, timeout: null, isLeased ? place.Names : null);
+        return message is DirectoryProtocol.ICommand || facts.Cache.Leases.Holds(place.Names) ? reply : null;
+    }
+
+    /// <inheritdoc cref="ResolvedPaths.Add"/>
+    public void NoteWalk(Result<DirectoryClient.Place> result) => _resolved.Add(result);
+
+    /// <param name="path">The names that must hold when a command is applied, or null.</param>
+    private async Task<DirectoryProtocol.IReply?> AskAsync(
+        IForDirectory message,
+        TimeSpan? timeout,
+        ImmutableStack<HeldName>? path
+    )
+    {
+        var ticket = facts.Cache.Leases.TakeTicket();
+        var reply = await SendAsync(message, timeout, path);
         if (reply is DirectoryProtocol.Unborn && _seeds.ContainsKey(message.Directory))
         {
             await InitializeAsync(message.Directory);
-            reply = await Context.AskDirectoryAsync(message);
+            reply = await SendAsync(message, timeout: null, path);
         }
+        facts.Cache.RememberLeased(message, reply, ticket, facts.Now);
         var self = (reply as DirectoryProtocol.Found)?.Self ?? (reply as DirectoryProtocol.Page)?.Self;
         if (self is not null)
             await LearnLinkAsync(self);
@@ -167,6 +196,15 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
             await OnStranded(done.Directory, done.Stranded);
         return reply;
     }
+
+    private Task<DirectoryProtocol.IReply?> SendAsync(
+        IForDirectory message,
+        TimeSpan? timeout,
+        ImmutableStack<HeldName>? path
+    ) =>
+        path is not null && message is DirectoryProtocol.ICommand command
+            ? Context.AskWhileLeasedAsync(command, path)
+            : Context.AskDirectoryAsync(message, timeout);
 
     /// <summary>Makes a directory on a resolved path store its seed, unless it has already done so.</summary>
     public Task InitializeAsync(DirectoryId directory) =>
@@ -210,11 +248,14 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
     public DirectoryProtocol.Lookup Lookup(DirectoryId directory, string name, OpId? earlier = null) =>
         new(directory, facts.NewOp(), name, earlier);
 
-    /// <summary>Caches a subdirectory entry for this operation and for others.</summary>
+    /// <summary>
+    /// Records a subdirectory for this operation. One in a snapshot is cached for others too, since it needs no lease.
+    /// </summary>
     public void Learn(DirectoryId parent, ChildEntry child)
     {
-        _seeds[child.Id] = child.Seed;
-        facts.Cache.Remember(parent, child, facts.Now);
+        LearnSeed(child);
+        if (TreeSnapshotRouter.Handles(child.Id, facts))
+            facts.Cache.Remember(parent, child, facts.Now);
     }
 
     /// <summary>Loads the attributes of the directory that this one links to, and adds them to the caller.</summary>

@@ -34,7 +34,7 @@ internal sealed class EntryMover(DirectorySession session)
             await border.FinishAsync();
             if (error is not null)
                 return session.Refuse(error);
-            if (entry is ChildEntry && reply is DirectoryProtocol.Done)
+            if (entry is ChildEntry && reply is DirectoryProtocol.Done && session.Facts.MayHaveOlderNodes)
                 await session.Context.AnnounceMoveAsync(new(order.Source, order.Name, order.Target, order.NewName));
         }
 
@@ -49,18 +49,20 @@ internal sealed class EntryMover(DirectorySession session)
     /// Removes an empty directory: seals it, removes its entry, and marks it as gone. If interrupted, a retry or the
     /// directory itself completes or undoes the removal.
     /// </summary>
+    /// <param name="endsRequest">Whether the response follows, and need not wait for the last step.</param>
     /// <returns>The error, or null on success.</returns>
     public async Task<Refusal?> RemoveDirectoryAsync(
         string path,
         DirectoryRecord parent,
         ChildEntry child,
-        DirectoryProtocol.Call call
+        DirectoryProtocol.Call call,
+        bool endsRequest = false
     )
     {
         var caller = session.Caller with { Shares = call.Caller.Shares };
         if (session.Facts.AuthorizeWithoutPath(caller, EntryAction.DeleteDirectory, parent, child) is { } denied)
             return denied.At(path);
-        session.Learn(parent.Id, child);
+        session.LearnSeed(child);
         var seal = new DirectoryProtocol.Seal(child.Id, call);
         var isSealed = await session.AskAsync(seal);
         if (
@@ -77,7 +79,11 @@ internal sealed class EntryMover(DirectorySession session)
         session.Facts.Cache.Forget(child.Id);
         if (isUnnamed is not DirectoryProtocol.Done)
             return DirectorySession.RefusalOf(isUnnamed, path);
-        await session.AskAsync(new DirectoryProtocol.Bury(child.Id, call));
+
+        // No path leads to the directory any more, except in the cache of a node that holds no leases.
+        var buried = session.AskAsync(new DirectoryProtocol.Bury(child.Id, call));
+        var mayRespond = endsRequest && !session.Facts.MayHaveOlderNodes;
+        await (mayRespond ? session.Context.FinishAfterResponseAsync(buried) : buried);
         return null;
     }
 

@@ -47,6 +47,17 @@ internal sealed class PathParser(DirectorySession session, PathWalker walker, Fu
         return path;
     }
 
+    /// <summary>Checks whether an id that was parsed has another path by now.</summary>
+    public async Task<bool> HasIdMovedAsync()
+    {
+        foreach (var (text, path) in PathsOfIds)
+        {
+            if (await ParseAsync(text) is ({ } current, null) && $"{current}" != path)
+                return true;
+        }
+        return false;
+    }
+
     /// <summary>Parses the path of a file; a trailing slash is an error.</summary>
     /// <param name="ofDirectory">The error to return for a directory.</param>
     public async Task<Result<EosPath>> ParseFileAsync(string text, Errno ofDirectory = Errno.IsADirectory)

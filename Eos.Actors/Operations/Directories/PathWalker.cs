@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Kernel;
 using Eos.Namespace;
@@ -9,14 +10,12 @@ namespace Eos.Operations;
 /// <summary>Resolves a path to a directory, checking the caller's permissions and following links.</summary>
 internal sealed class PathWalker(DirectorySession session)
 {
-    /// <summary>The max number of walks for one path; a walk restarts if a cached directory no longer exists.</summary>
-    private const int MaxWalks = 4;
-
     /// <summary>The max number of symbolic links followed for one path, as on Linux; more fail with ELOOP.</summary>
     public const int MaxLinks = 40;
 
-    /// <summary>A directory on the path, and its entry for the next name.</summary>
-    private readonly record struct Waypoint(DirectoryRecord Record, DirectoryEntry? Entry);
+    private readonly NameResolver _names = new(session);
+
+    private NameLeases Leases => session.Facts.Cache.Leases;
 
     /// <summary>
     /// Resolves a directory, following symbolic links. Fails with EACCES unless the caller may enter each ancestor. If
@@ -52,7 +51,24 @@ internal sealed class PathWalker(DirectorySession session)
         return MovedError(path);
     }
 
+    /// <summary>Repeats the walk until all its names hold at its end, when its result is thus true.</summary>
     private async Task<Result<Place>> WalkAsync(EosPath path, int links)
+    {
+        var retries = new WalkRetries();
+        while (true)
+        {
+            var walk = new Walk();
+            var result = await WalkOnceAsync(path, links, walk);
+            if (walk.Gone is { } gone ? retries.StaysGone(gone) : Leases.Holds(walk.Names))
+            {
+                session.NoteWalk(result);
+                return result;
+            }
+            await retries.NextAsync(session.Context);
+        }
+    }
+
+    private async Task<Result<Place>> WalkOnceAsync(EosPath path, int links, Walk walk)
     {
         var way = path;
         var at = DirectoryId.Root;
@@ -60,17 +76,14 @@ internal sealed class PathWalker(DirectorySession session)
         var bucket = default(DirectoryRecord);
         var isEnforced = false;
         var shares = ShareWalk.Start(session);
-        var walks = 1;
         for (var depth = 0; depth < way.Names.Length; depth++)
         {
             var name = way.Names[depth];
-            if ((FindCached(at, name) ?? await LookupNextAsync(at, name)) is not { } point)
+            if ((_names.FindCached(at, name) ?? await _names.LookUpAsync(at, name)) is not { } point)
             {
                 InvalidateCachedPath(way, depth);
-                if (++walks > MaxWalks)
-                    return NotFoundError(path);
-                (at, quotaAbove, bucket, shares, depth) = (DirectoryId.Root, null, null, ShareWalk.Start(session), -1);
-                continue;
+                walk.Gone = at;
+                return NotFoundError(path);
             }
             await session.LearnLinkAsync(point.Record);
             if (session.Paths.IsLimiting(point.Record))
@@ -95,6 +108,7 @@ internal sealed class PathWalker(DirectorySession session)
                     if (EntryRoles.OfName(name) == EntryRole.VersionDirectory && !session.Caller.IsRoot)
                         await LearnVersionAccessAsync(point.Record, child, shares);
                     session.LearnSeed(child);
+                    walk.Names = walk.Names.Push(point.Held!);
                     (at, shares) = (child.Id, below);
                     break;
                 case FileEntry { File: { IsLink: true, IsHardLink: false } } link:
@@ -114,35 +128,11 @@ internal sealed class PathWalker(DirectorySession session)
         }
         return new Place(at, way, links, quotaAbove)
         {
+            Names = walk.Names,
             BucketAbove = bucket,
             IsEnforcedAbove = isEnforced,
             Shares = shares is null ? null : await shares.ArriveAsync(way),
         };
-    }
-
-    /// <summary>Returns the cached lookup result, or null if there is no recent one.</summary>
-    private Waypoint? FindCached(DirectoryId directory, string name) =>
-        session.Facts.Cache.Find(directory, name, session.Facts.Now) is var (record, child)
-            ? new Waypoint(record, child)
-            : null;
-
-    /// <summary>Looks up the next name on the path. Returns null if the directory no longer exists.</summary>
-    private async Task<Waypoint?> LookupNextAsync(DirectoryId directory, string name)
-    {
-        var last = session.ReadLinked is not null ? session.Facts.Cache.Last(directory, name, session.Facts.Now) : null;
-        var lookup = session.Lookup(directory, name);
-        var reply = await session.AskAsync(lookup, last is null ? null : session.Facts.Settings.PathPatience);
-        if (TreeSnapshotRouter.AddListEntry(lookup, reply, session.Facts) is DirectoryProtocol.Found found)
-        {
-            session.Facts.Cache.Remember(found.Self, session.Facts.Now, found.Epoch);
-            if (found.Entry is ChildEntry child)
-                session.Facts.Cache.Remember(directory, child, session.Facts.Now, found.Self.Times.Changed);
-            return new Waypoint(found.Self, found.Entry);
-        }
-        if (reply is not null || last is not { } old)
-            return null;
-        session.Facts.Cache.Believe(directory, name, session.Facts.Now);
-        return new Waypoint(old.Record, old.Child);
     }
 
     /// <summary>Returns the path that a symbolic link in the directory points to.</summary>
@@ -165,7 +155,7 @@ internal sealed class PathWalker(DirectorySession session)
         var isElsewhere = !file.Parent.Names.AsSpan().SequenceEqual(place.Path.Names.AsSpan());
         if (!isElsewhere || await MayReachAsync(file))
             return file;
-        if (await TryGrantLinkAccessAsync(place, name, file))
+        if (await new HardLinkAccess(session).TryGrantAsync(place, name, file))
             return file;
         return session.Refuse(
             Errno.AccessDenied,
@@ -230,8 +220,8 @@ internal sealed class PathWalker(DirectorySession session)
     }
 
     /// <summary>
-    /// Sends a message to the directory at a path, subject to the caller's limits. If the directory is gone, the cached
-    /// path was stale, so the path is resolved again.
+    /// Sends a message to the directory at a path, subject to the caller's limits. The path is resolved again if it has
+    /// changed before the directory handled the message.
     /// </summary>
     /// <param name="links">The number of links already followed.</param>
     /// <param name="isLimited">False to skip the limits, if the reply is not shown to the caller.</param>
@@ -242,8 +232,7 @@ internal sealed class PathWalker(DirectorySession session)
         bool isLimited = true
     )
     {
-        var answered = default((Place, DirectoryProtocol.IReply?));
-        for (var walk = 0; walk < MaxWalks; walk++)
+        for (var retries = new WalkRetries(); ; await retries.NextAsync(session.Context))
         {
             var (place, end) = await ResolveDirectoryIdAsync(path, links);
             if (end is not null)
@@ -253,7 +242,9 @@ internal sealed class PathWalker(DirectorySession session)
                 await GetCachedDirectoryAsync(path, links);
             if (isLimited && Authorize(place.Path, message) is { } denied)
                 return denied;
-            var reply = TreeSnapshotRouter.AddListEntry(message, await session.AskAsync(message), session.Facts);
+            if (await session.AskAtAsync(place, message) is not { } answer)
+                continue;
+            var reply = TreeSnapshotRouter.AddListEntry(message, answer, session.Facts);
             var self = reply switch
             {
                 DirectoryProtocol.Found found => found.Self,
@@ -267,15 +258,13 @@ internal sealed class PathWalker(DirectorySession session)
                 return unlisted; // The reply has brought the directory's own bucket policy.
             if (place.Shares is { } shares && await shares.CheckAsync(place.Path, message, reply) is { } beside)
                 return session.Refuse(beside, path);
-            answered = (place, reply);
             if (reply is DirectoryProtocol.LinkWanted wanted)
                 await session.LearnLinkAsync(wanted.Link);
-            else if (reply is DirectoryProtocol.Gone)
+            else if (reply is DirectoryProtocol.Gone && !retries.StaysGone(place.Directory))
                 InvalidateCachedPath(place.Path, place.Path.Names.Length);
             else
-                break;
+                return (place, reply);
         }
-        return answered;
     }
 
     private Refused? Authorize(EosPath directory, IForDirectory message) =>
@@ -362,34 +351,20 @@ internal sealed class PathWalker(DirectorySession session)
         return session.Authorize(EntryAction.Enter, parent.Path, parent.Record, entry) is null;
     }
 
-    /// <summary>With POSIX permissions, lets a link made by the file's owner bypass the target's directory.</summary>
-    private async Task<bool> TryGrantLinkAccessAsync(Place place, string name, EosPath file)
-    {
-        var isRestricted = session.Caller.Token is not null || session.LinkedHome is not null;
-        if (isRestricted || session.Authorize(EntryAction.Stat, file) is not null)
-            return false;
-        var reply = await session.AskAsync(session.Lookup(place.Directory, name));
-        if (reply is not DirectoryProtocol.Found { Entry: FileEntry link } found)
-            return false;
-        if (!found.Self.IsPosix() || session.Authorize(EntryAction.Enter, place.Path, found.Self) is not null)
-            return false;
-        var shared = SharedFiles.Of(session);
-        if (await shared.FindAsync(place.Directory, file.Name) is not { } home)
-            return false;
-        var creator = HardLinkRules.CreatorOf(link.File)?.Uid;
-        if (creator != 0 && creator != home.File.File.Owner.Uid)
-            return false;
-        if (await shared.IsOutsidersLinkAsync(home, new(place.Directory, name)))
-            return false;
-        session.LearnLinkedFile(file.Parent, new(home.Directory, home.File.File.Id));
-        return true;
-    }
-
     private async Task LearnVersionAccessAsync(DirectoryRecord parent, ChildEntry versions, ShareWalk? shares)
     {
         var reply = await session.AskAsync(session.Lookup(parent.Id, EntryRoles.VisibleName(versions.Name)));
         var file = (reply as DirectoryProtocol.Found)?.Entry as FileEntry;
         var caller = shares is null ? session.Caller : session.Caller with { Shares = [shares.Scope] };
         session.LearnVersionAccess(Authorization.ForVersions(caller, parent, versions, file));
+    }
+
+    /// <summary>What the result of one walk depends on.</summary>
+    private sealed class Walk
+    {
+        public ImmutableStack<HeldName> Names { get; set; } = [];
+
+        /// <summary>The directory on the path that has turned out to be removed, or null.</summary>
+        public DirectoryId? Gone { get; set; }
     }
 }

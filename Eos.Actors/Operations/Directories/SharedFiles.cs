@@ -44,13 +44,17 @@ internal sealed class SharedFiles(DirectorySession session)
     public async Task<LinkOutcome> ResolveAsync(DirectoryId directory, DirectoryEntry listed)
     {
         var entry = listed;
+        var isReplaced = false;
         for (var tries = 0; tries < MaxTries && entry is FileEntry { File: { IsHardLink: true } named }; tries++)
         {
             if (await FindAsync(directory, named.Link) is { } home)
                 return new LinkOutcome.Resolved(home.File with { Name = listed.Name }, home.Directory);
             entry = (await session.AskAsync(session.Lookup(directory, listed.Name)) as DirectoryProtocol.Found)?.Entry;
+            isReplaced = entry is FileEntry { File: { IsHardLink: true } next } && next.Link != named.Link;
         }
 
+        if (isReplaced)
+            await session.Context.GiveUpAsync("a hard link keeps being replaced");
         return entry switch
         {
             null => new LinkOutcome.Removed(),
@@ -144,14 +148,18 @@ internal sealed class SharedFiles(DirectorySession session)
     public async Task<Home?> FindAsync(DirectoryId near, string hidden)
     {
         DirectoryId? at = near;
+        var hasMoved = false;
         for (var tries = 0; tries < MaxTries && at is { } directory; tries++)
         {
             var reply = await session.AskAsync(session.Lookup(directory, hidden) with { InSleep = AvoidsLoading });
             if (reply is DirectoryProtocol.Found { Entry: FileEntry file } && HardLinkRules.IsShared(file))
                 return new Home(directory, file);
             at = (await session.ReadSpotAsync(NamespaceIndex.Homes, NamespaceIndex.HomeKey(hidden)))?.Directory;
+            hasMoved = at is not null && at != directory;
         }
 
+        if (hasMoved)
+            await session.Context.GiveUpAsync("the target of a hard link keeps moving");
         return null;
     }
 

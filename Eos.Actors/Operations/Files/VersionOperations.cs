@@ -46,9 +46,10 @@ public sealed class PurgeVersionsOperation(
     private async Task<IFinal> RemoveFolderAsync()
     {
         var removed = await WithOwnIdAsync(call =>
-            new RemoveDirectoryOperation(new RemoveDirectory(HeadOf(call), versions.ToString()), Who, Facts).RunAsync(
-                Context
-            )
+            new RemoveDirectoryOperation(new RemoveDirectory(HeadOf(call), versions.ToString()), Who, Facts)
+            {
+                IsStep = true,
+            }.RunAsync(Context)
         );
         return removed is Refused { Why: not Errno.NoEntry } refused ? refused with { Op = Op } : new Done(Op);
     }

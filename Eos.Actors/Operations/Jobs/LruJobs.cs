@@ -57,9 +57,10 @@ internal abstract class LruJob(JobStart start) : Operation(start.Head, RecycleBi
             return DeletionPause.Refusal;
 
         var answer = await WithOwnIdAsync(call =>
-            new RemoveDirectoryOperation(new RemoveDirectory(HeadOf(call), path.ToString()), Who, Facts).RunAsync(
-                Context
-            )
+            new RemoveDirectoryOperation(new RemoveDirectory(HeadOf(call), path.ToString()), Who, Facts)
+            {
+                IsStep = true,
+            }.RunAsync(Context)
         );
         return answer is Refused { Why: Errno.NoEntry or Errno.NotEmpty } ? null : JobResult.Of(answer).Failure;
     }

@@ -33,7 +33,7 @@ internal sealed class ExchangeOperation(Head head, Rename request, VirtualIdenti
                     other.Path.Name
                 ))
                 : await ExchangeAcrossAsync(one, other);
-        if (one.Found.Entry is ChildEntry || other.Found.Entry is ChildEntry)
+        if (Facts.MayHaveOlderNodes && (one.Found.Entry is ChildEntry || other.Found.Entry is ChildEntry))
             await Context.AnnounceMoveAsync(
                 new(one.Found.Directory, one.Path.Name, other.Found.Directory, other.Path.Name)
             );

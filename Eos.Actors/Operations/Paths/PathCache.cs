@@ -10,10 +10,11 @@ namespace Eos.Operations;
 /// <summary>
 /// A gateway's lock-free cache of subdirectory names and directory records, shared by its workers. Keyed by (directory
 /// id, name), so a directory rename affects one row. Rows expire after the TTL, but may be used for the grace period if
-/// the directory does not respond. The gateway's own changes, and all moves, invalidate rows at once.
+/// the directory does not respond. A name is never used beyond its lease; see <see cref="NameLeases"/>.
 /// </summary>
 /// <remarks>
-/// Removing a name always changes the directory's ctime, so one reply with the same ctime renews all its names.
+/// Snapshots and nodes of 0.7.0 grant no leases. Removing a name always changes the directory's ctime, so one reply
+/// with the same ctime renews all such names.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
@@ -31,8 +32,7 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
     private readonly ConcurrentDictionary<(DirectoryId, string), ChildRow> _children = new();
     private readonly ConcurrentDictionary<DirectoryId, RecordRow> _records = new();
 
-    /// <summary>The names that have just moved, each with the time until which it is not cached.</summary>
-    private readonly ConcurrentDictionary<(DirectoryId, string), Instant> _moved = new();
+    internal NameLeases Leases { get; init; } = new(BootClock.Instance);
 
     internal TreeSnapshotCache Snapshots { get; } = new();
 
@@ -54,28 +54,35 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
     }
 
     /// <param name="ParentChanged">The parent's ctime when cached, or null if the ctime cannot renew this row.</param>
-    private sealed record ChildRow(ChildEntry Value, Instant Seen, Instant Until, Instant? ParentChanged)
-    {
-        public bool IsRenewedBy(RecordRow parent) => ParentChanged == parent.Value.Times.Changed;
-    }
+    private sealed record ChildRow(
+        ChildEntry Value,
+        HeldName Held,
+        Instant Seen,
+        Instant Until,
+        Instant? ParentChanged
+    );
 
     /// <summary>
     /// Returns a cached directory and its child, or null if the caller must query the directory. One caller gets null
     /// in the last quarter of the TTL, so that concurrent requests do not all query on expiry.
     /// </summary>
-    public (DirectoryRecord Record, ChildEntry Child)? Find(DirectoryId directory, string name, Instant now)
+    public (DirectoryRecord Record, ChildEntry Child)? Find(DirectoryId directory, string name, Instant now) =>
+        FindRecent(directory, name, now) is { Entry: ChildEntry child } found ? (found.Record, child) : null;
+
+    /// <inheritdoc cref="Find"/>
+    internal Waypoint? FindRecent(DirectoryId directory, string name, Instant now)
     {
         if (!_records.TryGetValue(directory, out var record) || now >= record.Until)
             return null;
-        if (!_children.TryGetValue((directory, name), out var child))
+        if (FindUsable(directory, name) is not { } child)
             return null;
-        if (now >= child.Until && !child.IsRenewedBy(record))
+        if (now >= child.Until && !IsRenewed(child, record, within: timeToLive))
             return null;
 
         var isDue = !record.IsRenewing && now >= record.Until - timeToLive / 4;
         if (isDue && _records.TryUpdate(directory, record with { IsRenewing = true }, record))
             return null;
-        return (record.Value, child.Value);
+        return new Waypoint(record.Value, child.Value, child.Held);
     }
 
     public DirectoryRecord? Record(DirectoryId directory, Instant now) =>
@@ -103,22 +110,48 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
     /// does not respond.
     /// </summary>
     public (DirectoryRecord Record, ChildEntry Child)? Last(DirectoryId directory, string name, Instant now) =>
-        _children.TryGetValue((directory, name), out var child)
+        FindLast(directory, name, now) is { Entry: ChildEntry child } found ? (found.Record, child) : null;
+
+    /// <inheritdoc cref="Last"/>
+    internal Waypoint? FindLast(DirectoryId directory, string name, Instant now) =>
+        FindUsable(directory, name) is { } child
         && _records.TryGetValue(directory, out var record)
-        && (now < child.Seen + grace || child.IsRenewedBy(record))
+        && (now < child.Seen + grace || IsRenewed(child, record, within: grace))
         && now < record.Seen + grace
-            ? (record.Value, child.Value)
+            ? new Waypoint(record.Value, child.Value, child.Held)
             : null;
 
     /// <param name="parentChanged">The parent's ctime from the same reply, if it included one.</param>
-    public void Remember(DirectoryId parent, ChildEntry child, Instant now, Instant? parentChanged = null)
+    public void Remember(DirectoryId parent, ChildEntry child, Instant now, Instant? parentChanged = null) =>
+        Remember(child, new HeldName(parent, child.Name, Leases.TakeTicket(), null), now, parentChanged);
+
+    internal void Remember(ChildEntry child, HeldName held, Instant now, Instant? parentChanged = null)
     {
+        if (!Leases.IsMember())
+            return;
+
         // Ignore a recent ctime, because a coarse clock may give the next change the same value.
         var settled = parentChanged + timeToLive <= now ? parentChanged : null;
         ClearIfFull(_childCount, child.Seed);
-        Put(_children, (parent, child.Name), new(child, now, now + timeToLive, settled), ref _childCount);
-        if (_moved.TryGetValue((parent, child.Name), out var until) && now < until)
-            Forget(parent, child.Name);
+        Put(_children, (held.Directory, child.Name), new(child, held, now, now + timeToLive, settled), ref _childCount);
+        if (!Leases.Holds(held))
+            Forget(held.Directory, child.Name);
+    }
+
+    /// <summary>Caches the name in a directory's reply, if the reply leases it.</summary>
+    internal void RememberLeased(IForDirectory request, DirectoryProtocol.IReply? reply, NameTicket ticket, Instant now)
+    {
+        var (child, grant) = (request, reply) switch
+        {
+            (_, DirectoryProtocol.Found found) => (found.Entry as ChildEntry, found.Grant),
+            (DirectoryProtocol.INamedCommand command, DirectoryProtocol.ChildMade made) => (
+                new ChildEntry(command.Name, made.Seed),
+                made.Grant
+            ),
+            _ => (null, null),
+        };
+        if (child is not null && grant is not null)
+            Remember(child, Leases.Accept(request.Directory, child.Name, ticket, grant), now);
     }
 
     public void Remember(DirectoryRecord record, Instant now) => Remember(record, now, epoch: 0);
@@ -165,14 +198,17 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
         return row.Value;
     }
 
-    /// <summary>Removes a name for one TTL, because a reply from before its move may still arrive.</summary>
-    internal void ForgetMoved(DirectoryId parent, string name, Instant now)
+    /// <inheritdoc cref="NameLeases.Recall"/>
+    internal List<CommandPin> Recall(NameMoved moved)
     {
-        foreach (var expired in _moved.Where(one => one.Value <= now))
-            _moved.TryRemove(expired);
-        _moved[(parent, name)] = now + timeToLive;
-        if (Forget(parent, name) is { } child)
-            Forget(child.Id);
+        var names = moved.ListNames();
+        var commands = Leases.Recall(names);
+        foreach (var (parent, name) in names)
+        {
+            if (Forget(parent, name) is { } child)
+                Forget(child.Id);
+        }
+        return commands;
     }
 
     public void Forget(DirectoryId directory)
@@ -197,6 +233,17 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
         Volatile.Write(ref _recordCount, 0);
         Volatile.Write(ref _longAttributes, 0);
     }
+
+    private ChildRow? FindUsable(DirectoryId directory, string name) =>
+        _children.TryGetValue((directory, name), out var row) && Leases.Holds(row.Held) && Leases.IsMember()
+            ? row
+            : null;
+
+    /// <summary>Checks whether a reply about another name has shown this one to be unchanged.</summary>
+    private bool IsRenewed(ChildRow child, RecordRow parent, TimeSpan within) =>
+        child.Held.Lease is { } lease
+            ? Leases.Now < lease.RenewedAt + within
+            : child.ParentChanged == parent.Value.Times.Changed;
 
     /// <param name="count">
     /// Incremented for a new row. The dictionary's own count would block all writers while it runs.

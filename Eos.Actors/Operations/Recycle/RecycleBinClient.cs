@@ -93,7 +93,8 @@ internal class RecycleBinClient(OperationFacts facts, IOperationContext context)
     }
 
     /// <summary>
-    /// Puts an empty copy of a removed directory into the bin, so that its permissions can be restored.
+    /// Puts an empty copy of a removed directory into the bin, so that its permissions can be restored. The copy is
+    /// only an entry: it gets an actor and a journal if it is ever restored or purged.
     /// </summary>
     public async Task RecordRemovedDirectoryAsync(EosPath path, DirectoryRecord removed, VirtualIdentity who)
     {
@@ -108,14 +109,11 @@ internal class RecycleBinClient(OperationFacts facts, IOperationContext context)
             .Attributes.SetItems(RecycleBin.AttributesForRecycledEntry(path, who, Facts.Now))
             .SetItem(RecycleNames.EmptiedKey, $"{removed.Id.Value}");
         attributes = await new OpenParents(Facts, Context).AddAsync(path, attributes);
-        var reply = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.MakeChild(folder, call, name, id, null)
+        var copied = ChangeWithOwnIdAsync(call => new DirectoryProtocol.MakeChild(folder, call, name, id, null)
         {
             Template = removed with { Attributes = attributes },
         });
-        if (reply is DirectoryProtocol.ChildMade made)
-            Context.TellDirectory(
-                new DirectoryProtocol.Begin(id, new(Facts.NewOp(), 0, Caller), made.Seed) { MayDefer = true }
-            );
+        await Context.FinishAfterResponseAsync(copied);
     }
 
     /// <summary>

@@ -173,7 +173,7 @@ internal sealed class SimGateway(SimServers world) : IOperationContext
 
     private void Tell(IForDirectory message, Action<DirectoryProtocol.IReply> answered) => Send(message, () =>
         {
-            if (world.Eos.Tell(message) is DirectoryProtocol.IReply reply)
+            if (world.Eos.Tell(message, world.Eos.Gateways.NodeOf(world.Eos.Gateway)) is DirectoryProtocol.IReply reply)
                 Transmit(reply, () => answered(reply));
         });
 

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Eos.Journal;
 using Eos.Kernel;
 using Eos.Namespace;
@@ -15,6 +16,10 @@ internal sealed class DirectoryInMemory(DirectoryId id, IndexInMemory? rows = nu
     private readonly OpSource _ops = new(new Guid(0xd1, 0, 0, BitConverter.GetBytes(id.Value)));
     private BufferedOpens _opens = new(0, EpochsPerActivation);
     private (DirectoryState State, int Events) _snapshot = (DirectoryState.Unborn, 0);
+    private readonly List<NameRecall> _recalls = [];
+    private NameLeaseTable? _leases;
+
+    private NameLeaseTable Leases => _leases ??= new(Gateways!.Clock, GatewaysInMemory.LeaseTerm, _opens.Epoch);
 
     public DirectoryState State { get; private set; } = DirectoryState.Unborn;
 
@@ -27,10 +32,24 @@ internal sealed class DirectoryInMemory(DirectoryId id, IndexInMemory? rows = nu
 
     public Func<ViewState> View { get; init; } = () => ViewState.Empty;
 
+    /// <summary>The gateways that lease the names of subdirectories, or null if no leases are granted.</summary>
+    public GatewaysInMemory? Gateways { get; init; }
+
     /// <summary>Handles a message. The caller delivers the reply and the effects.</summary>
-    public Decision Tell(object message, Facts facts)
+    /// <param name="gateway">The gateway that has sent the message, or null for any other sender.</param>
+    public Decision Tell(object message, Facts facts, Address? gateway = null)
     {
-        var turn = RunTurn(message, new(facts, Reports, _opens, View, _ops.Next(), KeepsRows: rows is not null));
+        var turn = RunTurn(
+            TimedCommand.Unwrap(message),
+            new(facts, Reports, _opens, View, _ops.Next(), KeepsRows: rows is not null)
+        );
+        if (Gateways is { GrantLeases: true })
+        {
+            if (MustWait(turn, gateway))
+                return new([], UnansweredRequests.UnknownOf(message), []);
+            turn = Leases.Grant(turn, gateway);
+        }
+
         State = turn.After;
         Reports = turn.Reports;
         Store(_opens.TakeEventsToStore(turn));
@@ -46,6 +65,10 @@ internal sealed class DirectoryInMemory(DirectoryId id, IndexInMemory? rows = nu
         State = Journal.Skip(_snapshot.Events).Aggregate(_snapshot.State, (state, e) => state.Apply(e));
         Reports = PendingReports.None;
         _opens = new(Journal.Count, _opens.Epoch + EpochsPerActivation);
+        _recalls.Clear();
+        _leases = null;
+        if (Gateways is not null)
+            Leases.InheritLeases();
     }
 
     /// <summary>Modifies the stored state directly, bypassing the rules and the index rows.</summary>
@@ -54,6 +77,24 @@ internal sealed class DirectoryInMemory(DirectoryId id, IndexInMemory? rows = nu
         Flush();
         State = damage(State);
         _snapshot = (State, Journal.Count);
+    }
+
+    /// <summary>Carries out the recalls as far as the gateways can be reached.</summary>
+    private bool MustWait(Turn turn, Address? gateway)
+    {
+        while (true)
+        {
+            foreach (var ended in _recalls.FindAll(recall => Gateways!.TryRecall(id, recall)))
+            {
+                _recalls.Remove(ended);
+                Leases.End(ended);
+            }
+
+            var mustWait = Leases.MustWait(State, turn, gateway, out var begun);
+            if (begun is null)
+                return mustWait;
+            _recalls.Add(begun);
+        }
     }
 
     private Turn RunTurn(object message, TurnContext context)

@@ -7,7 +7,7 @@ namespace Eos.Tests.Support;
 /// <remarks>This part has crash recovery and the invariants that must hold afterwards.</remarks>
 public sealed partial class NamespaceInMemory
 {
-    /// <summary>The directories whose timer for <see cref="DeferredEvents.Delay"/> is running.</summary>
+    /// <summary>The directories whose timer will store the deferred steps of handovers and moves.</summary>
     private readonly HashSet<DirectoryId> _arrivals = [];
 
     /// <summary>Whether the steps of handovers wait for <see cref="StoreHandovers"/>, as they do for a timer.</summary>

@@ -22,6 +22,7 @@ public sealed partial class NamespaceInMemory
 
         private readonly List<Question> _open = [];
         private readonly List<IForDirectory> _told = [];
+        private readonly PathCache _gateway = eos.Gateway;
         private TaskCompletionSource? _nextAnswer;
         private TaskCompletionSource<MoverProtocol.IReply>? _moved;
         private MoverProtocol.MoveDirectory? _moving;
@@ -29,10 +30,14 @@ public sealed partial class NamespaceInMemory
         private int _leftOfRound;
         private int _unknown;
         private bool _isWalk;
+        private bool _hasGivenUp;
 
         private sealed record Question(IForDirectory Message, OpId Op, bool IsTimed)
         {
             public TaskCompletionSource<DirectoryProtocol.IReply?> Reply { get; } = new();
+
+            /// <summary>The names that must hold when the command arrives.</summary>
+            public ImmutableStack<HeldName> Path { get; init; } = [];
         }
 
         public bool IsCompleted => _running.IsCompleted;
@@ -52,6 +57,8 @@ public sealed partial class NamespaceInMemory
         /// <summary>Delivers one message and its response. Returns false if the outcome is unknown.</summary>
         public bool Step(bool movesMover = true)
         {
+            if (_hasGivenUp)
+                return false;
             if (_moving is not null)
                 return PollMover(movesMover);
             Assert.NotEmpty(_open); // Otherwise the operation would wait forever.
@@ -69,7 +76,12 @@ public sealed partial class NamespaceInMemory
                 Inline(() => question.Reply.SetResult(null));
                 return true;
             }
-            var reply = (DirectoryProtocol.IReply)eos.Tell(question.Message)!;
+            var isLate =
+                !_gateway.Leases.Holds(question.Path)
+                && eos.State(question.Message.Directory).Seen.AnswerTo(question.Op) is null;
+            var reply = isLate
+                ? null
+                : (DirectoryProtocol.IReply)eos.Tell(question.Message, eos.Gateways.NodeOf(_gateway))!;
             if (reply is DirectoryProtocol.Unknown || (_isWalk && eos.Loses()))
             {
                 _open.Add(question);
@@ -116,12 +128,30 @@ public sealed partial class NamespaceInMemory
             }
         }
 
-        public Task<DirectoryProtocol.IReply?> AskDirectoryAsync(IForDirectory message, TimeSpan? timeout = null)
+        public Task<DirectoryProtocol.IReply?> AskDirectoryAsync(IForDirectory message, TimeSpan? timeout = null) =>
+            AskAsync(message, timeout, []);
+
+        Task<DirectoryProtocol.IReply?> IOperationContext.AskWhileLeasedAsync(
+            DirectoryProtocol.ICommand command,
+            ImmutableStack<HeldName> path
+        ) => AskAsync(command, timeout: null, path);
+
+        Task IOperationContext.GiveUpAsync(string reason)
+        {
+            _hasGivenUp = true;
+            return new TaskCompletionSource().Task;
+        }
+
+        private Task<DirectoryProtocol.IReply?> AskAsync(
+            IForDirectory message,
+            TimeSpan? timeout,
+            ImmutableStack<HeldName> path
+        )
         {
             if (TreeSnapshotRouter.Handles(message.Directory, eos.Facts))
                 return TreeSnapshotRouter.AskAsync(message, eos.Facts, this);
 
-            var question = new Question(message, DirectoryQuery.OpOf(message), timeout is not null);
+            var question = new Question(message, DirectoryQuery.OpOf(message), timeout is not null) { Path = path };
             _open.Add(question);
             if (question.Op.Client != client)
                 eos._unanswered.Add(question.Op);

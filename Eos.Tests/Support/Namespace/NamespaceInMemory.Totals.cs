@@ -7,19 +7,26 @@ public sealed partial class NamespaceInMemory
 {
     public static TimeSpan CacheTime => TimeSpan.FromHours(1);
 
-    private static PathCache NewCache() => new(CacheTime, 2 * CacheTime, 1000);
+    internal GatewaysInMemory Gateways => field ??= new(this);
 
-    /// <summary>Runs an action as if on another gateway, leaving this gateway's path cache unchanged.</summary>
+    /// <summary>The path cache of the gateway that runs the next requests, one of <see cref="Gateways"/>.</summary>
+    internal PathCache Gateway
+    {
+        get => field ??= Gateways.Add();
+        set;
+    }
+
+    /// <summary>Runs an action as if on another gateway, which has an empty path cache.</summary>
     public void AtAnotherGateway(Action act)
     {
-        var own = _cache;
+        var own = Gateway;
         ClearPathCache();
         act();
-        _cache = own;
+        Gateway = own;
     }
 
     /// <summary>Clears the gateway's path cache.</summary>
-    public void ClearPathCache() => _cache = NewCache();
+    public void ClearPathCache() => Gateway = Gateways.Add();
 
     /// <summary>Returns the number of a directory's journal writes so far.</summary>
     public int CommitsOf(Kernel.DirectoryId directory) => Activate(directory).Commits;

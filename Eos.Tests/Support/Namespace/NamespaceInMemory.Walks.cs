@@ -58,7 +58,7 @@ public sealed partial class NamespaceInMemory
     internal Eos.Traffic.TrafficMeter? Traffic { get; set; }
 
     public OperationFacts Facts =>
-        new(Settings, _cache, () => View, this, _ops.Next, c => SignedCapability.Sign(c, Key), 1)
+        new(Settings, Gateway, () => View, this, _ops.Next, c => SignedCapability.Sign(c, Key), 1)
         {
             SigningKeys = () => new CapabilityKeys(Key, null),
             OwnIds = _ownIds,

@@ -18,7 +18,6 @@ namespace Eos.Tests.Support;
 public sealed partial class NamespaceInMemory : IClock
 {
     private readonly Dictionary<DirectoryId, DirectoryInMemory> _directories = [];
-    private PathCache _cache = NewCache();
     private readonly OpSource _ops = new(new Guid("00000000-0000-0000-0000-00000000000a"));
     private readonly MoverInMemory _mover = new();
     private ulong _number = 1;
@@ -203,7 +202,9 @@ public sealed partial class NamespaceInMemory : IClock
 
     public IFinal Do(IRequest request) => DoUntil(request, int.MaxValue)!;
 
-    public object? Tell(IForDirectory message)
+    public object? Tell(IForDirectory message) => Tell(message, gateway: null);
+
+    internal object? Tell(IForDirectory message, Akka.Actor.Address? gateway)
     {
         SentMessages.Add(message);
         BeforeMessage(message);
@@ -216,16 +217,17 @@ public sealed partial class NamespaceInMemory : IClock
             );
         if (message is DirectoryProtocol.ICommand command)
             _unanswered.AssertNoneMarkedAnswered(command.Call);
-        var reply = Deliver(message.Directory, message);
+        var reply = Deliver(message.Directory, message, gateway);
         EntriesRead += (reply as DirectoryProtocol.Page)?.Entries.Length ?? 0;
         return reply;
     }
 
     private DirectoryInMemory Activate(DirectoryId id) =>
-        _directories.GetValueOrDefault(id) ?? (_directories[id] = new(id, Rows) { View = () => View });
+        _directories.GetValueOrDefault(id)
+        ?? (_directories[id] = new(id, Rows) { View = () => View, Gateways = Gateways });
 
     /// <summary>Runs a directory's turn and its effects, and returns the reply.</summary>
-    private object? Deliver(DirectoryId id, object message)
+    private object? Deliver(DirectoryId id, object message, Akka.Actor.Address? gateway = null)
     {
         var facts = new Facts(Now, DirectoryModel.Settings)
         {
@@ -233,13 +235,13 @@ public sealed partial class NamespaceInMemory : IClock
             Uptime = Uptime,
             ConfigurationVersion = Instance.State.Version,
         };
-        var decision = Activate(id).Tell(message, facts);
+        var decision = Activate(id).Tell(message, facts, gateway);
         foreach (var effect in decision.Effects)
         {
             if (RunEffect(effect) is DirectoryProtocol.IReply reply)
                 Deliver(id, reply);
         }
-        if (decision.Effects.OfType<Effect.FileArrived>().Any())
+        if (message is DirectoryProtocol.SettleMove || decision.Effects.OfType<Effect.FileArrived>().Any())
             _arrivals.Add(id);
         if (!DelaysHandoverWrites)
             StoreHandovers();

@@ -21,6 +21,15 @@ public sealed class EosInProcess
     private readonly OpSource _ops = OpSource.Fresh();
 
     public EosInProcess(ActorSystem system, IClock clock, IActorRef filesystem, DirectorySettings? settings = null)
+        : this(system, clock, filesystem, settings, holders: null) { }
+
+    internal EosInProcess(
+        ActorSystem system,
+        IClock clock,
+        IActorRef filesystem,
+        DirectorySettings? settings,
+        LeaseHolders? holders
+    )
     {
         var directorySettings = settings
             ?? DirectorySettings.From(
@@ -36,13 +45,10 @@ public sealed class EosInProcess
         Views.Tell(Report(clock.Now), system.ActorOf(Props.Create(() => new FilesystemProxy(filesystem))));
         Directories = system.ActorOf(
             Props.Create(() =>
-                new LocalDirectories(self => new DirectoryParts(
-                    () => self,
-                    Views,
-                    directorySettings,
-                    clock,
-                    () => true
-                ))
+                new LocalDirectories(self => new DirectoryParts(() => self, Views, directorySettings, clock, () => true)
+                {
+                    Holders = holders,
+                })
             )
         );
         var gatewaySettings = GatewaySettings.From(

@@ -23,24 +23,28 @@ public class PathCacheTests
         _eos.ClearPathCache();
     }
 
-    [Fact]
-    public void A_late_reply_does_not_bring_back_the_name_of_a_moved_directory()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_late_reply_does_not_bring_back_the_name_of_a_moved_directory(bool isLeased)
     {
-        var cache = new PathCache(CacheTime, 10 * CacheTime, 100);
+        var cache = _eos.Gateway;
+        var grant = isLeased ? new NameGrant(1, CacheTime) : null;
         var parent = (DirectoryRecord)Samples.Of(typeof(DirectoryRecord), new Random(1));
         var child = (ChildEntry)Samples.Of(typeof(ChildEntry), new Random(1));
         var now = _eos.Now;
+        var ticket = cache.Leases.TakeTicket();
         cache.Remember(parent, now);
-        cache.Remember(parent.Id, child, now);
+        cache.Remember(child, cache.Leases.Accept(parent.Id, child.Name, ticket, grant), now);
         Assert.NotNull(cache.Last(parent.Id, child.Name, now));
 
-        cache.ForgetMoved(parent.Id, child.Name, now);
+        cache.Recall(NameMoved.Recalling(parent.Id, ["other", child.Name]));
         Assert.Null(cache.Last(parent.Id, child.Name, now));
-        cache.Remember(parent.Id, child, now);
+        cache.Remember(child, cache.Leases.Accept(parent.Id, child.Name, ticket, grant), now);
         Assert.Null(cache.Last(parent.Id, child.Name, now));
 
-        cache.Remember(parent.Id, child, now + CacheTime);
-        Assert.NotNull(cache.Last(parent.Id, child.Name, now + CacheTime));
+        cache.Remember(child, cache.Leases.Accept(parent.Id, child.Name, cache.Leases.TakeTicket(), grant), now);
+        Assert.NotNull(cache.Last(parent.Id, child.Name, now));
     }
 
     [Fact]
@@ -62,11 +66,9 @@ public class PathCacheTests
     [InlineData("c", true)]
     [InlineData("a/c", true)]
     [InlineData("c", false)]
-    public void A_directory_moved_by_another_gateway_is_not_found_at_its_old_path_after_the_TTL(
-        string to,
-        bool isSettled
-    )
+    public void Without_leases_a_moved_directory_is_not_found_at_its_old_path_after_the_TTL(string to, bool isSettled)
     {
+        _eos.Gateways.GrantLeases = false;
         if (isSettled)
             _eos.Now += CacheTime;
         RoundTripsForStat("b/f");

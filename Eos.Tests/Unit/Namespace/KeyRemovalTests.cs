@@ -116,7 +116,14 @@ public sealed class KeyRemovalTests
     public void A_folder_that_another_gateway_has_renamed_reopens_at_once()
     {
         Put("a/1");
-        Eos.AtAnotherGateway(() => Eos.Must(h => new Rename(h, $"{B}/a", $"{B}/b", false)));
+        Eos.BeforeMessage = message =>
+        {
+            if (message is not KeyCommands.RemoveEntries { Folders.IsEmpty: false })
+                return;
+            Eos.BeforeMessage = _ => { };
+            var rename = new Rename(Eos.HeadOfAnother(), $"{B}/a", $"{B}/b", false);
+            Eos.AtAnotherGateway(() => Assert.IsType<Done>(Eos.Do(rename)));
+        };
 
         Assert.IsType<KeyFound>(_bucket.Remove("a/1"));
 
