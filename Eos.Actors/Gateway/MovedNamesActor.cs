@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Operations;
 
@@ -49,7 +50,7 @@ internal sealed class MovedNamesActor : ReceiveActor
         foreach (var pin in commands)
         {
             while (!pin.Released.IsCompleted && pin.Deadline - leases.Now is var left && left > TimeSpan.Zero)
-                await pin.Released.WaitAsync(left).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await pin.Released.WaitAsync(left, Ambient.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 }

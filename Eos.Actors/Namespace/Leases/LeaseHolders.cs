@@ -12,12 +12,15 @@ namespace Eos.Namespace;
 /// </param>
 internal sealed class LeaseHolders(ActorSystem system, string gatewayName, Func<ImmutableArray<Address>> members)
 {
-    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly IActorRefProvider _provider = ((ExtendedActorSystem)system).Provider;
 
     /// <summary>The monotonic clock of leases and deadlines.</summary>
     public IClock Clock { get; init; } = BootClock.Instance;
+
+    /// <summary>Sends a request to a gateway. Returns its reply, or null after the given time.</summary>
+    public Func<ICanTell, object, TimeSpan, Task<object?>> TryAsk { get; init; } = TryAskAsync;
 
     /// <summary>Returns the node of the gateway that has sent a request, or null for any other sender.</summary>
     public Address? GatewayOf(IActorRef? sender)
@@ -37,24 +40,35 @@ internal sealed class LeaseHolders(ActorSystem system, string gatewayName, Func<
     private async Task RecallAsync(Address node, NameMoved request, Instant end)
     {
         var path = new RootActorPath(node) / "user" / gatewayName / NameMoved.Recipient;
-        while (Clock.Now < end && members().Contains(node))
+        var ended = new TaskCompletionSource();
+        for (var isFirst = true; IsAwaited(); isFirst = false)
         {
-            if (await TryAskAsync(_provider.ResolveActorRef(path), request).ConfigureAwait(false) is NameForgotten)
-                return;
+            _ = EndOnReplyAsync(_provider.ResolveActorRef(path), request);
 
             // A member that is starting, or that only runs an application, has no gateway and thus no leases.
-            var probe = TryAskAsync(system.ActorSelection(path), new Identify(null));
-            if (await probe.ConfigureAwait(false) is ActorIdentity { Subject: null })
-                return;
+            if (!isFirst)
+                _ = EndOnReplyAsync(system.ActorSelection(path), new Identify(null));
+            await ended
+                .Task.WaitAsync(RetryInterval, Ambient.Time)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        bool IsAwaited() => !ended.Task.IsCompleted && Clock.Now < end && members().Contains(node);
+
+        // A reply counts even after the next attempt has begun, because a round trip may take that long.
+        async Task EndOnReplyAsync(ICanTell recipient, object message)
+        {
+            var reply = await TryAsk(recipient, message, NameGrant.MaxTerm).ConfigureAwait(false);
+            if (reply is NameForgotten or ActorIdentity { Subject: null })
+                ended.TrySetResult();
         }
     }
 
-    /// <returns>The reply, or null after a timeout.</returns>
-    private static async Task<object?> TryAskAsync(ICanTell recipient, object request)
+    private static async Task<object?> TryAskAsync(ICanTell recipient, object request, TimeSpan timeout)
     {
         try
         {
-            return await recipient.Ask<object>(request, RetryInterval).ConfigureAwait(false);
+            return await recipient.Ask<object>(request, timeout).ConfigureAwait(false);
         }
         catch (AskTimeoutException)
         {

@@ -98,6 +98,21 @@ public sealed class NameRecallTests : ActorTest
     }
 
     [Fact]
+    public async Task A_confirmation_counts_although_the_recall_has_been_repeated_meanwhile()
+    {
+        await CreateFileAsync();
+        _holds = message => message is NameMoved;
+        var rename = _eos.Client.RenameAsync(Out, Old);
+        _held.ExpectMsg<NameMoved>();
+        var firstAsker = _held.LastSender;
+        _held.ExpectMsg<NameMoved>();
+
+        firstAsker.Tell(new NameForgotten());
+
+        await rename;
+    }
+
+    [Fact]
     public async Task A_restarted_directory_recalls_the_leases_of_its_predecessor()
     {
         await CreateFileAsync();
