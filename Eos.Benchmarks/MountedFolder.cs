@@ -47,10 +47,11 @@ internal sealed class MountedFolder(string name, string folder) : IAsyncDisposab
         MountNodeAsync(SlowSocketOf(nodes.Socket, nodes.DataPorts), SlowMountPoint, FirstDayNodes.Home);
 
     /// <summary>Mounts the user's home with her login.</summary>
-    public Task MountHomeAsync(FirstDayNodes nodes)
+    /// <param name="network">The network in which the mount runs, or null for that of this process.</param>
+    public Task MountHomeAsync(FirstDayNodes nodes, NetworkNamespace? network = null)
     {
         var mount = nodes.User.EnvArguments("mount", MountPoint, "--path", FirstDayNodes.Home, "--foreground");
-        return MountAsync(MountPoint, "env", mount);
+        return MountInAsync(network, ["env", .. mount]);
     }
 
     /// <summary>Mounts a running node through its Unix socket, by default on <see cref="MountPoint"/>.</summary>
@@ -100,22 +101,11 @@ internal sealed class MountedFolder(string name, string folder) : IAsyncDisposab
             );
     }
 
-    /// <summary>Mounts GlusterFS, with two data bricks and an arbiter in a private network. Needs root.</summary>
-    public async Task MountGlusterAsync()
+    /// <param name="network">A network in which the <see cref="GlusterServers"/> can be reached.</param>
+    public Task MountGlusterAsync(NetworkNamespace network)
     {
-        const string address = "192.0.2.1";
-        var script = Path.Combine(AppContext.BaseDirectory, "FirstDay", "gluster.sh");
-        string[] isolation = ["--net", "--mount", "--pid", "--mount-proc", "--kill-child"];
-        var servers = ServerProcess.Start("unshare", Data, "server.log", [.. isolation, "sh", script, address]);
-        _processes.Push(servers);
-        await ServerProcess.UntilAsync(() => Task.FromResult(File.Exists(Path.Combine(Data, "ready"))), name);
-
-        string[] client = ["--no-daemon", "--log-file=-", $"--volfile-server={address}", "--volfile-id=bench"];
-        await MountAsync(
-            MountPoint,
-            "nsenter",
-            [$"--net=/proc/{servers.Id}/ns/net", "glusterfs", .. client, MountPoint]
-        );
+        string[] volume = [$"--volfile-server={GlusterServers.Address}", "--volfile-id=bench"];
+        return MountInAsync(network, ["glusterfs", "--no-daemon", "--log-file=-", .. volume, MountPoint]);
     }
 
     /// <summary>Runs a bash command in the mount point, with <c>$L</c> set to the benchmark's local folder.</summary>
@@ -180,6 +170,12 @@ internal sealed class MountedFolder(string name, string folder) : IAsyncDisposab
                 ),
             name
         );
+
+    private Task MountInAsync(NetworkNamespace? network, string[] command)
+    {
+        string[] line = [.. network?.Enter ?? [], .. command];
+        return MountAsync(MountPoint, line[0], line[1..]);
+    }
 
     private Task MountAsync(string point, string program, params string[] args)
     {

@@ -13,13 +13,27 @@ internal sealed class SlowLink : IAsyncDisposable
     private readonly CancellationTokenSource _shutdown = new();
     private readonly Task _accepting;
     private readonly (byte[] Old, byte[] New)[] _swaps;
+    private readonly NetworkNamespace? _farNetwork;
 
     /// <param name="swaps">Byte sequences and their replacements, used to point redirects at other relays.</param>
     public SlowLink(EndPoint near, EndPoint far, TimeSpan roundTrip, params (byte[] Old, byte[] New)[] swaps)
+        : this(CreateSocket(near), near, far, roundTrip, farNetwork: null, swaps) { }
+
+    /// <param name="listener">An unbound socket, which may belong to another network.</param>
+    /// <param name="farNetwork">The network of the far end, or null for that of this process.</param>
+    public SlowLink(
+        Socket listener,
+        EndPoint near,
+        EndPoint far,
+        TimeSpan roundTrip,
+        NetworkNamespace? farNetwork,
+        params (byte[] Old, byte[] New)[] swaps
+    )
     {
         _oneWayDelay = roundTrip / 2;
         _swaps = swaps;
-        _listener = new Socket(near.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
+        _farNetwork = farNetwork;
+        _listener = listener;
         _listener.Bind(near);
         _listener.Listen();
         _accepting = AcceptAsync(far);
@@ -38,11 +52,14 @@ internal sealed class SlowLink : IAsyncDisposable
         _shutdown.Dispose();
     }
 
+    private static Socket CreateSocket(EndPoint endpoint) =>
+        new(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
+
     private async Task RelayAsync(Socket near, EndPoint place)
     {
         using (near)
         {
-            using var far = new Socket(place.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
+            using var far = _farNetwork is null ? CreateSocket(place) : await _farNetwork.CreateSocketAsync(place);
             await far.ConnectAsync(place);
             if (place is IPEndPoint)
                 near.NoDelay = far.NoDelay = true;

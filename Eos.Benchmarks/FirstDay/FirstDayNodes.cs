@@ -50,6 +50,8 @@ internal sealed class FirstDayNodes(string folder) : IAsyncDisposable
 
     public string Socket => $"{folder}/node1/socket";
 
+    public IEnumerable<int> Ports => _ports.SelectMany(ports => ports.Values);
+
     public IEnumerable<int> DataPorts => _ports.Select(ports => ports["eos.http.fst-port"]);
 
     public IEnumerable<int> DavPorts => _ports.Select(ports => ports["eos.dav.ssl-port"]);

@@ -15,6 +15,7 @@ internal sealed class Testbed : IAsyncDisposable
     private MountedFolder? _home;
     private MountedFolder? _releasedHome;
     private MountedFolder? _gluster;
+    private GlusterServers? _glusterServers;
 
     public string Folder { get; } = Directory.CreateTempSubdirectory("eos-bench-").FullName;
 
@@ -59,13 +60,17 @@ internal sealed class Testbed : IAsyncDisposable
         if (_gluster is not null)
             return _gluster;
 
-        if (!Environment.IsPrivilegedProcess)
-            throw new EosException(Errno.NotPermitted, "GlusterFS needs root");
-        ExternalCommand.Require("glusterd", "Debian package glusterfs-server");
-        ExternalCommand.Require("ip", "Debian package iproute2");
+        var servers = await GetGlusterServersAsync();
         _gluster = Own(new MountedFolder("glusterfs", Folder));
-        await _gluster.MountGlusterAsync();
+        await _gluster.MountGlusterAsync(servers.Network);
         return _gluster;
+    }
+
+    public async Task<GlusterServers> GetGlusterServersAsync()
+    {
+        _glusterServers ??= Own(new GlusterServers(Path.Combine(Folder, "bricks")));
+        await _glusterServers.WaitUntilReadyAsync();
+        return _glusterServers;
     }
 
     /// <summary>Starts an XRootD server, and returns the URL of its folder.</summary>
@@ -81,6 +86,14 @@ internal sealed class Testbed : IAsyncDisposable
             RootBench.XRootDPath
         );
         return $"root://127.0.0.1:{port}/{RootBench.XRootDPath}";
+    }
+
+    /// <summary>Stops a part with the testbed, before those that were started earlier.</summary>
+    public T Own<T>(T part)
+        where T : IAsyncDisposable
+    {
+        _started.Push(part);
+        return part;
     }
 
     public async ValueTask DisposeAsync()
@@ -121,12 +134,5 @@ internal sealed class Testbed : IAsyncDisposable
         var mount = Own(new MountedFolder(name, Folder) { SlowRoundTrip = SlowRoundTrip });
         await mount.MountHomeAsync(nodes);
         return mount;
-    }
-
-    private T Own<T>(T part)
-        where T : IAsyncDisposable
-    {
-        _started.Push(part);
-        return part;
     }
 }
