@@ -195,7 +195,8 @@ public static class FilesystemRules
             },
             load with
             {
-                OpenForRead = (uint)s.Transfers.Values.Count(transfer => !transfer.Writes),
+                OpenForRead = (uint)
+                    s.Transfers.Values.Count(transfer => transfer.Capability.Operation == CapabilityOperation.Read),
                 OpenForWrite = (uint)s.Transfers.Values.Count(transfer => transfer.Writes),
                 OldestTransfer = s.Transfers.Values.Min(transfer => (Instant?)transfer.Begun),
             },

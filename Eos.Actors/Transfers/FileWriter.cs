@@ -31,6 +31,7 @@ public sealed partial class FileWriter : IAsyncDisposable
     private StripeSender? _stripes;
     private ChecksumStream[] _sums = [];
     private IResumableUpload? _upload;
+    private DraftInput? _draft;
     private long _size;
     private bool _hasBegun;
     private bool _isFinished;
@@ -104,18 +105,16 @@ public sealed partial class FileWriter : IAsyncDisposable
             );
 
     /// <summary>Writes all data from the source. Returns null on success.</summary>
-    public Task<TransferRefusal?> ReceiveAsync(PipeReader source, CancellationToken cancel) =>
-        TransferStep.Run(
-            ExpectsPartList
-                ? JoinAsync(source, cancel)
-                : IdleTimeoutReader.ReadAllAsync(
-                    source,
-                    WaitTimeout,
-                    bytes => StoreAsync(bytes, cancel),
-                    cancel,
-                    minBytes: _settings.BlockSize
-                )
+    public Task<TransferRefusal?> ReceiveAsync(PipeReader source, CancellationToken cancel)
+    {
+        var store = (ReadOnlySequence<byte> bytes) => StoreAsync(bytes, cancel);
+        var receiving = ExpectsPartList
+            ? JoinAsync(source, cancel)
+            : _draft?.ReadUploadAsync(source, WaitTimeout, store, cancel);
+        return TransferStep.Run(
+            receiving ?? IdleTimeoutReader.ReadAllAsync(source, WaitTimeout, store, cancel, _settings.BlockSize)
         );
+    }
 
     /// <summary>Verifies the announced values and all copies, commits, and waits for the directory to accept.</summary>
     public Task<TransferOutcome<ReplicaRecord>> CloseAsync(CancellationToken cancel) =>
@@ -161,6 +160,7 @@ public sealed partial class FileWriter : IAsyncDisposable
                 _gate.Disk.Keep(capability.File, earlier);
             OverwriteGuard.Check(_gate, capability);
         });
+        _draft = await DraftInput.OpenAsync(_admission);
         var peers = _dependencies.Peers;
         if (IsHead && _grant.Stripe is not null)
             _stripes = await StripeSender.OpenAsync(peers, _gate, _grant, _checks.Size, _began, _settings);
@@ -319,6 +319,7 @@ public sealed partial class FileWriter : IAsyncDisposable
     private async ValueTask ReleaseAsync()
     {
         await Lane.CloseAsync(_upload);
+        await Lane.CloseAsync(_draft);
         foreach (var sum in _sums)
             sum.Dispose();
         await _others.DisposeAsync();

@@ -11,13 +11,13 @@ public class JobOutputStepCountTests
     private const int Baskets = 20;
 
     [Theory]
-    [InlineData("replica", 2, false, false, 1.1, 4, 39)]
-    [InlineData("replica", 2, false, true, 1.1, 6, 52)]
-    [InlineData("replica", 2, true, false, 1.1, 6, 20)]
-    [InlineData("replica", 2, true, true, 1.1, 7, 49)]
-    [InlineData("raid6", 5, false, false, 2, 4, 93)]
-    [InlineData("raid6", 5, false, true, 2, 6, 116)]
-    [InlineData("raid6", 5, true, false, 2, 9, 45)]
+    [InlineData("replica", 2, false, false, 1.1, 3, 37)]
+    [InlineData("replica", 2, false, true, 1.1, 5, 55)]
+    [InlineData("replica", 2, true, false, 1.1, 5, 20)]
+    [InlineData("replica", 2, true, true, 1.1, 6, 52)]
+    [InlineData("raid6", 5, false, false, 2, 3, 82)]
+    [InlineData("raid6", 5, false, true, 2, 5, 105)]
+    [InlineData("raid6", 5, true, false, 2, 8, 45)]
     public void The_draft_is_not_copied_on_its_own_disk(
         string layout,
         int stripes,

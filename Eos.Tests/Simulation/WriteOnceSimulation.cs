@@ -20,6 +20,8 @@ public class WriteOnceSimulation
 
     public static TheoryData<Fault, int> Joins { get; } = WithEachFault(0, 1);
 
+    public static TheoryData<Fault, string> CopiedOutputs { get; } = WithEachFault("new", "replaced");
+
     public static TheoryData<Fault, string> Outputs { get; } = WithEachFault("new", "replaced", "synced", "coded");
 
     [Theory]
@@ -116,6 +118,16 @@ public class WriteOnceSimulation
     [Theory]
     [MemberData(nameof(Outputs))]
     public void An_interrupted_job_loses_only_what_a_draft_may_lose(Fault fault, string file) =>
+        InterruptJob(fault, file, hitsHead: true);
+
+    [Theory]
+    [MemberData(nameof(CopiedOutputs))]
+    public void A_replica_that_is_interrupted_while_it_takes_over_a_copy_has_the_whole_commit_or_none(
+        Fault fault,
+        string file
+    ) => InterruptJob(fault, file, hitsHead: false);
+
+    private static void InterruptJob(Fault fault, string file, bool hitsHead) =>
         AtEachStep(fault, nodes: file == "coded" ? 4 : 2, async (world, arm) =>
         {
             if (file == "coded")
@@ -136,19 +148,25 @@ public class WriteOnceSimulation
             var (handle, node) = await client.CreateAsync();
             var synced = file == "synced" ? await WriteOnceClient.WriteAsync(handle, changes[0]) : 0;
             Assert.Null(await handle.SyncAsync(default));
-            arm(node);
+            arm(hitsHead ? node : world.Servers.Nodes.First(other => other != node));
 
             var written = synced + await WriteOnceClient.WriteAsync(handle, changes[synced..]);
             var isClosed = await handle.CloseAsync(default) is null;
             await RecoverAsync(world, fault);
 
+            // A head that has died cannot drop the copy of its draft.
+            if (hitsHead && world.Servers.Nodes.Any(other => other != node && HasCopy(other)))
+                await world.PauseAsync(TimeSpan.FromSeconds(DraftCopies.MaxIdleTicks));
+
             var stored = await client.ReadAsync();
-            var min = isClosed || fault == Fault.Crash ? written : synced;
+            var min = isClosed || (hitsHead && fault == Fault.Crash) ? written : synced;
             Assert.Contains(Enumerable.Range(min, changes.Length + 1 - min), count =>
                 FileChange.Apply([], changes[..count]).AsSpan().SequenceEqual(stored)
             );
             return client;
         });
+
+    private static bool HasCopy(SimNode node) => node.Disk.Names.Keys.Any(name => name.Contains("/.eostemp/"));
 
     private static TheoryData<Fault, T> WithEachFault<T>(params T[] values)
     {
@@ -200,7 +218,7 @@ public class WriteOnceSimulation
         Assert.InRange(step, 10, 2000);
     }
 
-    private static void Inject(Fault fault, SimNode node)
+    internal static void Inject(Fault fault, SimNode node)
     {
         node.LosesPower = fault == Fault.PowerCut;
         if (fault == Fault.FullDisk)

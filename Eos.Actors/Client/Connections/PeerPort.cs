@@ -22,6 +22,9 @@ public sealed class PeerPort : IPeers
     /// <summary>The query key of a PUT that uploads a stripe from <see cref="StripeRebuild"/>.</summary>
     internal const string RebuiltQuery = "rebuilt";
 
+    /// <summary>The query key of a PUT from a <see cref="DraftCopyLink"/>.</summary>
+    internal const string DraftQuery = "draft";
+
     /// <summary>The query key of a HEAD that asks for <see cref="RecordHeader"/>.</summary>
     internal const string RecordQuery = "record";
 
@@ -74,6 +77,7 @@ public sealed class PeerPort : IPeers
             to,
             $"&{FstProtocol.ModifiedQuery}={modified.Nanoseconds.ToString(CultureInfo.InvariantCulture)}"
                 + (to.Capability.Rebuilt is null ? "" : $"&{RebuiltQuery}=1")
+                + (to.Capability.Operation == CapabilityOperation.CopyDraft ? $"&{DraftQuery}=1" : "")
         );
         request.Content = new CallbackContent(size, write);
         if (to.Capability.Updates is not null)

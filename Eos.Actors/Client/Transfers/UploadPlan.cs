@@ -87,7 +87,7 @@ internal readonly record struct UploadPlan(UploadReason Reason)
         if (IsSmallFile(request, upload.Options, upload.IsDraft))
             return new(reason) { IsSmall = true, HasReceipt = fitsReceipt };
         if (request is not { Source.Sender: UploadSender.Publisher, Intent.Opening: Opening.Transfer })
-            return new(reason) { HasReceipt = fitsReceipt && HasData(request) && request.Metadata.Import is null };
+            return new(reason) { HasReceipt = fitsReceipt && EndsAtOnce(request) && request.Metadata.Import is null };
 
         return FindReasonForHead(upload) is { } needsHead ? new(needsHead) : new(reason) { IsHeld = true };
     }
@@ -104,6 +104,10 @@ internal readonly record struct UploadPlan(UploadReason Reason)
         (request.Size ?? options.TargetSize ?? options.Booking) <= SmallBytes
         && (request.Intent.Opening == Opening.Transfer || isDraft)
         && BufferedOpens.FitsReceipt(request.Metadata.Import?.Attributes ?? NoOptions);
+
+    /// <remarks>The open of a draft only creates an empty file, or is given up. Each commit has its own.</remarks>
+    private static bool EndsAtOnce(OpenWrite request) =>
+        HasData(request) || request.Intent.Opening is Opening.Handle or Opening.HandleAllOrNothing;
 
     private static bool HasData(OpenWrite request) =>
         request.Intent.Opening == Opening.Transfer

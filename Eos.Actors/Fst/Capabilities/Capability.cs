@@ -19,6 +19,9 @@ public enum CapabilityOperation
     /// rebuilt stripe.
     /// </summary>
     Restore = 4,
+
+    /// <summary>Stores a temporary copy of the data of a draft. Signed only by the server that has the draft.</summary>
+    CopyDraft = 5,
 }
 
 /// <summary>
@@ -188,6 +191,10 @@ public sealed partial record Capability(
     [Field(171)]
     internal bool IsFollowUp { get; init; }
 
+    /// <summary>The data of the draft that is committed or copied. Only the draft's server sets it.</summary>
+    [Field(190)]
+    internal DraftSource? Draft { get; init; }
+
     public ImmutableArray<FsId> Locations => [.. Places.Select(place => place.Fs)];
 
     /// <summary>Returns the capability to read the version that this update changes.</summary>
@@ -200,6 +207,7 @@ public sealed partial record Capability(
             Handle = null,
             Client = null,
             Fill = null,
+            Draft = null,
             Places = Places.RemoveAll(place => place.Fs == Fill?.Target),
             Generation = Generation - 1,
         };
@@ -242,6 +250,7 @@ public sealed partial record Capability(
         && LogEnd == other.LogEnd
         && IsInSeries == other.IsInSeries
         && IsFollowUp == other.IsFollowUp
+        && Draft == other.Draft
         && Generation == other.Generation;
 
     public override int GetHashCode() => HashCode.Combine(Operation, Open, File);
@@ -315,46 +324,6 @@ public readonly partial record struct ReplicaPlace([Field(1)] FsId Fs, [Field(2)
     /// <summary>For a read, whether the disk is suspect, so that other locations are tried first.</summary>
     [Field(7)]
     internal bool IsSuspect { get; init; }
-}
-
-/// <summary>Holds a capability, its transmitted text and the addressed position in its chain (-1 for none).</summary>
-public sealed record ChainGrant(Capability Capability, string Text, int Position)
-{
-    public ReplicaPlace Place => Capability.Places[Position];
-
-    /// <summary>For a read, the id of the pin that keeps stripes open for the reader, or null.</summary>
-    internal Guid? Pin { get; init; }
-
-    /// <summary>
-    /// The grant for the next location in the chain. Null at the end, and if each location is sent its data directly.
-    /// </summary>
-    public ChainGrant? Next =>
-        Position + 1 < Capability.Places.Length && Capability is { Content.Layout.IsCoded: false, IsHeld: false }
-            ? this with
-            {
-                Position = Position + 1,
-            }
-            : null;
-
-    /// <summary>For a write, the stripe that this location stores, or null if it stores the whole file.</summary>
-    public StripeMark? Stripe =>
-        Capability.Content.Layout.IsCoded ? new StripeMark(Position, StripeGeometry.Format) : null;
-
-    /// <summary>Whether this location receives a stripe. The head receives the whole file.</summary>
-    public bool TakesStripe => Position > 0 && Stripe is not null;
-
-    /// <summary>The number of bytes to reserve at this location before a write starts.</summary>
-    public ulong Booking =>
-        Capability.Content is { Layout.IsCoded: true } coded
-            ? (ulong)StripeGeometry.Of(coded.Layout, coded.Booking).StripeLength
-            : Capability.Content.Booking;
-
-    /// <summary>Adds <see cref="Capability.Appends"/>. It is signed when the grant is sent to a peer.</summary>
-    internal ChainGrant WithAppends(uint count) => this with { Capability = Capability with { Appends = count } };
-
-    /// <summary>The grants for all other locations, in order.</summary>
-    public IEnumerable<ChainGrant> Others =>
-        Enumerable.Range(0, Capability.Places.Length).Where(i => i != Position).Select(i => this with { Position = i });
 }
 
 /// <summary>The layout, checksum and size limits of a capability's data.</summary>

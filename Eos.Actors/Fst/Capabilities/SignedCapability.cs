@@ -125,6 +125,7 @@ public static class SignedCapability
             CapabilityOperation.Read => "reading",
             CapabilityOperation.Write => "writing",
             CapabilityOperation.Restore => "restoring",
+            CapabilityOperation.CopyDraft => "copying a draft",
             _ => "deleting",
         };
 }

@@ -136,6 +136,7 @@ public sealed class FolderDisk : IDisk
 
     void IDisk.RunMaintenance()
     {
+        Offers.Copies.Expire();
         Guard(Segments.Temp.Clean);
         Census.Step();
         Guard(DeferredMerges.MergeIdle);

@@ -159,7 +159,8 @@ internal sealed class FolderUpload : IResumableUpload
         CompleteAs(record with { Blocks = (_sums ??= _summer.Finish()).Blocks });
 
     /// <summary>Completes the upload with the block checksums that are already in the record.</summary>
-    public void CompleteAs(ReplicaRecord record) =>
+    /// <inheritdoc cref="FolderWriter.WriteRecord"/>
+    public void CompleteAs(ReplicaRecord record, bool hasJournal = false) =>
         Guarded(() =>
         {
             // Release the space reserved beyond the end. The length does not change.
@@ -167,7 +168,7 @@ internal sealed class FolderUpload : IResumableUpload
                 _handle.SetLength(_written);
             _pages.Flush();
             _handle.Sync();
-            _disk.Writer.WriteRecord(record);
+            _disk.Writer.WriteRecord(record, hasJournal);
             ForgetProgress();
             _keepOnDispose = true;
         });

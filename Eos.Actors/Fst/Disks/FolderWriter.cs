@@ -39,18 +39,21 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
     }
 
     /// <summary>Writes a pack item as a complete upload with the same record, so corruption still shows.</summary>
-    public void Complete(ReplicaRecord record, ReadOnlySpan<byte> bytes)
+    /// <inheritdoc cref="WriteRecord"/>
+    public void Complete(ReplicaRecord record, ReadOnlySpan<byte> bytes, bool hasJournal = false)
     {
         Discard(record.File, record.Open);
         using var upload = Begin(record.File, record.Open, (ulong)bytes.Length, ChecksumType.None);
         upload.Write(bytes, 0);
-        upload.CompleteAs(record);
+        upload.CompleteAs(record, hasJournal);
     }
 
     /// <summary>Writes an open's record and syncs the folder, which also makes the data file's name durable.</summary>
-    public void WriteRecord(ReplicaRecord record)
+    /// <param name="hasJournal">Whether to add the empty journal that an update needs.</param>
+    public void WriteRecord(ReplicaRecord record, bool hasJournal = false)
     {
-        disk.Volume.WriteFile(paths.RecordPath(record.File, record.Open), ReplicaRecordWire.Write(record));
+        var bytes = hasJournal ? PatchJournal.Create(record) : ReplicaRecordWire.Write(record);
+        disk.Volume.WriteFile(paths.RecordPath(record.File, record.Open), bytes);
         disk.CheckLabel();
     }
 

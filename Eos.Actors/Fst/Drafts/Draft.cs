@@ -15,7 +15,7 @@ internal sealed class Draft : IDisposable
     private const int OpenRecordOffset = DraftLog.HeadSize + BasisSize;
     private const int BootIdSize = 16;
 
-    /// <summary>Limits the work of <see cref="TrySeal"/>, which takes one turn of the disk.</summary>
+    /// <summary>Limits the work of <see cref="Seal"/>, which takes one turn of the disk.</summary>
     private const int MaxPartialPieces = 1024;
 
     private readonly IDraftStore _store;
@@ -61,6 +61,9 @@ internal sealed class Draft : IDisposable
     public DraftSpace Space { get; }
 
     public IReadOnlyList<DraftExtent> Extents => _extents.All;
+
+    /// <summary>The length of the data file, or 0 if it is of no use. Only the seal changes those bytes.</summary>
+    public long CollectedBytes => _collectsData ? _data.End : 0;
 
     private long DataEnd => Basis.Length + _data.End;
 
@@ -151,34 +154,36 @@ internal sealed class Draft : IDisposable
     }
 
     /// <summary>
-    /// Completes the data file for <see cref="Offer"/>, and never changes it again. Returns false if it is of no use.
+    /// Completes the data file for <see cref="Offer"/>, and never changes it again. Returns null if it is of no use.
     /// </summary>
-    public bool TrySeal()
+    public SealedData? Seal()
     {
         var isUseful = _collectsData && Length == DataEnd && _data.Bytes > _store.Offers?.CopiedBytes;
         _collectsData = false;
         if (!isUseful)
-            return false;
+            return null;
 
         var logged = Extents
             .Where(extent => extent.PieceLength == 0 && extent.End > Basis.Length)
             .Select(extent => extent.From(Math.Max(extent.Start, Basis.Length)))
             .ToList();
         if (Space.FreeBytes / 2 < (ulong)logged.Sum(extent => (long)extent.Length))
-            return false; // Copying them would take the space that the commit needs.
+            return null; // Copying them would take the space that the commit needs.
 
         var partial = Extents.Where(extent => extent.PieceLength > extent.Length).ToList();
         if (
             partial.Count > MaxPartialPieces
             || !Space.TryReserve(partial.Count * (long)(DraftLog.HeadSize + DraftData.ReferenceSize))
         )
-            return false;
+            return null;
 
         // The rest of a partly overwritten piece needs its own checksum before the piece is changed.
         var buffer = new byte[DraftLog.MaxBodySize];
         foreach (var extent in partial)
             AppendReference(Read(extent, buffer), extent.Start, Modified);
-        return logged.All(extent => _data.TryWrite(Read(extent, buffer), extent.Start - Basis.Length));
+        return logged.All(extent => _data.TryWrite(Read(extent, buffer), extent.Start - Basis.Length))
+            ? new(_data.End, [.. logged.Select(extent => (extent.Start - Basis.Length, extent.Length))])
+            : null;
     }
 
     /// <summary>Lets the commit hard-link the data file instead of copying it, until the result is disposed.</summary>
@@ -196,6 +201,23 @@ internal sealed class Draft : IDisposable
         if (extent.PieceLength > 0)
             _data.Resolve(buffer);
         return buffer.AsMemory(extent.Skip, extent.Length);
+    }
+
+    /// <summary>Returns the CRC32C of an extent. That of a whole piece of the data file is in the log.</summary>
+    /// <inheritdoc cref="Read"/>
+    public uint ChecksumOf(DraftExtent extent, byte[] buffer)
+    {
+        if (extent.PieceLength != extent.Length)
+            return Castagnoli.Compute(Read(extent, buffer).Span);
+        return _log.Read(extent.Record, buffer) is null ? throw DraftLog.Damaged() : DraftData.ChecksumOf(buffer);
+    }
+
+    /// <summary>Reads the data file without verifying it. Unlike the other members, this is thread-safe.</summary>
+    public void ReadCollected(Span<byte> into, long at)
+    {
+        using var data = _store.Open(_data.Name);
+        if (data?.TryRead(into, at) != true)
+            throw DraftLog.Damaged();
     }
 
     /// <summary>Changes the file that the draft applies to.</summary>
@@ -291,6 +313,10 @@ internal sealed class Draft : IDisposable
         _log.TruncateTornRecord(_end);
     }
 }
+
+/// <summary>The final state of a draft's data file.</summary>
+/// <param name="Rewritten">The ranges of the data file that were changed at the end.</param>
+internal sealed record SealedData(long Length, IReadOnlyList<(long At, int Length)> Rewritten);
 
 /// <summary>The file that a draft's changes apply to.</summary>
 /// <param name="Length">The file's length at the last commit.</param>

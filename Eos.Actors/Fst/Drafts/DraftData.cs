@@ -41,6 +41,9 @@ internal sealed class DraftData(IDraftStore store, string draft) : IDisposable
 
     public static int LengthOf(ReadOnlySpan<byte> reference) => BinaryPrimitives.ReadInt32LittleEndian(reference[8..]);
 
+    public static uint ChecksumOf(ReadOnlySpan<byte> reference) =>
+        BinaryPrimitives.ReadUInt32LittleEndian(reference[12..]);
+
     /// <summary>Writes where no reference is in use. Returns false if the disk is full or the data is sparse.</summary>
     public bool TryWrite(ReadOnlyMemory<byte> bytes, long at)
     {
@@ -54,6 +57,8 @@ internal sealed class DraftData(IDraftStore store, string draft) : IDisposable
                 _file = store.Create(Name);
             }
             File.Write(default, bytes, at);
+            if ((Bytes + bytes.Length) / Writeback.StepBytes > Bytes / Writeback.StepBytes)
+                File.StartWriteBack();
         }
         catch (DiskFault full) when (full.Why is Errno.NoSpace or Errno.QuotaExceeded)
         {
@@ -77,7 +82,7 @@ internal sealed class DraftData(IDraftStore store, string draft) : IDisposable
     {
         var at = BinaryPrimitives.ReadInt64LittleEndian(buffer);
         var length = LengthOf(buffer);
-        var crc = BinaryPrimitives.ReadUInt32LittleEndian(buffer[12..]);
+        var crc = ChecksumOf(buffer);
         if (!File.TryRead(buffer[..length], at) || Castagnoli.Compute(buffer[..length]) != crc)
             throw DraftLog.Damaged();
     }

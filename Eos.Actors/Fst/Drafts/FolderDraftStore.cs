@@ -116,6 +116,8 @@ internal sealed class FolderDraftStore(IDisk disk) : IDraftStore
         public void Write(ReadOnlyMemory<byte> head, ReadOnlyMemory<byte> body, long at) =>
             Guarded(() => file.Write([head, body], at));
 
+        public void StartWriteBack() => Guarded(() => file.StartWriteBack(0, 0));
+
         public void Truncate(long length) => Guarded(() => file.SetLength(length));
 
         public bool Reserve(long at, long length) => Guarded(() => file.Reserve(at, length));

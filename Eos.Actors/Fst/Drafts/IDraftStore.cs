@@ -42,6 +42,9 @@ internal interface IDraftFile : IDisposable
     /// <summary>Writes the header followed by the body.</summary>
     void Write(ReadOnlyMemory<byte> head, ReadOnlyMemory<byte> body, long at);
 
+    /// <summary>Starts to write the file to the disk, so that a later sync has little left to do.</summary>
+    void StartWriteBack();
+
     /// <summary>Truncates the file, and releases the space reserved beyond the new length.</summary>
     void Truncate(long length);
 

@@ -333,8 +333,9 @@ internal sealed class PackedDisk : IDisk, IDisposable
             using var item = _items.Open(file);
             if (item is not null && (item.Record.Open == open || ((IDisk)_folder).FindRecord(file) is null))
             {
-                _folder.Writer.Complete(item.Record, item.Bytes);
+                _folder.Writer.Complete(item.Record, item.Bytes, hasJournal: true);
                 _folder.Writer.KeepDurably(file, item.Record.Open);
+                _folder.PatchJournals.MarkDurable(file);
                 _log.Use(index => _log.Drop(index, file, index.Find(file) ?? default));
             }
             SyncDrops([file]);

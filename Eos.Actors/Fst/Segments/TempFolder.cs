@@ -92,6 +92,20 @@ internal sealed class TempFolder(IVolume real, string root)
 
         public void Remove() => folder.Remove(path);
 
+        /// <summary>Removes the file and releases its path. A failure leaves it to <see cref="Clean"/>.</summary>
+        public void Discard()
+        {
+            try
+            {
+                Remove();
+            }
+            catch (Exception failure) when (DiskFault.Covers(failure))
+            {
+                // The maintenance tries again, and reports the error.
+            }
+            Dispose();
+        }
+
         public void Dispose()
         {
             if (!_isKept)

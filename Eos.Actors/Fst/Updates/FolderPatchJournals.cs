@@ -206,6 +206,14 @@ internal sealed class FolderPatchJournals(FolderDisk disk, FolderPaths paths)
         }
     }
 
+    /// <summary>Records that a replica's names and the root of its journal have just been synced.</summary>
+    public void MarkDurable(FileId file)
+    {
+        if (_durable.Count >= MaxKnownDurable)
+            _durable.Clear();
+        _durable[file] = true;
+    }
+
     /// <summary>Runs writes and syncs. A failure drops the cached pages, which may never reach the disk.</summary>
     public void Change(FileId file, Action work)
     {
@@ -226,13 +234,6 @@ internal sealed class FolderPatchJournals(FolderDisk disk, FolderPaths paths)
         (one.Open, one.Size, one.Checksum, one.Stripe) == (other.Open, other.Size, other.Checksum, other.Stripe);
 
     private RecordFile? OpenToRead(FileId file) => RecordFile.Open(disk.Volume, paths.RecordPath(file));
-
-    private void MarkDurable(FileId file)
-    {
-        if (_durable.Count >= MaxKnownDurable)
-            _durable.Clear();
-        _durable[file] = true;
-    }
 
     private void CopyPatches(PatchJournal journal, PatchJournalEntry entry, IVolumeFile data)
     {

@@ -1,4 +1,3 @@
-using System.Buffers;
 using Eos.Fst;
 using Eos.Kernel;
 
@@ -8,8 +7,13 @@ namespace Eos.Transfers;
 /// Commits a draft: applies the written ranges to the file's newest generation as an update, or uploads the file if it
 /// is not stored yet.
 /// </summary>
-internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, DiskLane lane, Capability opened)
-    : IUpdateWriter
+internal sealed class DraftCommit(
+    HandleDependencies dependencies,
+    Draft draft,
+    DiskLane lane,
+    DraftCopier copier,
+    Capability opened
+) : IUpdateWriter
 {
     /// <summary>When the client disconnected, or null if it has requested the commit.</summary>
     private Instant? _goneSince;
@@ -60,7 +64,12 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
     public async Task RunAsync(Instant? goneSince)
     {
         _goneSince = goneSince;
-        _mayOffer = await (draft.Bytes > DiskLane.TurnBytes ? lane : lane.Express).RunAsync(draft.TrySeal);
+        var data = await (draft.Bytes > DiskLane.TurnBytes ? lane : lane.Express).RunAsync(draft.Seal);
+        _mayOffer = data is not null;
+        if (data is not null)
+            copier.Finish(data);
+        else
+            copier.Reset();
         await lane.Express.RunAsync(() =>
         {
             if (draft.Space.IsReserved || IsLowOnSpace)
@@ -80,6 +89,10 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
         catch (EosException error) when (ErrnoOf(error.Why) != error.Why)
         {
             throw new EosException(ErrnoOf(error.Why), error.Message);
+        }
+        finally
+        {
+            copier.Reset();
         }
     }
 
@@ -134,14 +147,18 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
             await lane.Express.RunAsync(() => draft.Rebase(basis));
         var damage = default(DiskFault);
         var isEncodedOnTheWay = isWhole && to.Capability.Content.Layout.IsCoded;
-        var offer = _mayOffer && !_isInPlace && !isEncodedOnTheWay ? draft.Offer(to.Capability.Open) : null;
+        var isOffered = _mayOffer && !_isInPlace && !isEncodedOnTheWay;
+        var source = isOffered ? await copier.FindSourceAsync(to.Capability) : null;
+        var offer = isOffered ? draft.Offer(to.Capability.Open) : null;
         _mayOffer = false;
         var isSent = false;
         PeerReplica stored;
         try
         {
-            var size = isWhole && !_isInPlace ? (ulong?)draft.Length : null;
-            stored = await dependencies.Server.Peers.StoreAsync(to, size, SendAsync, Modified, CancellationToken.None);
+            var size = isWhole && !_isInPlace && source is null ? (ulong?)draft.Length : null;
+            var grant = source is null ? to : WithSource(to, source);
+            stored = await dependencies.Server.Peers.StoreAsync(grant, size, SendAsync, Modified, default);
+            copier.Reset(source);
         }
         catch (PeerFault fault)
         {
@@ -156,16 +173,20 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
         }
         finally
         {
+            copier.Reset();
             await lane.CloseAsync(offer);
         }
         await RestartAsync(file, stored.Size);
 
         async Task SendAsync(Stream into, CancellationToken cancel)
         {
-            var buffer = ArrayPool<byte>.Shared.Rent(DraftLog.MaxBodySize);
+            using var sender = new DraftSender(draft, lane, source);
             try
             {
-                await (isWhole ? SendWholeAsync(into, buffer, cancel) : SendChangesAsync(into, buffer, cancel));
+                IsConsumed = isWhole && _isInPlace;
+                await (
+                    isWhole ? sender.SendWholeAsync(into, IsConsumed, cancel) : sender.SendChangesAsync(into, cancel)
+                );
                 isSent = true;
             }
             catch (DiskFault fault)
@@ -173,11 +194,13 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
                 damage = fault;
                 throw;
             }
-            finally
-            {
-                ArrayPool<byte>.Shared.Return(buffer);
-            }
         }
+    }
+
+    private ChainGrant WithSource(ChainGrant to, DraftSource source)
+    {
+        var capability = to.Capability with { Draft = source };
+        return new(capability, SignedCapability.Sign(capability, dependencies.Server.Keys().Current), to.Position);
     }
 
     private async Task RestartAsync(FileId file, ulong size)
@@ -203,42 +226,4 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
             Errno.Exists when MayBeResent => Errno.Busy,
             _ => why,
         };
-
-    private DiskLane LaneFor(DraftExtent extent) => lane.ForPiece(extent.Record, extent.Length);
-
-    private async Task SendChangesAsync(Stream to, byte[] buffer, CancellationToken cancel)
-    {
-        if (draft.MinLength is { } cut)
-            await UpdateFrames.WriteLengthAsync(to, cut, cancel);
-        foreach (var extent in draft.Extents)
-        {
-            var bytes = await LaneFor(extent).RunAsync(() => draft.Read(extent, buffer), cancel);
-            await UpdateFrames.WriteAsync(to, extent.Start, bytes, cancel);
-        }
-        if (draft.MinLength is not null)
-            await UpdateFrames.WriteLengthAsync(to, draft.Length, cancel);
-    }
-
-    private async Task SendWholeAsync(Stream to, byte[] buffer, CancellationToken cancel)
-    {
-        var sent = 0L;
-        var consume = (IsConsumed = _isInPlace) ? draft.Space.Consume(draft.Extents) : null;
-        foreach (var extent in draft.Extents)
-        {
-            await SendZerosAsync(to, buffer, extent.Start - sent, cancel);
-            var bytes = await LaneFor(extent).RunAsync(() => draft.Read(extent, buffer), cancel);
-            if (consume is not null)
-                await lane.Express.RunAsync(() => consume(extent), cancel);
-            await to.WriteAsync(bytes, cancel);
-            sent = extent.End;
-        }
-        await SendZerosAsync(to, buffer, draft.Length - sent, cancel);
-    }
-
-    private static async Task SendZerosAsync(Stream to, byte[] buffer, long count, CancellationToken cancel)
-    {
-        Array.Clear(buffer, 0, (int)Math.Min(count, buffer.Length));
-        for (; count > 0; count -= buffer.Length)
-            await to.WriteAsync(buffer.AsMemory(0, (int)Math.Min(count, buffer.Length)), cancel);
-    }
 }

@@ -21,6 +21,8 @@ internal sealed class DraftWriter
     private readonly Draft _draft;
     private readonly DiskLane _lane;
     private readonly DraftReader _reader;
+    private readonly DraftReservation _reservation;
+    private readonly DraftCopier _copier;
     private readonly Action _onEnded;
 
     /// <summary>The capability of the open, with the latest known quota.</summary>
@@ -48,10 +50,6 @@ internal sealed class DraftWriter
     /// <summary>The time of the last change that an earlier writer has left uncommitted, or null.</summary>
     private Instant? _orphanedAt;
 
-    /// <summary>An upper bound on the number of changed blocks, and the last block written.</summary>
-    private long _blocks;
-    private long _lastBlock;
-
     /// <param name="ended">Called when the writer has released the draft.</param>
     public DraftWriter(HandleDependencies parts, IFilesystemGate gate, Draft draft, Action ended)
     {
@@ -65,6 +63,8 @@ internal sealed class DraftWriter
         _capability = SignedCapability.Peek(draft.Capability)!;
         _lane = gate.Meter.Scheduler.For(_capability);
         _reader = new DraftReader(parts, gate, draft, _lane);
+        _reservation = new DraftReservation(draft, _capability.Content.Layout);
+        _copier = new DraftCopier(parts, gate, draft, _lane, _capability);
         Lease = new HandleLease(parts, () => (_capability, File));
     }
 
@@ -126,7 +126,7 @@ internal sealed class DraftWriter
         try
         {
             var empty = _capability with { Handle = null, Client = null };
-            await new DraftCommit(_dependencies, _draft, _lane, _capability).StoreAsync(
+            await new DraftCommit(_dependencies, _draft, _lane, _copier, _capability).StoreAsync(
                 new ChainGrant(empty, Sign(empty), 0)
             );
             _hasCommitted = true;
@@ -261,41 +261,20 @@ internal sealed class DraftWriter
         if (_draft.Extents.Count >= MaxExtents)
             throw new EosException(Errno.OutOfMemory, $"{MaxExtents} ranges were written without a sync");
 
-        if (await _lane.Express.RunAsync(() => TryReserve(at, bytes), cancel))
+        if (await _lane.Express.RunAsync(() => _reservation.TryReserve(at, bytes), cancel))
             return;
         if (IsChanged && _draft.Basis.IsStored && !IsAllOrNothing)
         {
             await CommitAsync();
-            if (await _lane.Express.RunAsync(() => TryReserve(at, bytes), cancel))
+            if (await _lane.Express.RunAsync(() => _reservation.TryReserve(at, bytes), cancel))
                 return;
         }
         throw new EosException(Errno.NoSpace, $"filesystem {_gate.Id} has no space for {bytes} more bytes");
     }
 
-    /// <summary>
-    /// Reserves space for the bytes in the draft and for the commit. An update writes whole blocks next to the file
-    /// before merging them, while a whole-file upload can reuse the draft's space.
-    /// </summary>
-    private bool TryReserve(long at, long bytes)
-    {
-        const int size = BlockTable.UsualBlockSize;
-        var blocks = Math.Min((IsChanged ? _blocks : 0) + NewBlocksIn(at, bytes), Math.Max(Length, at + bytes) / size);
-        var forCommit = size * (_draft.Basis.IsStored ? (2 * blocks / _capability.Content.Layout.Needed) + 3 : 1);
-        var heads = (DraftLog.HeadSize + DraftData.ReferenceSize) * (2 + (bytes / DraftLog.MaxBodySize));
-        return bytes == 0 || _draft.Space.TryReserve(bytes + heads + forCommit);
-    }
-
-    /// <summary>Counts the blocks of a range, excluding the one in which the previous write ended.</summary>
-    private long NewBlocksIn(long at, long bytes)
-    {
-        var (first, last) = (at / BlockTable.UsualBlockSize, (at + bytes - 1) / BlockTable.UsualBlockSize);
-        return last - first + (IsChanged && first == _lastBlock ? 0 : 1);
-    }
-
     private void Write(ReadOnlyMemory<byte> bytes, long at, Instant now)
     {
-        _blocks = (IsChanged ? _blocks : 0) + NewBlocksIn(at, bytes.Length);
-        _lastBlock = (at + bytes.Length - 1) / BlockTable.UsualBlockSize;
+        _reservation.Count(at, bytes.Length);
         _draft.Write(bytes, at, now);
     }
 
@@ -304,6 +283,7 @@ internal sealed class DraftWriter
         {
             _lastAttempt = null; // That attempt lacks this change.
             await _lane.ForPiece(_draft.Bytes, bytes).RunAsync(() => change(_dependencies.Server.Clock.Now));
+            _copier.Advance();
             var isLarge =
                 _draft.Extents.Count >= AutoCommitExtents
                 || _draft.Bytes >= Math.Max(AutoCommitBytes, StripedAutoCommitBytes);
@@ -346,7 +326,7 @@ internal sealed class DraftWriter
     private async Task CommitAsync(Instant? goneSince)
     {
         await _reader.DisposeAsync();
-        var commit = new DraftCommit(_dependencies, _draft, _lane, _capability)
+        var commit = new DraftCommit(_dependencies, _draft, _lane, _copier, _capability)
         {
             LastAttempt = _lastAttempt,
             IsOneRequest = IsOneRequest,
@@ -377,6 +357,7 @@ internal sealed class DraftWriter
         if (_isFinished)
             return;
         _isFinished = true;
+        _copier.Reset();
         try
         {
             await _reader.DisposeAsync();

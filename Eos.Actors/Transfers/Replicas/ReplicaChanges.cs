@@ -15,7 +15,6 @@ internal sealed class ReplicaChanges : IFileChanges
     private const double MinSyncBytesPerSecond = 10 << 20;
 
     private readonly IPeers _peers;
-    private readonly TransferSettings _settings;
     private readonly ChainGrant _grant;
     private readonly Admission _to;
     private readonly ReplicaRecord _next;
@@ -25,7 +24,6 @@ internal sealed class ReplicaChanges : IFileChanges
     private ReplicaChanges(IPeers peers, TransferSettings settings, Admission to, ReplicaRecord next, IUpdate update)
     {
         _peers = peers;
-        _settings = settings;
         _grant = to.Grant;
         _to = to;
         _next = next;
@@ -34,6 +32,12 @@ internal sealed class ReplicaChanges : IFileChanges
     }
 
     public long Length => _update.Length;
+
+    /// <summary>The changed ranges, each of which fits into one frame.</summary>
+    private IEnumerable<(long Start, int Length)> Pieces =>
+        from range in _update.Changes
+        from skip in Enumerable.Sequence(0, range.Length - 1, BlockTable.UsualBlockSize)
+        select (range.Start + skip, Math.Min(range.Length - skip, BlockTable.UsualBlockSize));
 
     /// <param name="modified">The file's new modification time.</param>
     public static async Task<ReplicaChanges> OpenAsync(
@@ -103,7 +107,11 @@ internal sealed class ReplicaChanges : IFileChanges
         limit.CancelAfter(_peers.Patience);
         try
         {
-            var length = _update.Changes.Sum(range => UpdateFrames.LengthOf(1, range.Length));
+            var length = Pieces.Sum(range =>
+                range.Start >= to.LocalDraft?.Start
+                    ? UpdateFrames.ReferenceSize
+                    : UpdateFrames.LengthOf(1, range.Length)
+            );
             var size = (ulong)(length + UpdateFrames.LengthOf(frames: 2, bytes: 0));
             var stored = await _peers.StoreAsync(to, size, WriteBodyAsync, _next.Modified, limit.Token);
             // The target of a fill can compare checksums only when it has all the data.
@@ -118,33 +126,38 @@ internal sealed class ReplicaChanges : IFileChanges
 
         async Task WriteBodyAsync(Stream body, CancellationToken end)
         {
-            var bytes = await SendChangesAsync(body, limit, end);
+            var bytes = await SendChangesAsync(body, to.LocalDraft, limit, end);
             limit.CancelAfter(_peers.Patience + (2 * sumTime) + TimeSpan.FromSeconds(bytes / MinSyncBytesPerSecond));
         }
     }
 
+    /// <param name="draft">The data that the location has already, or null.</param>
     /// <param name="limit">Its timeout restarts with each piece, and does not run while the local disk is read.</param>
     /// <returns>The number of changed bytes.</returns>
-    private async Task<long> SendChangesAsync(Stream to, CancellationTokenSource limit, CancellationToken cancel)
+    private async Task<long> SendChangesAsync(
+        Stream to,
+        DraftSource? draft,
+        CancellationTokenSource limit,
+        CancellationToken cancel
+    )
     {
         var sent = 0L;
         await UpdateFrames.WriteLengthAsync(to, _update.BasisEnd, cancel);
-        var buffer = ArrayPool<byte>.Shared.Rent(_settings.BlockSize);
+        var buffer = ArrayPool<byte>.Shared.Rent(BlockTable.UsualBlockSize);
         try
         {
-            foreach (var (start, length) in _update.Changes)
+            foreach (var (start, length) in Pieces)
             {
-                await to.WriteAsync(UpdateFrames.Header(start, length), cancel);
-                for (var at = 0; at < length; )
-                {
-                    var into = buffer.AsMemory(0, Math.Min(buffer.Length, length - at));
-                    limit.CancelAfter(Timeout.InfiniteTimeSpan);
-                    var read = await _to.Lane.RunAsync(() => _update.Read(into.Span, start + at), cancel);
-                    limit.CancelAfter(_peers.Patience);
-                    await to.WriteAsync(buffer.AsMemory(0, read), cancel);
-                    at += read;
-                    sent += read;
-                }
+                var bytes = buffer.AsMemory(0, length);
+                limit.CancelAfter(Timeout.InfiniteTimeSpan);
+                await _to.Lane.RunAsync(() => Fill(bytes.Span, start), cancel);
+                limit.CancelAfter(_peers.Patience);
+                await (
+                    start >= draft?.Start
+                        ? to.WriteAsync(UpdateFrames.Reference(start, bytes.Span), cancel)
+                        : UpdateFrames.WriteAsync(to, start, bytes, cancel)
+                );
+                sent += length;
             }
         }
         catch (DiskFault fault)
@@ -158,5 +171,11 @@ internal sealed class ReplicaChanges : IFileChanges
         }
         await UpdateFrames.WriteLengthAsync(to, _update.Length, cancel);
         return sent;
+    }
+
+    private void Fill(Span<byte> into, long start)
+    {
+        for (var at = 0; at < into.Length; )
+            at += _update.Read(into[at..], start + at);
     }
 }

@@ -22,6 +22,9 @@ internal sealed class ReplicaLink : IAsyncDisposable
     /// <summary>The data of a small upload, or null once the link is streaming.</summary>
     private SmallUpload? _small;
 
+    /// <summary>The offset of the next piece if the location has the data, and only gets references; or null.</summary>
+    private long? _referenced;
+
     /// <summary>Whether the link was disposed locally.</summary>
     private volatile bool _isClosed;
 
@@ -46,7 +49,10 @@ internal sealed class ReplicaLink : IAsyncDisposable
     )
     {
         var link = new ReplicaLink(to.Place.Fs, settings.CommitTimeout);
-        if (to.Capability.IsSmall)
+        link._referenced = to.LocalDraft is null ? null : 0;
+        if (to.LocalDraft is not null)
+            await link.ConnectAsync(link.StreamAsync(peers, to, size: null, modified));
+        else if (to.Capability.IsSmall)
             link._small = new(peers, to, modified, new());
         else
             await link.ConnectAsync(link.StreamAsync(peers, to, size, modified));
@@ -71,6 +77,12 @@ internal sealed class ReplicaLink : IAsyncDisposable
         {
             _small.Bytes.Write(piece.Span);
             return;
+        }
+
+        if (_referenced is { } at)
+        {
+            _referenced += piece.Length;
+            piece = UpdateFrames.Reference(at, piece.Span);
         }
 
         var sent = new TaskCompletionSource();

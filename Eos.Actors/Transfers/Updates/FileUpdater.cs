@@ -109,9 +109,24 @@ public sealed class FileUpdater : IAsyncDisposable
     public async Task<TransferRefusal?> ReceiveChangesAsync(PipeReader source, CancellationToken cancel)
     {
         using var bytes = new IdleTimeoutReader(source, WaitTimeout, cancel);
-        return await StepAsync(() =>
-            UpdateFrames.ApplyAsync(bytes, (at, piece, _) => StoreAsync(at, new(piece), cancel), ResizeAsync, cancel)
-        );
+        return await StepAsync(async () =>
+        {
+            var draft = await DraftInput.OpenAsync(_to);
+            try
+            {
+                await UpdateFrames.ApplyAsync(
+                    bytes,
+                    (at, piece, _) => StoreAsync(at, new(piece), cancel),
+                    ResizeAsync,
+                    cancel,
+                    draft
+                );
+            }
+            finally
+            {
+                await _to.Lane.CloseAsync(draft);
+            }
+        });
     }
 
     /// <summary>Reads the file with the pending changes applied. Returns 0 only at the end of the file.</summary>

@@ -10,7 +10,8 @@ namespace Eos.Transfers;
 /// <summary>
 /// Encodes changes to a file as a byte stream, sent from a client to the head and on to the other locations. Each frame
 /// has a little-endian header (an 8-byte offset and a 4-byte length) followed by the data. A length of -1 sets the file
-/// size to the offset, and no data follows.
+/// size to the offset, and no data follows. In the commit of a draft, a length of -2 refers to data that the receiver
+/// has already, and is followed by its length (4) and CRC32C (4).
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class UpdateFrames
@@ -24,8 +25,12 @@ public static class UpdateFrames
     /// </summary>
     internal const int MaxSmallLength = 256 << 10;
 
+    /// <summary>The size of a whole frame that refers to data, in bytes.</summary>
+    internal const int ReferenceSize = HeaderSize + 8;
+
     private const int HeaderSize = 12;
     private const int NewLength = -1;
+    private const int ReferenceMark = -2;
 
     /// <summary>Sends a frame that writes data at an offset.</summary>
     public static async ValueTask WriteAsync(
@@ -48,11 +53,13 @@ public static class UpdateFrames
 
     /// <summary>Applies all frames of a stream. Throws EINVAL if a frame is incomplete or invalid.</summary>
     /// <param name="write">Receives a frame's data in whole blocks and a rest, however it has arrived.</param>
+    /// <param name="draft">The data to which frames may refer, or null if there is none.</param>
     internal static async Task ApplyAsync(
         IdleTimeoutReader from,
         Func<long, ReadOnlyMemory<byte>, CancellationToken, Task> write,
         Func<long, CancellationToken, Task> setLength,
-        CancellationToken cancel
+        CancellationToken cancel,
+        DraftInput? draft = null
     )
     {
         var offset = 0L;
@@ -76,7 +83,17 @@ public static class UpdateFrames
                     }
                     if (left > 0 || bytes.Length < HeaderSize)
                         break;
-                    (offset, left) = ReadHeader(bytes);
+                    var header = ReadHeader(bytes, mayRefer: draft is not null);
+                    if (header.Length == ReferenceMark)
+                    {
+                        if (bytes.Length < ReferenceSize)
+                            break;
+                        await ResolveAsync(header.Offset, bytes.Slice(HeaderSize), draft!, write, cancel);
+                        bytes = bytes.Slice(ReferenceSize);
+                        continue;
+                    }
+
+                    (offset, left) = header;
                     bytes = bytes.Slice(HeaderSize);
                     if (left != NewLength)
                         continue;
@@ -99,13 +116,35 @@ public static class UpdateFrames
         }
     }
 
-    private static (long Offset, int Length) ReadHeader(ReadOnlySequence<byte> bytes)
+    private static async Task ResolveAsync(
+        long offset,
+        ReadOnlySequence<byte> reference,
+        DraftInput draft,
+        Func<long, ReadOnlyMemory<byte>, CancellationToken, Task> write,
+        CancellationToken cancel
+    )
+    {
+        var fields = reference.Slice(0, ReferenceSize - HeaderSize).ToArray();
+        var length = BinaryPrimitives.ReadInt32LittleEndian(fields);
+        if (length is <= 0 or > BlockTable.UsualBlockSize)
+            throw new EosException(Errno.Invalid, $"invalid reference in the update stream: {length} bytes");
+
+        using var piece = MemoryPool<byte>.Shared.Rent(length);
+        await draft.ReadAsync(
+            piece.Memory[..length],
+            offset,
+            BinaryPrimitives.ReadUInt32LittleEndian(fields.AsSpan(4))
+        );
+        await write(offset, piece.Memory[..length], cancel);
+    }
+
+    private static (long Offset, int Length) ReadHeader(ReadOnlySequence<byte> bytes, bool mayRefer)
     {
         Span<byte> header = stackalloc byte[HeaderSize];
         bytes.Slice(0, HeaderSize).CopyTo(header);
         var offset = BinaryPrimitives.ReadInt64LittleEndian(header);
         var length = BinaryPrimitives.ReadInt32LittleEndian(header[8..]);
-        return offset >= 0 && length >= NewLength
+        return offset >= 0 && length >= (mayRefer ? ReferenceMark : NewLength)
             ? (offset, length)
             : throw new EosException(
                 Errno.Invalid,
@@ -115,6 +154,20 @@ public static class UpdateFrames
 
     /// <summary>Returns the complete frame that sets the file size.</summary>
     internal static byte[] LengthHeader(long length) => Header(length, NewLength);
+
+    /// <summary>Returns the complete frame that refers to at most a block of data.</summary>
+    internal static byte[] Reference(long offset, ReadOnlySpan<byte> bytes) =>
+        Reference(offset, bytes.Length, Castagnoli.Compute(bytes));
+
+    /// <inheritdoc cref="Reference(long, ReadOnlySpan{byte})"/>
+    internal static byte[] Reference(long offset, int length, uint crc)
+    {
+        var frame = new byte[ReferenceSize];
+        Header(offset, ReferenceMark).CopyTo(frame, 0);
+        BinaryPrimitives.WriteInt32LittleEndian(frame.AsSpan(HeaderSize), length);
+        BinaryPrimitives.WriteUInt32LittleEndian(frame.AsSpan(HeaderSize + 4), crc);
+        return frame;
+    }
 
     internal static byte[] Header(long offset, int length)
     {

@@ -78,6 +78,7 @@ internal sealed class DataEndpoint(
         var operation = request.Method switch
         {
             "PUT" when request.Query.ContainsKey(PeerPort.RebuiltQuery) => CapabilityOperation.Restore,
+            "PUT" when request.Query.ContainsKey(PeerPort.DraftQuery) => CapabilityOperation.CopyDraft,
             "PUT" or "PATCH" or "POST" => CapabilityOperation.Write,
             "GET" or "HEAD" => CapabilityOperation.Read,
             _ => throw new EosException(Errno.NotSupported, $"the data port does not support {request.Method}"),
@@ -89,6 +90,8 @@ internal sealed class DataEndpoint(
             return admitted.Refusal;
         if (operation == CapabilityOperation.Restore)
             return await UploadEndpoint.ReceiveStripeAsync(http, admission);
+        if (operation == CapabilityOperation.CopyDraft)
+            return await UploadEndpoint.ReceiveDraftAsync(http, admission, server.Settings.PeerTimeout);
         if (admission.Grant.Capability.Attempt is not null)
             return await BulkReplica.ReceiveAsync(admission, request.Body, http.RequestAborted);
         if (request.Query.ContainsKey(FstProtocol.SettleQuery) && operation == CapabilityOperation.Write)

@@ -72,6 +72,15 @@ internal sealed class UploadEndpoint(HandleServer handles)
         return TransferStep.Run(StripeRebuild.ReceiveAsync(to, http.Request.BodyReader, modified, http.RequestAborted));
     }
 
+    /// <summary>Receives a part of the data that a draft on another server has collected.</summary>
+    public static async Task<TransferRefusal?> ReceiveDraftAsync(HttpContext http, Admission to, TimeSpan timeout)
+    {
+        await using var watch = to.Gate.Meter.Hang.Token.Register(http.Abort);
+        return await TransferStep.Run(
+            DraftCopyLink.ReceiveAsync(to, http.Request.BodyReader, timeout, http.RequestAborted)
+        );
+    }
+
     /// <summary>Handles the head's POST that says whether to keep or drop an upload.</summary>
     public static void Settle(HttpContext http, Admission at)
     {

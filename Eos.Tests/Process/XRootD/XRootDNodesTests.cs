@@ -53,6 +53,41 @@ public sealed class XRootDNodesTests(ThreeRootNodes three) : IClassFixture<Three
         Assert.Equal(bytes, await File.ReadAllBytesAsync(_folder.Of("back")));
     }
 
+    [XRootDPeerFact]
+    public async Task The_output_of_a_job_reaches_the_second_disk_before_the_close_and_becomes_its_replica()
+    {
+        const string job = """
+            import glob, os, sys, time
+            from XRootD import client
+            def must(answer):
+                assert answer[0].ok, answer[0].message
+            def find(pattern):
+                paths = [path for node in sys.argv[2:] for path in glob.glob(f"{node}/fst/*/{pattern}")]
+                return [path for path in paths if os.path.isfile(path) and os.path.getsize(path) >= len(data)]
+            data, file = os.urandom(10 << 20), client.File()
+            must(file.open(sys.argv[1], client.flags.OpenFlags.NEW))
+            for at in range(0, len(data), 1 << 20):
+                must(file.write(data[at : at + (1 << 20)], at))
+            must(file.write(b"header", 0))
+            deadline = time.monotonic() + 30
+            while not find(".eostemp/*") and time.monotonic() < deadline:
+                time.sleep(0.1)
+            [path] = find(".eostemp/*")
+            with open(path, "rb") as copy:
+                must(file.close())
+                assert not os.path.exists(path) and os.fstat(copy.fileno()).st_nlink == 1
+                assert copy.read() == b"header" + data[6:]
+            """;
+        await CliAsync("mkdir", "/eos/dev/job");
+        await CliAsync("chmod", "777", "/eos/dev/job");
+        await CliAsync("attr", "set", "sys.forced.layout=replica", "/eos/dev/job");
+
+        var folders = Enumerable.Range(0, 3).Select(node => Nodes[node].Data);
+        var outcome = await Child.RunAsync("/usr/bin/python3", ["-c", job, Tools.Url("/eos/dev/job/out"), .. folders]);
+
+        Assert.True(outcome.Code == 0, $"{outcome}");
+    }
+
     [XRootDFact]
     public async Task A_thousand_files_are_uploaded_once_each_while_the_master_is_killed()
     {

@@ -52,6 +52,18 @@ internal sealed class SimPeers(SimServers world, Func<bool> isDead) : IPeers
             return new PeerReplica(0, null);
         }
 
+        if (to.Capability.Operation == CapabilityOperation.CopyDraft)
+        {
+            await SendAsync(
+                link,
+                write,
+                body => TransferStep.Run(DraftCopyLink.ReceiveAsync(admission, body, Patience, default)),
+                cancel
+            );
+            await link.CrossAsync();
+            return new PeerReplica(0, null);
+        }
+
         if (to.Capability.Attempt is not null)
         {
             using var bytes = new MemoryStream();
@@ -116,13 +128,14 @@ internal sealed class SimPeers(SimServers world, Func<bool> isDead) : IPeers
     private async Task<(Link Link, Admission Admission)> ConnectAsync(ChainGrant to, CapabilityOperation operation)
     {
         world.PeerRequests++;
+        await world.Connecting(to);
         var link = new Link(world, world[to.Place.Fs].Process, isDead, Sender);
         await link.CrossAsync();
         return (link, link.ValueOf(link.Process.Server.Admit(to.Text, operation, to.Position)));
     }
 
     /// <summary>Sends a request body. If sending is interrupted, the server always sees an error.</summary>
-    private static async Task SendAsync(
+    private async Task SendAsync(
         Link link,
         Func<Stream, CancellationToken, Task> write,
         Func<PipeReader, Task<TransferRefusal?>> receive,
@@ -133,7 +146,7 @@ internal sealed class SimPeers(SimServers world, Func<bool> isDead) : IPeers
         var received = receive(pipe.Reader);
         try
         {
-            await write(pipe.Writer.AsStream(leaveOpen: true), default);
+            await write(new CountingWriter(world, pipe.Writer).AsStream(leaveOpen: true), default);
             await link.CrossAsync();
             cancel.ThrowIfCancellationRequested();
         }
@@ -148,6 +161,26 @@ internal sealed class SimPeers(SimServers world, Func<bool> isDead) : IPeers
         await pipe.Writer.CompleteAsync();
         if (await received is { } refusal)
             throw link.FaultOf(refusal);
+    }
+
+    private sealed class CountingWriter(SimServers world, PipeWriter pipe) : PipeWriter
+    {
+        public override void Advance(int bytes)
+        {
+            world.BodyBytes += bytes;
+            pipe.Advance(bytes);
+        }
+
+        public override Memory<byte> GetMemory(int sizeHint = 0) => pipe.GetMemory(sizeHint);
+
+        public override Span<byte> GetSpan(int sizeHint = 0) => pipe.GetSpan(sizeHint);
+
+        public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default) =>
+            pipe.FlushAsync(cancellationToken);
+
+        public override void CancelPendingFlush() => pipe.CancelPendingFlush();
+
+        public override void Complete(Exception? exception = null) => pipe.Complete(exception);
     }
 
     private sealed class Link(SimServers world, SimProcess process, Func<bool> isDead, FsId? sender)

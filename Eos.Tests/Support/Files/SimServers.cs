@@ -63,6 +63,12 @@ internal sealed class SimServers
     /// <summary>Returns true to lose the response of a data server that has stored an upload or update.</summary>
     public Func<ChainGrant, bool> LosesResponse { get; set; } = _ => false;
 
+    /// <summary>Runs before each request to a data server, and may delay or fail it.</summary>
+    public Func<ChainGrant, Task> Connecting { get; set; } = _ => Task.CompletedTask;
+
+    /// <summary>The bytes of all request bodies that were streamed to data servers.</summary>
+    public long BodyBytes { get; set; }
+
     public NamespaceInMemory Eos { get; } = new();
 
     public SimRandom Chances { get; }

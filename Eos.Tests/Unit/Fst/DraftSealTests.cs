@@ -21,7 +21,7 @@ public sealed class DraftSealTests
         draft.Write(new byte[Half], 0, Instant.Epoch);
         replica.Device.LimitFreeSpace(free);
 
-        Assert.Equal(isSealed, draft.TrySeal());
+        Assert.Equal(isSealed, draft.Seal() is not null);
 
         Assert.Equal(isSealed ? free - Half : free, replica.Device.Free);
     }

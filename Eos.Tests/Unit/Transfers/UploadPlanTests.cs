@@ -22,11 +22,13 @@ public sealed class UploadPlanTests
     [InlineData(65_537, "Publisher", "data distant", "Direct Filesystem held")]
     [InlineData(1, "Server", "data failed", "Direct Failed small receipt")]
     [InlineData(1, "Server", "data doubt", "Direct Directory small receipt")]
+    [InlineData(1 << 21, "Client", "handle", "Direct Streamed receipt")]
     public void The_plan_names_the_way_and_the_reason(int size, string sender, string flags, string expected)
     {
         var request = new OpenWrite(null!, "/f", (ulong)size, true, null)
         {
             Source = new() { Sender = Enum.Parse<UploadSender>(sender), Bytes = new byte[Has("data") ? size : 0] },
+            Intent = new() { Opening = Has("handle") ? Opening.Handle : Opening.Transfer },
         };
         var (options, _) = RequestOptions.Parse(NoOptions);
         var plan = UploadPlan.For(
