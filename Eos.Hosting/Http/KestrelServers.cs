@@ -26,7 +26,9 @@ internal sealed class HttpPort(IPEndPoint endPoint, Action<ListenOptions>? prepa
         {
             _listening = listen;
             first(listen);
+            listen.Use(next => connection => RecordBatches.CollectAsync(connection, next));
             prepare?.Invoke(listen);
+            listen.Use(next => connection => RecordBatches.SendAsync(connection, next));
             listen.Use(next => connection => ConnectionInput.RunAsync(connection, next));
         });
 }

@@ -197,7 +197,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
         await writer.SendAsync(request.StreamId, VersionResponse(flags | HasTls | TlsFollows));
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         timeout.CancelAfter(port.Timeout);
-        _secure = new SslStream(_plain);
+        _secure = new BatchingTlsStream(_plain);
         reader.SwitchToTls(_secure);
         writer.SwitchStream(_secure);
         await _secure.AuthenticateAsServerAsync(

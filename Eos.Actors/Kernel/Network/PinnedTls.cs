@@ -54,7 +54,7 @@ internal static class PinnedTls
 
     private static async Task<SslStream> AuthenticateAsync(Stream plain, KeyPins keys, CancellationToken cancel)
     {
-        var secure = new SslStream(plain);
+        var secure = new BatchingTlsStream(plain);
         var options = new SslClientAuthenticationOptions
         {
             TargetHost = keys.WithHint(ServerName),
