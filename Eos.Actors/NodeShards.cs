@@ -22,7 +22,7 @@ internal static class NodeShards
         IActorRef views,
         IActorRef instance,
         AwakeDirectories awake,
-        Func<DirectoryId, Task> changed,
+        Func<DirectoryId, ulong, Task> changed,
         LeaseHolders holders,
         NodeRoster? roster,
         IClock clock

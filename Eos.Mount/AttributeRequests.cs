@@ -72,7 +72,9 @@ internal sealed class AttributeRequests(MountContext mount)
             throw new EosException(Errno.AccessDenied, "the file is not executable");
     }
 
-    /// <summary>Returns a link's target. A call goes on to that target, so a replaced link must not be followed.</summary>
+    /// <summary>
+    /// Returns a link's target. A call goes on to that target, so a replaced link must not be followed.
+    /// </summary>
     public async Task ReadLinkAsync(FuseRequest request)
     {
         var link = mount.Nodes[request.Node];
@@ -83,11 +85,7 @@ internal sealed class AttributeRequests(MountContext mount)
 
     private async Task ConfirmLinkAsync(Node link, FuseRequest request)
     {
-        if (mount.Leases.IsCurrent(link, request.Caller))
-            mount.Names.ThrowIfStale(link, request);
-        else if (
-            await mount.Walker.ConfirmIfByNameAsync(link, request) && link.LastLookup is { Parent: { } parent } seen
-        )
+        if (await mount.Walker.ConfirmIfByNameAsync(link, request) && link.LastLookup is { Parent: { } parent } seen)
             mount.Leases.AcquirePath(parent, seen.Stamp, isUrgent: true);
     }
 
@@ -131,7 +129,8 @@ internal sealed class AttributeRequests(MountContext mount)
         if (
             directory is not null
             && !node.Stored.NeedsOpen
-            && asked.ForAccessTo(node.Stored) is { } stamp
+            && Leases.DirectoryOf(node) == directory
+            && asked.ForName(node.IsDirectory ? "" : node.Names[0].Name).ForAccessTo(node.Stored) is { } stamp
             && mount.Leases.AcquirePath(directory, stamp, isUrgent: true)
         )
             node.AllowedAccess = (known?.Asked ?? stamp, needs | (known?.Rights ?? default));

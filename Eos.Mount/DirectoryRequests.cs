@@ -85,9 +85,12 @@ internal sealed partial class DirectoryRequests(MountContext mount)
         request.Respond(answer);
     }
 
-    /// <summary>Reads the first page. Returns null if the caller may open the directory but not search it.</summary>
+    /// <summary>Checks that the caller may open a directory. Returns the first page if that has read it.</summary>
     private async Task<ListedPage?> ReadFirstAsync(Node directory, EosClient client)
     {
+        if (mount.Listings.IsListable(directory, client))
+            return null; // Databases open a directory only to sync it.
+
         try
         {
             return await mount.Listings.ReadAsync(directory, "", client);

@@ -77,14 +77,13 @@ internal sealed class ExtendedRequests(MountContext mount)
         }
 
         var path = await PathToChangeAsync(request, key);
-        var change = mount.PendingRequests.SendOnceAsync(request, head => new ChangeAttributes(
+        await SendAsync(request, head => new ChangeAttributes(
             head,
             path,
             NoOptions.Add(key, value),
             "",
             (flags & XattrCreate) != 0
         ));
-        await mount.Leases.TrackChangeAsync(mount.Nodes[request.Node], change);
         if (PosixAcl.IsKey(key))
         {
             mount.Nodes[request.Node].Open?.Changes?.Defer(settings => settings with { Mode = null });
@@ -104,14 +103,7 @@ internal sealed class ExtendedRequests(MountContext mount)
         if (key != name && await FindAclAsync(request, key) is null)
             return;
         var path = await PathToChangeAsync(request, key);
-        var change = mount.PendingRequests.SendOnceAsync(request, head => new ChangeAttributes(
-            head,
-            path,
-            NoOptions,
-            key,
-            false
-        ));
-        await mount.Leases.TrackChangeAsync(mount.Nodes[request.Node], change);
+        await SendAsync(request, head => new ChangeAttributes(head, path, NoOptions, key, false));
     }
 
     private static bool IsStored(string key) =>
@@ -129,6 +121,11 @@ internal sealed class ExtendedRequests(MountContext mount)
         else
             request.Respond(value);
     }
+
+    private Task<bool> SendAsync(FuseRequest request, Func<Head, IRequest> change) =>
+        mount.OwnChanges.TrackAttributesAsync(mount.Nodes[request.Node], request.Caller, () =>
+            mount.PendingRequests.SendOnceAsync(request, change)
+        );
 
     private async Task<string> PathToChangeAsync(FuseRequest request, string key)
     {

@@ -37,7 +37,9 @@ internal sealed class FileOpener(MountContext mount, OpenFiles files)
         if (isLeased && _locations.TryGetValue(node.LastOpen!, out var location))
             handle.Reader.Adopt(location);
         var (asked, path) = (mount.Leases.Stamp(handle.Client), isLeased ? null : NodeTable.PathOf(node));
-        var keepsCache = isLeased ? await RefreshAsync(handle) : made is null && await RevalidateAsync(handle, request);
+        var keepsCache = isLeased
+            ? await RefreshAsync(handle)
+            : made is null && await RevalidateAsync(handle, request, flags);
         if (made is HoldProtocol.FileHeld held)
             handle.File.Hold.Accept(handle.Client, held);
         else if (made is not null)
@@ -78,7 +80,7 @@ internal sealed class FileOpener(MountContext mount, OpenFiles files)
 
     /// <summary>Revalidates a file with the server to provide close-to-open consistency.</summary>
     /// <returns>Whether the kernel's cached data is still valid.</returns>
-    private async Task<bool> RevalidateAsync(Handle handle, FuseRequest request)
+    private async Task<bool> RevalidateAsync(Handle handle, FuseRequest request, OpenFlags flags)
     {
         var (file, node) = (handle.File, handle.File.Node);
         if (node is { IsRemoved: true, IsRemovedElsewhere: false } && file is { Users: > 1, HasAllBytes: true })
@@ -92,6 +94,16 @@ internal sealed class FileOpener(MountContext mount, OpenFiles files)
             node.Cached = null;
         try
         {
+            // A readable descriptor's appends need a lease that no unused delegation hides.
+            var writesSoon = flags.HasFlag(OpenFlags.Truncate) || (handle.Appends && !handle.ReadsAndAppends);
+            if (
+                handle.Writes && await file.Hold.TryOpenByNameAsync(handle.Client, handle.Rights, delegates: writesSoon)
+            )
+            {
+                mount.Names.ThrowIfStale(node, request);
+                return await RefreshAsync(handle);
+            }
+
             if (await TryOpenDataAsync(handle))
                 mount.Names.ThrowIfStale(node, request);
             else

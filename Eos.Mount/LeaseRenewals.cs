@@ -57,6 +57,8 @@ internal sealed class LeaseRenewals(MountContext mount, LongWaits waits, Func<Ta
             waits.OnRenewed(renewed);
             terms = renewed.Terms;
             mount.Leases.HasOpenState |= renewed.HasOpenState;
+            if (terms.Epoch != 0)
+                mount.Leases.SparesAuthor = renewed.SparesAuthor;
             if (terms.Epoch != 0 && !mount.Callers.HasOwnLogins) // A process with its own login may be anybody.
                 mount.Leases.Rights = renewed.Rights;
             mount.Leases.Accept(terms, now);

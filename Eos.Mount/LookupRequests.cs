@@ -67,7 +67,7 @@ internal sealed class LookupRequests(MountContext mount)
         }
         else if (mount.Listings.Find(parent, name, request.Caller) is var (entry, asked, rest))
         {
-            (node, life) = (Nodes.Add(parent, name, entry, asked.Tick), rest);
+            (node, life) = (Nodes.Add(parent, name, entry, asked.OwnTick), rest);
             mount.Leases.RecordLookup(node, asked);
         }
         else if (mount.Listings.IsMissing(parent, name, request.Caller))

@@ -61,16 +61,20 @@ internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequ
             return;
         }
 
+        Node? linked = null;
         await files.UseAsync(file, client, async open =>
         {
             await open.CommitAsync();
-            await mount.Leases.TrackChangeAsync(file, ChangeAsync(request, name, (head, path) =>
-                {
-                    var source = Address.Of(file);
-                    return new MakeHardLink(source.ApplyTo(head), source.Path, path);
-                }));
+            var isLocal = file.Stored.Home == 0 && Leases.DirectoryOf(file) == Nodes[request.Node];
+            var linking = ChangeAsync(request, name, (head, path) =>
+            {
+                var source = Address.Of(file);
+                return new MakeHardLink(source.ApplyTo(head), source.Path, path);
+            });
+            await (isLocal ? linking : mount.Leases.TrackChangeAsync(file, linking));
+            linked = (await linking)?.Node;
         });
-        lookups.AnswerEntry(request, await lookups.GetNodeAsync(request, name), mount.Options.Cache);
+        lookups.AnswerEntry(request, linked ?? await lookups.GetNodeAsync(request, name), mount.Options.Cache);
     }
 
     public async Task CreateAsync(FuseRequest request)
@@ -164,7 +168,7 @@ internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequ
                 file.Hold.Accept(client, held);
             await file.Locks.PublishAsync();
             if (node.Unnamed is { Attributes: { Count: > 0 } attributes })
-                await mount.Locator.ChangeAsync(node, client, (head, path) =>
+                await mount.ChangeAttributesAsync(node, client, (head, path) =>
                     new ChangeAttributes(head, path, NoOptions.AddRange(attributes), "", false)
                 );
             await file.CommitAsync();
@@ -174,14 +178,17 @@ internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequ
                 owner.Gid == request.Gid ? null : Nodes.Ids.StoredGid(owner.Gid)
             );
             if ((uid ?? gid) is not null)
-                await mount.Locator.ChangeAsync(node, client, (head, path) =>
+                await mount.ChangeAttributesAsync(node, client, (head, path) =>
                     new ChangeOwner(head, path, $"{uid}", $"{gid}", false)
                 );
         }
         catch (EosException)
         {
             Nodes.Forget(node.Id, 1);
-            await mount.Locator.ChangeAsync(node, client, (head, path) => new RemoveFile(head, path));
+            await mount.Leases.TrackChangeAsync(
+                node,
+                mount.Locator.SendAsync(node, client, (head, path) => new RemoveFile(head, path))
+            );
             Nodes.Remove(Nodes[request.Node], name);
             if (file.Changes is not null)
                 Nodes.Update(node, unnamed, Nodes.Tick());
@@ -220,7 +227,7 @@ internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequ
     private void RecordCreation(Node node, FuseRequest request, string name)
     {
         node.CreatedAs = name;
-        if (node.IsDirectory) // Its first entry would have to wait for a recall.
+        if (node.IsDirectory && !mount.Leases.SparesAuthor) // Its first entry would have to wait for a recall.
             mount.Leases.Release(node);
         if (Nodes[request.Node].Stored.IsOfTeam && request is { Uid: not 0, Pid: not 0 })
             node.CopiedToTeamBy = request.Pid;
@@ -236,14 +243,19 @@ internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequ
     )
     {
         var parent = Nodes[request.Node];
-        var answer = await mount.ChangeNameAsync(request, name, change);
-        if (((answer as Status)?.Entry ?? (answer as FileHeld)?.Entry) is not { } made)
+        var result = await mount.ChangeNameAsync(request, name, change);
+        var answer = result.Answer;
+        if (((answer as Status)?.Entry ?? (answer as FileHeld)?.Entry ?? result.Find(parent, name)) is not { } made)
             return null;
 
         if (unnamed is not null)
             Nodes.Update(unnamed, made, Nodes.Tick());
         var node = Nodes.Add(parent, name, made, Nodes.Tick());
-        mount.Leases.RecordOwnChange(node, request.Caller);
+        mount.Leases.RecordLookup(node, result.Stamp);
+        if (answer is FileHeld held && unnamed is null)
+            mount.LeasedOpens.RecordCreation(node, result.Stamp, held.Rights);
+        if (answer is Done { IsListable: true })
+            mount.Listings.RecordCreation(node, result.Stamp);
         return (node, answer);
     }
 }

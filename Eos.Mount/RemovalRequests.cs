@@ -22,10 +22,11 @@ internal sealed class RemovalRequests(MountContext mount, OpenFiles files)
                 Nodes.Find(parent, name) is { } node
                 && node.CreatedAs == name
                 && TemporaryNames.Matches(name, node.Attributes.Size == 0);
-            await mount.ChangeNameAsync(request, name, (head, path) =>
+            var result = await mount.ChangeNameAsync(request, name, (head, path) =>
                 new RemoveFile(head, path) { IsTemporary = isTemporary }
             );
             Nodes.Remove(parent, name);
+            mount.OwnChanges.RefreshNodes(result);
         });
     }
 
@@ -51,7 +52,11 @@ internal sealed class RemovalRequests(MountContext mount, OpenFiles files)
         var client = request.Caller;
         foreach (var (parent, name) in flags == Exchange ? [from, to] : new[] { from })
             if (Nodes.Find(parent, name) is { Open: not null } written)
-                await files.UseAsync(written, client, open => open.CommitAsync());
+                await files.UseAsync(written, client, async open =>
+                {
+                    await open.CommitAsync();
+                    await ReportOpenAsync(open);
+                });
         await (flags == Exchange ? MoveAsync() : RemoveKeepingDataAsync(request, to.Parent, to.Name, MoveAsync));
 
         Task MoveAsync() => mount.Walker.RunInAsync([from.Parent, to.Parent], request, TryAsync);
@@ -60,24 +65,27 @@ internal sealed class RemovalRequests(MountContext mount, OpenFiles files)
         {
             var source = Address.In(from.Parent, from.Name);
             var destination = Address.In(to.Parent, to.Name);
-            var rename = mount.PendingRequests.SendOnceAsync(request, head => new Rename(
-                destination.ApplyTo(source.ApplyTo(head)),
-                source.Path,
-                destination.Path,
-                Overwrite: flags == 0
-            )
-            {
-                IsExact = true,
-                IsExchange = flags == Exchange,
-            });
-            var renaming = mount.Leases.TrackChangeAsync(
-                from.Parent,
-                Nodes.RenameAsync(rename, from, to, mount.PendingRequests.WasSent(request), flags == Exchange)
+            var rename = mount.OwnChanges.TrackNamesAsync([from, to], client, () =>
+                SendRenameAsync(request, source, destination, flags)
             );
-            await mount.Leases.TrackChangeAsync(to.Parent, renaming);
-            return await rename;
+            await Nodes.RenameAsync(rename, from, to, mount.PendingRequests.WasSent(request), flags == Exchange);
+            var result = await rename;
+            mount.OwnChanges.RefreshNodes(result);
+            return result.Answer;
         }
     }
+
+    private Task<IFinal> SendRenameAsync(FuseRequest request, Address source, Address destination, uint flags) =>
+        mount.PendingRequests.SendOnceAsync(request, head => new Rename(
+            destination.ApplyTo(source.ApplyTo(head)),
+            source.Path,
+            destination.Path,
+            Overwrite: flags == 0
+        )
+        {
+            IsExact = true,
+            IsExchange = flags == Exchange,
+        });
 
     /// <summary>Removes a file's name while keeping its data available to programs that have it open.</summary>
     private Task RemoveKeepingDataAsync(FuseRequest request, Node parent, string name, Func<Task> remove)
@@ -91,6 +99,7 @@ internal sealed class RemovalRequests(MountContext mount, OpenFiles files)
             // The server recalls a delegation before it removes a file, and this mount could not commit meanwhile.
             await file.CommitBeforeReplacingAsync();
             await file.Hold.ReturnDelegationAsync();
+            await ReportOpenAsync(file);
             if (
                 file.Users > 1
                 && await mount.Locator.HasNameAsync(node, parent, name, client)
@@ -100,6 +109,12 @@ internal sealed class RemovalRequests(MountContext mount, OpenFiles files)
             await remove();
         });
     }
+
+    /// <summary>
+    /// Reports a file that only a lease protects, since this mount's own change will not recall that lease.
+    /// </summary>
+    private Task ReportOpenAsync(OpenFile file) =>
+        file.Hold.IsUnreported ? files.ReportOpensAsync() : Task.CompletedTask;
 
     /// <summary>Copies the data locally. Errors are only logged, so that unreadable files can be removed.</summary>
     private async Task TryCopyLocallyAsync(OpenFile file)

@@ -31,12 +31,9 @@ internal sealed class SetAttributeRequests(MountContext mount, OpenFiles files)
         var wanted = AttributeChange.Read(request);
         if (node.CopiedToTeamBy == request.Pid)
             wanted = wanted.ForTeam(node.IsDirectory);
-        var isFresh = wanted.Size is null && await mount.Walker.ConfirmIfByNameAsync(node, request);
-        if (node.IsDirectory && !isFresh && (wanted.Mode ?? wanted.Uid ?? wanted.Gid) is not null && !node.IsRemoved)
-            await mount.Locator.LocateAsync(node, client);
         await (
             node.IsDirectory
-                ? ChangeAsync(node, request, wanted)
+                ? ChangeDirectoryAsync(node, request, wanted)
                 : files.UseAsync(node, client, file => ChangeFileAsync(file, request, wanted))
         );
 
@@ -45,6 +42,25 @@ internal sealed class SetAttributeRequests(MountContext mount, OpenFiles files)
         // Do not let the kernel cache the result, since only the server has the new ctime.
         request.Respond(new FuseResponse().Attributes(node.Attributes, TimeSpan.Zero));
     }
+
+    private async Task ChangeDirectoryAsync(Node node, FuseRequest request, AttributeChange wanted)
+    {
+        var needsAttributes = (wanted.Mode ?? wanted.Uid ?? wanted.Gid) is not null;
+        var isCheckedByServer = !needsAttributes && IsCheckedByServer(node, wanted);
+        var isFresh = !isCheckedByServer && await mount.Walker.ConfirmIfByNameAsync(node, request);
+        if (needsAttributes && !isFresh && !node.IsRemoved)
+            await mount.Locator.LocateAsync(node, request.Caller);
+        await ChangeAsync(node, request, wanted with { IsUnconfirmed = isCheckedByServer, IsNodeFresh = true });
+    }
+
+    /// <summary>Checks whether a change is certain to be sent, so that the server checks the name with it.</summary>
+    private static bool IsCheckedByServer(Node node, AttributeChange wanted) =>
+        node is { IsRemoved: false, FullPath: null, Stored.IsModeInherited: false }
+        && (wanted.Uid ?? wanted.Gid) is null
+        && (
+            (wanted.Mode is not null && node.Stored.Kind != EntryKind.Link)
+            || (wanted.Accessed ?? wanted.Modified) is not null
+        );
 
     private async Task ChangeFileAsync(OpenFile file, FuseRequest request, AttributeChange wanted)
     {
@@ -60,10 +76,13 @@ internal sealed class SetAttributeRequests(MountContext mount, OpenFiles files)
             return;
         }
 
+        var isCheckedByServer = file is { Changes: null, Hold.DefersSettings: null } && IsCheckedByServer(node, wanted);
+        var isFresh = !isCheckedByServer && await mount.Walker.ConfirmIfByNameAsync(node, request);
+        wanted = wanted with { IsUnconfirmed = isCheckedByServer, IsNodeFresh = isFresh };
         if ((wanted.Mode & Api.SetIds.Both) > 0) // A later commit would clear the set-ID bits.
             await file.CommitAsync();
 
-        if (wanted.Modified is { } modified && file.Changes is { } changes)
+        if (wanted.Modified is { } modified && file.Changes is { HasData: true } changes)
         {
             // Set the owner's mtime as part of the commit, which helps `tar` and `cp -p`.
             if (modified > Instant.Epoch && request.Uid == node.Stored.Attributes.Owner.Uid)
@@ -90,18 +109,22 @@ internal sealed class SetAttributeRequests(MountContext mount, OpenFiles files)
             await mount.Walker.ConfirmNameAsync(file.Node, request, Rights.Write);
     }
 
-    /// <summary>Defers a wider mode and the atime, as <c>tar</c> sets them, to a new file's commit.</summary>
+    /// <summary>
+    /// Defers a wider mode and the atime, as <c>tar</c> and <c>rsync</c> set them, to a new file's commit.
+    /// </summary>
     /// <returns>The changes that must still be sent.</returns>
     private static AttributeChange Defer(OpenFile file, EosClient client, AttributeChange wanted)
     {
-        if (file.Changes is not { } changes || file.Node.IsRemoved)
+        if (file.Node.IsRemoved)
             return wanted;
-        var mayDefer = file.Hold.DefersSettings == client && changes.Writer == client;
+        var mayDefer = file.Hold.DefersSettings == client && (file.Changes?.Writer ?? client) == client;
         var stored = file.Node.Stored.Attributes.Mode;
         var mode =
             mayDefer && wanted.Mode is { } bits and <= Modes.Permissions && (bits & stored) == stored
                 ? wanted.Mode
                 : null;
+        if ((mode is null ? file.Changes : file.Changes ?? file.BeginChanges(client)) is not { } changes)
+            return wanted;
         var accessed = mayDefer && wanted.Accessed > Instant.Epoch ? wanted.Accessed : null;
         changes.Defer(earlier =>
             new(wanted.Mode is null ? earlier.Mode : mode, wanted.Accessed is null ? earlier.Accessed : accessed)
@@ -116,18 +139,30 @@ internal sealed class SetAttributeRequests(MountContext mount, OpenFiles files)
     private async Task ChangeAsync(Node node, FuseRequest request, AttributeChange wanted)
     {
         wanted = wanted.ForStored(node.Stored);
-        if (!node.IsRemoved)
-            await StoreAsync(node, request, wanted);
+        var cached = Node.IsSameVersion(node.Cached, node.Stored) ? node.Cached : null;
+        if (!node.IsRemoved && await StoreAsync(node, request, wanted))
+        {
+            // New times would otherwise make the next open fetch the data again.
+            var now = node.Stored;
+            if (
+                cached is { Checksum.Hex.Length: > 0 }
+                && Node.IsSameVersion(cached with { Attributes = now.Attributes }, now)
+            )
+                node.Cached = now;
+            return;
+        }
+
         if (wanted.ApplyTo(node.Stored) is var changed && changed != node.Stored)
             mount.Nodes.Update(node, changed, mount.Nodes.Tick());
     }
 
-    private async Task StoreAsync(Node node, FuseRequest request, AttributeChange wanted)
+    /// <returns>Whether the node now has the entry that the server has reported.</returns>
+    private async Task<bool> StoreAsync(Node node, FuseRequest request, AttributeChange wanted)
     {
         var client = request.Caller;
 
         // The current attributes determine what has changed and which mode bits to preserve.
-        var isKnown = node.IsDirectory || node.Open?.Changes is not null || IsYoung();
+        var isKnown = wanted.IsNodeFresh || node.Open?.Changes is not null || IsYoung();
         if (!isKnown && (wanted.Uid ?? wanted.Gid) is not null)
             await mount.Locator.LocateAsync(node, client);
 
@@ -135,19 +170,30 @@ internal sealed class SetAttributeRequests(MountContext mount, OpenFiles files)
         var isLink = node.Stored.Kind == EntryKind.Link;
         if (wanted.ApplyTo(node.Stored).Attributes.Owner != now.Owner)
             await ChangeOwnerAsync(node, request, wanted);
+        var isRefreshed = false;
         if (wanted.Mode is { } mode && !isLink)
         {
             var bits = (mode & Node.PermissionBits) | ((now.Mode & Inherits) == 0 ? NoInheritance : 0);
             var flags = (mode & Api.SetIds.Both) | Api.SetIds.Exact | (wanted.StaysOpen ? Api.SetIds.StaysOpen : 0);
-            await AskAsync((head, path) => new ChangeMode(head, path, bits) { SetIds = flags });
+            isRefreshed = await AskAsync((head, path) => new ChangeMode(head, path, bits) { SetIds = flags });
         }
 
         if ((wanted.Accessed ?? wanted.Modified) is not null)
-            await AskAsync((head, path) => new ChangeTimes(head, path, wanted.Accessed, wanted.Modified));
+            isRefreshed = await mount.LeasedOpens.KeepThroughAsync(node, () =>
+                AskAsync((head, path) => new ChangeTimes(head, path, wanted.Accessed, wanted.Modified))
+            );
+        return isRefreshed;
 
         bool IsYoung() => mount.Leases.UnleasedTtlOf(node.LastLookup?.Stamp, client) is not null;
 
-        Task AskAsync(Func<Head, string, IRequest> change) => mount.Locator.ChangeAsync(node, client, change);
+        async Task<bool> AskAsync(Func<Head, string, IRequest> change)
+        {
+            if (wanted.IsUnconfirmed && mount.Names.IsStale(node, request))
+                await ConfirmAsync();
+            return await mount.ChangeAttributesAsync(node, client, change, wanted.IsUnconfirmed ? ConfirmAsync : null);
+        }
+
+        Task ConfirmAsync() => mount.Walker.ConfirmIfByNameAsync(node, request);
     }
 
     private async Task ChangeOwnerAsync(Node node, FuseRequest request, AttributeChange wanted)
@@ -164,7 +210,7 @@ internal sealed class SetAttributeRequests(MountContext mount, OpenFiles files)
         }
 
         Task AskAsync(EosClient client) =>
-            mount.Locator.ChangeAsync(node, client, (head, path) =>
+            mount.ChangeAttributesAsync(node, client, (head, path) =>
                 new ChangeOwner(head, path, uid, gid, node.Stored.Kind == EntryKind.Link)
             );
     }
@@ -185,6 +231,12 @@ internal sealed class SetAttributeRequests(MountContext mount, OpenFiles files)
 
         /// <summary>Whether the mode stays marked as inherited.</summary>
         public bool StaysOpen { get; private init; }
+
+        /// <summary>Whether the name must still be confirmed if the node turns out to have moved.</summary>
+        public bool IsUnconfirmed { get; init; }
+
+        /// <summary>Whether the node's attributes are known to be up to date.</summary>
+        public bool IsNodeFresh { get; init; }
 
         public static AttributeChange Read(FuseRequest request)
         {

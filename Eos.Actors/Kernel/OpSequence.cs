@@ -15,16 +15,16 @@ public sealed class OpSequence
     /// <summary>Creates the client id of a new lane. Simulations replace it to be deterministic.</summary>
     internal Func<Guid> NewClient { get; init; } = Guid.NewGuid;
 
-    /// <summary>The mount id to embed in new operation ids, or 0 for none.</summary>
-    internal ulong Mount { get; set; }
+    /// <summary>The mount to embed in new operation ids, or null for none.</summary>
+    internal MountAuthor? Mount { get; set; }
 
     /// <summary>Reserves a lane until <see cref="End"/> is called, and advances it to its next operation.</summary>
     public Lane Begin()
     {
         var lane =
-            _free.TryPop(out var free) && (Mount == 0 || MountIds.Of(free.Op) == Mount)
+            _free.TryPop(out var free) && (Mount is null || MountAuthor.Of(free.Op) == Mount.Id)
                 ? free
-                : new Lane(Mount == 0 ? NewClient() : MountIds.Mark(NewClient(), Mount));
+                : new Lane(Mount?.Mark(NewClient()) ?? NewClient());
         lane.Advance();
         return lane;
     }

@@ -20,8 +20,11 @@ internal sealed class ChangeSource(Action<AskChanges> send)
     {
         if (book.Announced.Count - RegisteredOf(book) > ChangeLog.Capacity)
             book.DropAll(now);
-        var (count, leased) = book.Announced.After(RegisteredOf(book));
-        var leases = new Registration(book.Announced.Id, RegisteredOf(book), count, leased!.Value, _confirmed);
+        var (count, leased, authors) = book.Announced.After(RegisteredOf(book));
+        var leases = new Registration(book.Announced.Id, RegisteredOf(book), count, leased!.Value, _confirmed)
+        {
+            Authors = authors,
+        };
         send(new AskChanges(Last?.Log ?? 0, Last?.Count ?? 0, now) { Leases = leases });
     }
 
@@ -39,8 +42,8 @@ internal sealed class ChangeSource(Action<AskChanges> send)
 
         // Polls overlap, so a response may repeat the changes of the previous one.
         var isNew = changes.Log != Last?.Log || changes.Count != Last.Count;
-        foreach (var directory in isNew ? changes.Directories : [])
-            book.NoteChange(directory, now);
+        foreach (var (index, directory) in isNew ? changes.Directories.Index() : [])
+            book.NoteChange(directory, now, changes.Authors.ElementAtOrDefault(index));
         Last = changes;
         _unconfirmed.Enqueue((changes.Count, book.Position));
     }

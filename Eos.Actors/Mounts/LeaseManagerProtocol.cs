@@ -34,7 +34,12 @@ internal static partial class LeaseManagerProtocol
         [Field(3)] ulong To,
         [Field(4)] ImmutableArray<ulong> Directories,
         [Field(5)] ulong Confirmed
-    );
+    )
+    {
+        /// <summary>The sole <see cref="MountAuthor"/> that holds each lease, or 0. An older node sends none.</summary>
+        [Field(6)]
+        public ImmutableArray<ulong> Authors { get; init; } = [];
+    }
 
     /// <summary>Makes a lease manager poll immediately, because a change is waiting for its mounts.</summary>
     [Message("mounts.ask-now")]
@@ -62,6 +67,12 @@ internal static partial class LeaseManagerProtocol
         /// <summary>Whether any changes are waiting for a confirmation.</summary>
         [Field(9)]
         public bool IsAwaited { get; init; }
+
+        /// <summary>
+        /// The sole <see cref="MountAuthor"/> of each directory's changes, or 0. An older node sends none.
+        /// </summary>
+        [Field(10)]
+        public ImmutableArray<ulong> Authors { get; init; } = [];
     }
 
     /// <summary>An administrator's action on mounts. Only append new values.</summary>

@@ -11,6 +11,9 @@ internal sealed class LeaseHolder(ulong mount, uint uid)
 
     public uint Uid => uid;
 
+    /// <inheritdoc cref="Renewal.Author"/>
+    public ulong Author { get; set; }
+
     public string Host { get; set; } = "";
 
     public string Location { get; set; } = "";
@@ -77,8 +80,8 @@ internal sealed class MountLeaseTable
 
     private readonly Dictionary<uint, UserCounts> _userCounts = [];
 
-    /// <summary>The position of each directory's last change, if it is above <see cref="_floor"/>.</summary>
-    private readonly Dictionary<ulong, ulong> _changed = [];
+    /// <summary>Each directory's last change, if its position is above <see cref="_floor"/>.</summary>
+    private readonly Dictionary<ulong, LastChange> _changed = [];
 
     private ulong _floor;
     private ulong _position;
@@ -108,7 +111,7 @@ internal sealed class MountLeaseTable
 
         Recalls.Confirm(holder, now);
         foreach (var lease in renewal.Taken)
-            holder.Announced = Announced.Add(new DirectoryId(lease.Directory));
+            holder.Announced = Announced.Add(new DirectoryId(lease.Directory), renewal.Author);
     }
 
     /// <summary>Checks whether all nodes have registered a mount's leases.</summary>
@@ -149,7 +152,8 @@ internal sealed class MountLeaseTable
         };
     }
 
-    public void NoteChange(ulong directory, Instant now)
+    /// <param name="author">The <see cref="MountAuthor"/> of the change, which keeps its lease, or 0.</param>
+    public void NoteChange(ulong directory, Instant now, ulong author = 0)
     {
         if (_changed.Count >= MaxTrackedChanges)
         {
@@ -157,9 +161,12 @@ internal sealed class MountLeaseTable
             _floor = _position;
         }
 
-        _changed[directory] = ++_position;
+        _changed[directory] = new LastChange(++_position, author, FindLastChangeOfOthers(directory, author));
         foreach (var holder in _holders.GetValueOrDefault(directory)?.ToList() ?? [])
         {
+            if (author != 0 && holder.Author == author)
+                continue;
+
             End(holder, directory);
             holder.Recalled.Add(directory);
             Recalls.Add(holder, _position - 1, now);
@@ -207,7 +214,11 @@ internal sealed class MountLeaseTable
 
     private Terms Apply(LeaseHolder holder, Renewal renewal, Instant now)
     {
-        var isInStep = renewal.Epoch == holder.Epoch && renewal.Number == holder.Last.Number + 1;
+        var isInStep =
+            renewal.Epoch == holder.Epoch
+            && renewal.Number == holder.Last.Number + 1
+            && renewal.Author == holder.Author;
+        holder.Author = renewal.Author;
         if (isInStep)
         {
             foreach (var directory in renewal.GivenUp)
@@ -232,7 +243,7 @@ internal sealed class MountLeaseTable
             _leases < MaxLeases
             && holder.Leases.Count < MaxPerMount
             && (holder.Uid == 0 || _userCounts[holder.Uid].Leases < MaxLeasesPerUser);
-        if (!hasRoom || _changed.GetValueOrDefault(lease.Directory, _floor) > lease.Since)
+        if (!hasRoom || FindLastChangeOfOthers(lease.Directory, holder.Author) > lease.Since)
         {
             End(holder, lease.Directory);
             holder.Recalled.Add(lease.Directory);
@@ -244,6 +255,13 @@ internal sealed class MountLeaseTable
             _leases++;
             _userCounts[holder.Uid].Leases++;
         }
+    }
+
+    private ulong FindLastChangeOfOthers(ulong directory, ulong author)
+    {
+        if (!_changed.TryGetValue(directory, out var last))
+            return _floor;
+        return author != 0 && last.Author == author ? last.PositionOfOthers : last.Position;
     }
 
     private void End(LeaseHolder holder, ulong directory)
@@ -258,6 +276,9 @@ internal sealed class MountLeaseTable
         if (others.Count == 0)
             _holders.Remove(directory);
     }
+
+    /// <param name="PositionOfOthers">The position of the last change that is not of this author.</param>
+    private readonly record struct LastChange(ulong Position, ulong Author, ulong PositionOfOthers);
 
     /// <summary>Counts one user's mounts and leases.</summary>
     private sealed class UserCounts

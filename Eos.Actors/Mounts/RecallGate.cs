@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using Eos.Kernel;
 using static Eos.Mounts.LeaseManagerProtocol;
@@ -24,16 +23,18 @@ internal sealed class RecallGate(IClock clock, TimeProvider? timers = null)
     private readonly Dictionary<ulong, Watcher> _watchers = [];
 
     /// <summary>Records a change. The change may be acknowledged once the returned task completes.</summary>
-    public Task NoteChange(DirectoryId directory)
+    /// <param name="author">The <see cref="MountAuthor"/> of the change, which keeps its lease, or 0.</param>
+    public Task NoteChange(DirectoryId directory, ulong author = 0)
     {
         lock (_lock)
         {
-            var count = _log.Add(directory);
+            var count = _log.Add(directory, author);
             var recalls = Task.CompletedTask;
             foreach (var (id, watcher) in _watchers)
             {
                 var timeout = watcher.PolledAt + Api.LeaseProtocol.BindingTime - clock.Now;
-                var isLeased = watcher.Leased.Remove(directory.Value) || watcher.Recalling.ContainsKey(directory.Value);
+                var isLeased =
+                    watcher.EndLeases(directory.Value, author) || watcher.Recalling.ContainsKey(directory.Value);
                 if (timeout < -IdleTimeout)
                     _watchers.Remove(id);
                 else if (isLeased && timeout > TimeSpan.Zero)
@@ -50,12 +51,13 @@ internal sealed class RecallGate(IClock clock, TimeProvider? timers = null)
         lock (_lock)
         {
             var watcher = question.Leases is { } leases ? Register(leases, question.Log, keeper) : null;
-            var (count, directories) = _log.After(question.Seen);
+            var (count, directories, authors) = _log.After(question.Seen);
             var isWhole = question.Log == _log.Id && directories is not null && watcher is not null;
             return new Changes(node, question.Sent, _log.Id, count, isWhole, isWhole ? directories!.Value : [])
             {
                 Book = question.Leases?.Book ?? 0,
                 Registered = watcher?.Registered ?? 0,
+                Authors = isWhole ? authors : [],
                 IsAwaited = watcher?.Recalling.Count > 0,
             };
         }
@@ -81,7 +83,8 @@ internal sealed class RecallGate(IClock clock, TimeProvider? timers = null)
 
         _watchers[leases.Book] = watcher;
         watcher.PolledAt = clock.Now;
-        watcher.Leased.UnionWith(leases.To > watcher.Registered ? leases.Directories : ImmutableArray<ulong>.Empty);
+        foreach (var (index, directory) in leases.To > watcher.Registered ? leases.Directories.Index() : [])
+            ChangeLog.AddAuthor(watcher.Leased, directory, leases.Authors.ElementAtOrDefault(index));
         watcher.Registered = Math.Max(watcher.Registered, leases.To);
         if (log == _log.Id)
             watcher.Confirm(leases.Confirmed);
@@ -97,11 +100,24 @@ internal sealed class RecallGate(IClock clock, TimeProvider? timers = null)
 
         public ulong Registered { get; set; }
 
-        /// <summary>The leased directories. A change removes its directory, because it ends all leases on it.</summary>
-        public HashSet<ulong> Leased { get; } = [];
+        /// <summary>The leased directories, each with the author that is its only holder, or else 0.</summary>
+        public Dictionary<ulong, ulong> Leased { get; } = [];
 
         /// <summary>The last change of each directory whose recall is not confirmed yet.</summary>
         public Dictionary<ulong, ulong> Recalling { get; } = [];
+
+        /// <summary>Ends all leases on a directory but that of the author. Returns whether there were any.</summary>
+        public bool EndLeases(ulong directory, ulong author)
+        {
+            if (!Leased.TryGetValue(directory, out var holder) || (holder != 0 && holder == author))
+                return false;
+
+            if (holder == 0 && author != 0)
+                Leased[directory] = author; // The author may be among the holders.
+            else
+                Leased.Remove(directory);
+            return true;
+        }
 
         public Task RecallAsync(ulong directory, ulong count)
         {

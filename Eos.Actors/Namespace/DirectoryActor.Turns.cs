@@ -139,7 +139,7 @@ public sealed partial class DirectoryActor
         var decision = turn.Decision;
         _dependencies.Awake.Publish(_id, Self, turn.After);
         if (pending.IsVisible)
-            _recall = _dependencies.Changed(_id);
+            _recall = _dependencies.Changed(_id, turn.Author);
         if (decision.Until is { } handover)
             ReplyAfterHandover(handover, asker, decision.Reply, unknown);
         else

@@ -187,7 +187,7 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
     {
         _dependencies.Awake.Remove(_id, Self);
         if (_unstored.Count > 0)
-            _ = _dependencies.Changed(_id); // The pending events may have been persisted.
+            _ = _dependencies.Changed(_id, 0); // The pending events may have been persisted.
         ReplyUnknownToAll();
     }
 

@@ -34,8 +34,11 @@ public sealed record DirectoryParts(
     /// <summary>The max size of the persisted pages that a directory keeps in memory, in bytes.</summary>
     public long MostClean { get; init; } = long.MaxValue;
 
-    /// <summary>Called on each change of a directory or its entries. The reply waits for the returned task.</summary>
-    internal Func<DirectoryId, Task> Changed { get; init; } = _ => Task.CompletedTask;
+    /// <summary>
+    /// Called on each change of a directory or its entries, with <see cref="Turn.Author"/>. The reply waits for the
+    /// returned task.
+    /// </summary>
+    internal Func<DirectoryId, ulong, Task> Changed { get; init; } = (_, _) => Task.CompletedTask;
 
     /// <summary>Finds the directory that holds a hard link's hidden file, or null if the file does not exist.</summary>
     internal Func<string, Task<DirectoryId?>> FindHome { get; init; } = _ => Task.FromResult<DirectoryId?>(null);

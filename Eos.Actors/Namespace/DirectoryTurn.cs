@@ -26,7 +26,8 @@ internal static class DirectoryTurn
 
         // Apply the events. Only the resulting state shows which files must not be deleted yet.
         var stored = new List<object>(decision.Events.Length);
-        var after = ApplyNewEvents(before, decision, stored, context);
+        var own = OwnChange.Of(message);
+        var after = ApplyNewEvents(before, decision, stored, context, own);
         decision = InlineCommitRules.WithStoredFile(decision, after);
         reports = FirstReportRules.NoteBeginning(reports, before, message);
         if (!FirstReportRules.NeedsNoMark(reports, before, decision))
@@ -46,7 +47,11 @@ internal static class DirectoryTurn
             stored[^1] = last with { Rows = rows };
         }
 
-        return new Turn(message, decision, reports, stored, after);
+        // Report the result to a mount that keeps its lease through its own change.
+        var author = own?.FindAuthor(before, after) ?? 0;
+        if (author != 0)
+            decision = own!.AddReport(decision, before, after, facts);
+        return new Turn(message, decision, reports, stored, after) { Author = author };
     }
 
     /// <summary>Decides on a request. One that combines two steps of an upload passes here again for each.</summary>
@@ -82,12 +87,14 @@ internal static class DirectoryTurn
         DirectoryState state,
         Decision decision,
         List<object> stored,
-        TurnContext context
+        TurnContext context,
+        OwnChange? own = null
     )
     {
         foreach (var e in decision.Events.AsSpan()[stored.Count..])
         {
             var before = state;
+            own?.AddNames(e.TouchedIn(before).Names);
             state = before.Apply(e);
             stored.Add(context.KeepsRows ? new Indexed(e, IndexRowsOf(before, e, state, context)) : e);
         }

@@ -28,19 +28,25 @@ internal sealed record Turn(
     DirectoryState After
 )
 {
+    /// <summary>The <see cref="MountAuthor"/> whose lease outlasts this change, or 0 for none.</summary>
+    public ulong Author { get; init; }
+
     /// <summary>Whether the directory compacts its journal after this turn.</summary>
     public bool IsCompaction => Message is CompactJournal or Condense;
 
     /// <summary>Whether the reply acknowledges no change that a lease could hide.</summary>
     public bool IsQuery => Message is IQuery or Hold && !RequestsDelegation;
 
-    private bool RequestsDelegation => Message is Hold { Kind: HoldKind.Delegate or HoldKind.Reserve };
+    private bool RequestsDelegation =>
+        Message is Hold { Kind: HoldKind.Delegate or HoldKind.Reserve } or Hold { Delegates: true };
 
     /// <summary>Checks whether the turn changes the <c>stat</c> result of the directory or an entry.</summary>
     public bool IsVisibleChangeOf(DirectoryState before)
     {
         if (OpenStateRules.CanDefer(Decision.Events) && !RequestsDelegation)
             return false;
+        if (Message is Begin)
+            return false; // The parent's entry has shown the same record so far.
         return !ReferenceEquals(After.Entries, before.Entries)
             || !ReferenceEquals(After.Self, before.Self)
             || After.Life != before.Life;

@@ -24,6 +24,24 @@ internal static class EntryListing
                 walked.Count <= MaxAccessPath && walked.Contains(last) ? [.. walked.Select(id => id.Value)] : [],
         };
 
+    public static ChangeReport ToReport(DirectoryId directory, TurnReport report) =>
+        new(
+            directory.Value,
+            report.Times,
+            report.Accessed,
+            report.Subdirectories,
+            [
+                .. report.Entries.Select(entry =>
+                    entry is ChildEntry created
+                        ? ToEntry(entry.Name, created.Seed, 0)
+                        : ToEntry(entry.Name, ((FileEntry)entry).File)
+                ),
+            ],
+            report.Removed,
+            report.Inodes,
+            report.ChangedBefore
+        );
+
     public static Entry ToEntry(string name, FileRecord file) =>
         new(
             name,

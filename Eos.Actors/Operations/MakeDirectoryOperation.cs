@@ -89,6 +89,10 @@ public sealed class MakeDirectoryOperation(MakeDirectory request, VirtualIdentit
         if (await Saves.FinishFolderAsync(made.Directory, new(path.Name, made.Seed), path) is { } unfinished)
             return unfinished;
         var isClosed = !request.IsPosix && PrivateEntries.IsPrivate(made.Seed) && TeamDirectory.Is(made.Seed);
-        return new Done(Op) { Warning = isClosed ? PrivateEntries.TeamWarning : "" };
+        var isListable =
+            made.Report is not null
+            && Authorize(EntryAction.List, above.Path.Child(path.Name), made.Seed) is null
+            && Authorize(EntryAction.Enter, above.Path.Child(path.Name), made.Seed) is null;
+        return new Done(Op) { Warning = isClosed ? PrivateEntries.TeamWarning : "", IsListable = isListable };
     }
 }

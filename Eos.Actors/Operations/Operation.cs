@@ -28,6 +28,8 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
     {
         Context = context;
         var response = await RunAsync();
+        if (response is IReportingResponse made && !Session.Reports.IsEmpty)
+            return made.With(Session.Reports.AddRange(made.Reports));
 
         // An id is resolved through its path, and a move of a directory on that path must not hide the entry.
         var mayHaveMoved = response is Refused { Why: Errno.NoEntry } && Session.HasMissedDirectory;

@@ -56,6 +56,9 @@ internal sealed class Changes(ulong node, MountContext mount, Spool spool, EosCl
     /// <summary>Whether the changes set the file length.</summary>
     public bool HasLength => _length is not null;
 
+    /// <summary>False if there are at most <see cref="Settings"/>.</summary>
+    public bool HasData => HasLength || Written.Bytes > 0;
+
     /// <summary>Whether all changes are contiguous appends, which are committed at the current end of file.</summary>
     public bool AreAppends => _hasOnlyAppends && Written.Bytes > 0;
 
@@ -113,7 +116,7 @@ internal sealed class Changes(ulong node, MountContext mount, Spool spool, EosCl
                 AreAppends || (Written.All is [(0, _)] && !HasLength && stored.Holes.Length == 0)
                     ? stored.Holes
                     : Holes.After(stored.Holes, stored.Size, Unwritten, (ulong)ResultingLength(stored.Size)),
-            Times = stored.Times.ModifiedAt(Modified),
+            Times = HasData ? stored.Times.ModifiedAt(Modified) : stored.Times,
         };
 
     public void Write(long offset, ReadOnlySpan<byte> bytes, bool isAppend)

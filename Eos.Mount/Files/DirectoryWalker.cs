@@ -71,7 +71,9 @@ internal sealed class DirectoryWalker(NodeTable nodes, NodeLocator finder, Kerne
     public async Task ConfirmNameAsync(Node node, FuseRequest request, Rights needs = Rights.None)
     {
         var caller = request.Caller;
-        var isAtName = await finder.IsAtItsNameAsync(node, caller, needs);
+        var isAtName =
+            (needs == Rights.None && finder.IsCurrent(node, caller))
+            || await finder.IsAtItsNameAsync(node, caller, needs);
         if (!isAtName && await HasParentMovedAsync(node, request))
             isAtName = await finder.IsAtItsNameAsync(node, caller, needs);
         if (!isAtName)
@@ -87,9 +89,11 @@ internal sealed class DirectoryWalker(NodeTable nodes, NodeLocator finder, Kerne
     }
 
     /// <summary>Like <see cref="ConfirmNameAsync"/>, for a request that may also come from a descriptor.</summary>
-    /// <returns>Whether the node was refreshed.</returns>
+    /// <returns>Whether the node is known to be up to date.</returns>
     public async Task<bool> ConfirmIfByNameAsync(Node node, FuseRequest request)
     {
+        if (finder.IsCurrent(node, request.Caller) && !names.IsStale(node, request))
+            return true;
         if (!names.NeedsConfirmation(node, request))
             return false;
 

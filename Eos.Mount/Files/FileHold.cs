@@ -17,12 +17,11 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
 
     private static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(10);
 
-    private readonly Dictionary<EosClient, Ticket> _tickets = [];
+    private readonly FileTickets _tickets = new(file, mount);
     private readonly FileQuota _quota = new(file);
     private Instant _renewAt = BootClock.Instance.Now + FirstRenewal;
     private bool _isRenewing;
     private bool _isChecking;
-    private bool _isJournaled;
 
     /// <summary>Whether this mount created the file and has not yet sent any data for it.</summary>
     private bool _awaitsFirstUpload;
@@ -74,9 +73,9 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
                 parts.Journal.Remove(Table.Tickets, id);
                 continue;
             }
-            parts.Leases.HasOpenState = file.Hold._isJournaled = true;
+            parts.Leases.HasOpenState = true;
             foreach (var ticket in tickets)
-                file.Hold._tickets[file.Hold._holder = parts.Callers.ClientOf(ticket.Login)] = ticket;
+                file.Hold._holder = file.Hold._tickets.Inherit(ticket);
         }
     }
 
@@ -86,16 +85,16 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
     /// <summary>Stores the ticket and delegation from a request that both created and opened the file.</summary>
     public void Accept(EosClient client, FileHeld created)
     {
-        _tickets[client] = new(mount.Callers.LoginOf(client), created.Ticket, created.Rights);
+        _tickets.Set(client, created);
         _delegationHolder = created.IsDelegated ? client : null;
         (_quota.MaxSize, _quota.Granted, _awaitsFirstUpload) = (created.MaxSize, created.Granted, created.IsDelegated);
         DefersSettings = created.TakesSettings ? client : null;
         if (created.Granted is not null)
-            SaveTickets();
+            _tickets.Save();
     }
 
     /// <summary>Returns the client's ticket, or null if it has none that allows reading.</summary>
-    public Ticket? TicketOf(EosClient client) => AddressFor(client, Rights.Read) is null ? null : _tickets[client];
+    public Ticket? TicketOf(EosClient client) => AddressFor(client, Rights.Read) is null ? null : _tickets.Find(client);
 
     /// <summary>Reopens the file with the ticket of an earlier open.</summary>
     public void Resume(EosClient client, Ticket ticket) => IsUnreported |= _tickets.TryAdd(client, ticket);
@@ -103,17 +102,37 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
     /// <summary>Requests a ticket. If none is granted, the file is accessed by its path.</summary>
     public Task OpenAsync(EosClient client, Rights rights) => TryHoldAsync(client, HoldKind.Open, rights);
 
-    /// <summary>Returns a ticket-based address, or null if the client has no ticket with the given rights.</summary>
-    public Address? AddressFor(EosClient client, Rights rights) =>
-        _tickets.GetValueOrDefault(client) is { Text.Length: > 0 } ticket && ticket.Rights.HasFlag(rights)
-            ? new Address(
-                NodeTable.PathOf(Node) is null ? Address.IdPathOf(Node, Node.Stored.Id) : Address.Of(Node).Path,
-                null
-            )
-            {
-                Handle = new(ticket.Text, new(Node.Stored.Id)),
-            }
-            : null;
+    /// <summary>Checks the file's name and the client's rights, and requests a ticket, all in one request.</summary>
+    /// <param name="delegates">Whether to request the delegation too. Requires the file's mutex.</param>
+    /// <returns>False if a separate check is needed, which then reports any error.</returns>
+    public async Task<bool> TryOpenByNameAsync(EosClient client, Rights rights, bool delegates)
+    {
+        // With a ticket, the server would check neither.
+        if (
+            _tickets.Find(client) is not null
+            || Node is not { IsRemoved: false, FullPath: null }
+            || NodeTable.PathOf(Node) is not { } path
+        )
+            return false;
+
+        var asked = mount.Leases.Stamp(client);
+        delegates &= _delegationHolder is null;
+        if (await TryHoldAsync(client, HoldKind.Open, rights, Address.Of(Node), delegates) is not { } held)
+            return false;
+
+        if (path == NodeTable.PathOf(Node))
+            mount.Leases.RecordLookup(Node, asked);
+        if (delegates && held.IsDelegated)
+        {
+            _quota.Update(held);
+            (_delegationHolder, _isUnconfirmed, _lastCheck) = (client, false, (asked, DirectoryOf(held)));
+        }
+
+        return true;
+    }
+
+    /// <inheritdoc cref="FileTickets.AddressFor"/>
+    public Address? AddressFor(EosClient client, Rights rights) => _tickets.AddressFor(client, rights);
 
     /// <summary>Refreshes the file's state and detects removal. Fails with ESTALE if its data is deleted.</summary>
     public async Task<Address> LocateAsync(EosClient client, Rights rights)
@@ -129,7 +148,7 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
     {
         try
         {
-            await LocateAsync(client, _tickets.GetValueOrDefault(client)?.Rights ?? default);
+            await LocateAsync(client, _tickets.Find(client)?.Rights ?? default);
         }
         catch (EosException gone) when (gone.Why == Errno.Stale)
         {
@@ -244,11 +263,10 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
     /// <summary>Reports that the last descriptor was closed. Requires the file's mutex.</summary>
     public async Task CloseAsync()
     {
-        if (_isJournaled)
-            mount.Journal.Remove(Table.Tickets, Node.Id);
+        _tickets.RemoveFromJournal();
         var client = _delegationHolder ?? _holder;
         ClearDelegation();
-        (_holder, _isJournaled, _renewAt) = (null, false, BootClock.Instance.Now + FirstRenewal);
+        (_holder, _renewAt) = (null, BootClock.Instance.Now + FirstRenewal);
         if (client is not null)
             await TryHoldAsync(client, HoldKind.Close, Rights.None);
     }
@@ -291,7 +309,7 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
         if (Node.Open is null)
             await CloseAsync();
         if (Node.Open == file)
-            SaveTickets();
+            _tickets.Save();
     }
 
     public async Task CheckDelegationAsync()
@@ -314,12 +332,6 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
         {
             _isChecking = false;
         }
-    }
-
-    private void SaveTickets()
-    {
-        mount.Journal.Put(Table.Tickets, Node.Id, Ticket.ListCodec, [.. _tickets.Values]);
-        _isJournaled = true;
     }
 
     private void ClearDelegation()
@@ -345,29 +357,19 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
 
     /// <returns>The server's response, or null if the file is missing or access is denied.</returns>
     /// <exception cref="EosException">The mount is fenced (EIO), or the file is in a mirror (EROFS).</exception>
-    private async Task<FileHeld?> TryHoldAsync(EosClient client, HoldKind kind, Rights needs)
+    private async Task<FileHeld?> TryHoldAsync(
+        EosClient client,
+        HoldKind kind,
+        Rights needs,
+        Address? name = null,
+        bool delegates = false
+    )
     {
         if (!IsSupported)
             return null;
-        var (askedAt, before) = (mount.Nodes.Tick(), _tickets.GetValueOrDefault(client));
         try
         {
-            var held = await (
-                AddressFor(client, needs) is { } at
-                    ? AskAsync(at)
-                    : mount.Locator.WithAddressAsync(Node, client, AskAsync)
-            );
-
-            // A renewal must not overwrite a ticket that has received a quota grant in the meantime.
-            var current = _tickets.GetValueOrDefault(client);
-            if (kind == HoldKind.Renew ? current == before : held.Rights.HasFlag(current?.Rights ?? default))
-                _tickets[client] = new(mount.Callers.LoginOf(client), held.Ticket, held.Rights);
-            if (held.Granted is not null && Node.Open == file)
-                SaveTickets();
-            mount.Nodes.Update(Node, held.Entry, askedAt);
-            if (held.IsRemoved)
-                mount.MarkRemoved(Node);
-            return held;
+            return await _tickets.HoldAsync(client, kind, needs, name, delegates);
         }
         catch (EosException fenced) when (fenced.Why == Errno.InputOutput && kind == HoldKind.Delegate)
         {
@@ -377,23 +379,6 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
         catch (EosException refusal) when (refusal.Why is not (Errno.NoNetwork or Errno.ReadOnly))
         {
             return null;
-        }
-
-        Task<FileHeld> AskAsync(Address at)
-        {
-            var handle = AddressFor(client, Rights.None)?.Handle;
-            var hasChanges = file.Changes is not null && kind != HoldKind.Close;
-            return client.AskAsync<FileHeld>(
-                head => new HoldFile(
-                    (at with { Handle = handle }).ApplyTo(head),
-                    at.Path,
-                    Node.FileInodeOf(Node.Stored),
-                    kind,
-                    needs,
-                    hasChanges
-                ),
-                default
-            );
         }
     }
 }

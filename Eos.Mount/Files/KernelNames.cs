@@ -132,8 +132,7 @@ internal sealed class KernelNames(
             return false;
 
         // A call on a descriptor must follow the file, and the kernel would not retry it.
-        return node is { Open: null, OpenedBy: null }
-            || (SystemCalls.TakesPath(request.Pid) ?? request.Pid != node.OpenedBy);
+        return node.OpenedBy is null || (SystemCalls.TakesPath(request.Pid) ?? request.Pid != node.OpenedBy);
     }
 
     /// <summary>Checks whether the request may have used an old name of the node or an ancestor.</summary>

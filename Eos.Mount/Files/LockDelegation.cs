@@ -81,7 +81,9 @@ internal sealed class LockDelegation(Node node, MountContext mount)
             return false;
         }
 
-        _lastCheck = (asked, directory);
+        // This mount's changes of other names cannot have moved the file.
+        var isHere = node.Names is [var (parent, _)] && parent.Stored.Id == directory;
+        _lastCheck = (isHere ? asked.ForName(node.Names[0].Name) : asked, directory);
         mount.Leases.Acquire(directory, asked);
         return true;
     }

@@ -50,7 +50,7 @@ internal sealed record MountContext(
     Action<string> Log
 )
 {
-    public Leases Leases { get; } = new(Nodes, Options.Cache, BootClock.Instance);
+    public Leases Leases { get; } = new(Nodes, Options.Cache, BootClock.Instance) { Author = Callers.Author };
 
     /// <summary>The clock that measures the pauses of an <see cref="UpdateSeries"/>.</summary>
     public IClock SeriesClock { get; init; } = BootClock.Instance;
@@ -72,6 +72,8 @@ internal sealed record MountContext(
 
     public ListingCache Listings => field ??= new ListingCache(Leases);
 
+    public OwnChanges OwnChanges => field ??= new OwnChanges(Nodes, Leases, Listings);
+
     /// <summary>
     /// The <c>.snap</c> whose parent a thread has just asked for, by thread and parent. To connect a file handle, the
     /// kernel next lists the parent, and must find the name there.
@@ -88,20 +90,32 @@ internal sealed record MountContext(
 
     public InlineUploadPolicy InlineUploads { get; } = new();
 
-    public PendingFuseRequests PendingRequests { get; } = new(Journal, Channel, MountId);
+    public PendingFuseRequests PendingRequests { get; } = new(Journal, Channel, Callers.Author);
 
     /// <summary>Sends a change of a name in the request's directory, so that it takes effect only once.</summary>
-    public async Task<IFinal> ChangeNameAsync(FuseRequest request, string name, Func<Head, string, IRequest> change)
+    /// <remarks>The caller updates the node table, and then calls <see cref="OwnChanges.RefreshNodes"/>.</remarks>
+    public Task<ChangeResult> ChangeNameAsync(FuseRequest request, string name, Func<Head, string, IRequest> change)
     {
         var parent = Nodes[request.Node];
-        var asking = Walker.RunInAsync([parent], request, () =>
+        return OwnChanges.TrackNamesAsync([(parent, name)], request.Caller, () =>
+            Walker.RunInAsync([parent], request, SendAsync)
+        );
+
+        Task<IFinal> SendAsync()
         {
             var at = Address.In(parent, name);
             return PendingRequests.SendOnceAsync(request, head => change(at.ApplyTo(head), at.Path));
-        });
-        await Leases.TrackChangeAsync(parent, asking);
-        return await asking;
+        }
     }
+
+    /// <summary>Changes the attributes of a node, following renames. Returns whether the node was refreshed.</summary>
+    /// <param name="onMoved">Runs before a rename is followed, and may prevent that by throwing.</param>
+    public Task<bool> ChangeAttributesAsync(
+        Node node,
+        EosClient client,
+        Func<Head, string, IRequest> change,
+        Func<Task>? onMoved = null
+    ) => OwnChanges.TrackAttributesAsync(node, client, () => Locator.SendAsync(node, client, change, onMoved));
 
     /// <summary>Records that the server has reported a file as removed.</summary>
     public void MarkRemoved(Node node)

@@ -65,6 +65,9 @@ internal sealed class Node(ulong id, Entry stored)
     /// <summary>For a directory, the time of the last change that this mount made or was notified of.</summary>
     public Instant? ChangedAt { get; set; }
 
+    /// <summary>For a directory, whether other clients change it while this mount does.</summary>
+    public OtherWriters OtherWriters => field ??= new();
+
     /// <summary>For a file, the last open for reading that the server allowed.</summary>
     public CheckedOpen? LastOpen { get; set; }
 
@@ -80,7 +83,7 @@ internal sealed class Node(ulong id, Entry stored)
     /// <summary>An earlier name that the kernel may still cache, or null if there is none.</summary>
     public StaleName? StaleName { get; set; }
 
-    /// <summary>The thread that has last opened the node, or null if it has been closed since.</summary>
+    /// <summary>The thread that has last opened the node, or null if no program has it open.</summary>
     public uint? OpenedBy { get; set; }
 
     /// <summary>The node's names, newest last. Only a file with hard links has several.</summary>
@@ -153,7 +156,10 @@ internal sealed class Node(ulong id, Entry stored)
 
     /// <summary>Returns an odd inode for a file and an even one for a directory, since their ids overlap.</summary>
     public static ulong InodeOf(Entry entry) =>
-        entry.Kind == EntryKind.Directory ? entry.Id * 2 : (FileInodeOf(entry) * 2) + 1;
+        entry.Kind == EntryKind.Directory ? entry.Id * 2 : InodeOfFile(FileInodeOf(entry));
+
+    /// <param name="inode">The file's <see cref="FileInodeOf"/>.</param>
+    public static ulong InodeOfFile(ulong inode) => (inode * 2) + 1;
 
     /// <inheritdoc cref="Api.FileRecord.Inode"/>
     public static ulong FileInodeOf(Entry entry) => entry.Origin == default ? entry.Id : entry.Origin.Value;

@@ -17,7 +17,13 @@ internal sealed class NodeLocator(NodeTable nodes, Leases leases, TopFolderCache
         client.AskAsync<Status>(head => new Look(head, path, needs), default);
 
     /// <summary>Sends a request about a node, and retries at the new path if the node was renamed.</summary>
-    public async Task<T> WithAddressAsync<T>(Node node, EosClient client, Func<Address, Task<T>> ask)
+    /// <param name="onMoved">Runs before a rename is followed, and may prevent that by throwing.</param>
+    public async Task<T> WithAddressAsync<T>(
+        Node node,
+        EosClient client,
+        Func<Address, Task<T>> ask,
+        Func<Task>? onMoved = null
+    )
     {
         for (var moves = 0; ; moves++)
         {
@@ -27,19 +33,28 @@ internal sealed class NodeLocator(NodeTable nodes, Leases leases, TopFolderCache
             }
             catch (EosException stale) when (stale.Why == Errno.Stale && moves < MaxMoves)
             {
+                await (onMoved?.Invoke() ?? Task.CompletedTask);
                 await LocateAsync(node, client);
             }
         }
     }
 
-    /// <summary>Changes the attributes of a node, following renames.</summary>
-    public Task ChangeAsync(Node node, EosClient client, Func<Head, string, IRequest> change) =>
-        leases.TrackChangeAsync(
+    /// <inheritdoc cref="WithAddressAsync"/>
+    public Task<IFinal> SendAsync(
+        Node node,
+        EosClient client,
+        Func<Head, string, IRequest> change,
+        Func<Task>? onMoved = null
+    ) =>
+        WithAddressAsync(
             node,
-            WithAddressAsync(node, client, at =>
-                client.AskAsync<Done>(head => change(at.ApplyTo(head), at.Path), default)
-            )
+            client,
+            at => client.AskAsync<IFinal>(head => change(at.ApplyTo(head), at.Path), default),
+            onMoved
         );
+
+    /// <inheritdoc cref="Leases.IsCurrent(Node, EosClient)"/>
+    public bool IsCurrent(Node node, EosClient client) => leases.IsCurrent(node, client);
 
     /// <summary>Refreshes a node by its path. Returns false if the node is no longer at that path.</summary>
     public async Task<bool> IsAtItsNameAsync(Node node, EosClient client, Rights needs = Rights.None)

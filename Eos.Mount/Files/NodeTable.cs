@@ -171,6 +171,8 @@ internal sealed class NodeTable
         if (RemoveName((parent, name)) is not { } node)
             return;
 
+        if (PathOf(parent) is { } above && node.StaleName?.Path == Join(above, name))
+            node.StaleName.EndAt(default); // It was an older hard link, which the kernel has now dropped itself.
         node.FullPath = null;
         node.IsRemoved = node.IsDirectory || node.Stored.OtherLinks == 0;
         if (!node.IsRemoved)

@@ -261,19 +261,23 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
             return;
 
         changes.WaitingSince = SystemClock.Instance.Now;
-        if (changes is { HasLength: false, Written.Bytes: 0 }) // The only write has failed.
+        if (!changes.HasData) // Nothing was written yet, or the only write has failed.
         {
             DropChanges();
+            await ApplySettingsAsync(changes, isKnown: true);
             return;
         }
 
         Position.KernelSize = Length;
         await Locks.ConfirmAsync();
         var run = new FileCommit(this, mount, changes);
-        var commit = run.RunAsync(wantsNext: Series.Count(isSync) && !Hold.WritesThrough);
+        var wantsNext = Series.Count(isSync) && !Hold.WritesThrough;
+        bool isExact;
         try
         {
-            await mount.Leases.TrackChangeAsync(node, commit);
+            isExact = await mount.LeasedOpens.KeepThroughAsync(node, () =>
+                mount.OwnChanges.TrackCommitAsync(node, changes.Writer, () => run.RunAsync(wantsNext))
+            );
         }
         catch (EosException) when (node.IsRemoved)
         {
@@ -281,19 +285,14 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
         }
 
         Hold.OnCommitted(run.Series);
-        var isExact = await commit;
         if (isExact)
-        {
-            mount.Leases.RecordOwnChange(node, changes.Writer);
             (node.Cached, node.IsUnread) = (node.Stored, false); // All data passed through the kernel's cache.
-        }
 
         if (changes.RemoveKept() is { } kept)
             mount.Log($"{Path}: the writes are stored now, so {kept} is removed");
         DropChanges();
         mount.Channel.InvalidateAttributes(node.Id);
-        if (changes.Settings is { } settings)
-            await ApplySettingsAsync(changes.Writer, settings, isExact);
+        await ApplySettingsAsync(changes, isExact);
     }
 
     /// <summary>Copies the stored data locally, so that programs can continue after the last name is removed.</summary>
@@ -336,29 +335,37 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
     }
 
     /// <summary>Sends the deferred attributes that the commit did not apply.</summary>
-    private async Task ApplySettingsAsync(EosClient writer, FileSettings settings, bool isKnown)
+    private async Task ApplySettingsAsync(Changes changes, bool isKnown)
     {
+        if (changes is not { Settings: { } settings, Writer: var writer })
+            return;
         if (!isKnown)
             await mount.Locator.LocateAsync(node, writer);
         if (settings.Mode is { } mode && mode != node.Stored.Attributes.Mode)
-            await mount.Locator.ChangeAsync(node, writer, (head, path) =>
+            await mount.ChangeAttributesAsync(node, writer, (head, path) =>
                 new GatewayProtocol.ChangeMode(head, path, mode)
             );
         if (settings.Accessed is { } accessed && accessed != node.Stored.Accessed)
-            await mount.Locator.ChangeAsync(node, writer, (head, path) =>
+            await mount.ChangeAttributesAsync(node, writer, (head, path) =>
                 new MountProtocol.ChangeTimes(head, path, accessed, null)
             );
+    }
+
+    /// <summary>Starts a set of changes. There must be none yet.</summary>
+    public Changes BeginChanges(EosClient writer)
+    {
+        _lastPath = Path;
+        return Changes = new Changes(node.Id, mount, mount.Spools.Rent(), writer);
     }
 
     private Changes ChangesOf(EosClient writer)
     {
         Locks.ThrowIfLost();
-        if (Changes is null)
-            (Changes, _lastPath) = (new Changes(node.Id, mount, mount.Spools.Rent(), writer), Path);
-        Changes.Writer = writer;
+        var changes = Changes ?? BeginChanges(writer);
+        changes.Writer = writer;
         if (node.Stored.SetIds == 0) // Otherwise the kernel must see that the write has cleared them.
             node.Pages.OnOwnWrite(Length);
-        return Changes;
+        return changes;
     }
 
     private void DropLocalCopy()

@@ -38,7 +38,9 @@ internal sealed partial class OpenFiles(MountContext mount)
     /// <summary>The max time before changes are committed, which matches the writeback delay of Linux.</summary>
     private static readonly TimeSpan MaxCommitDelay = TimeSpan.FromSeconds(30);
 
-    /// <summary>The idle time after which a truncate to 0 is committed, so that other writers see it.</summary>
+    /// <summary>
+    /// The idle time after which a truncate to 0, or a mode without data, is committed for others to see.
+    /// </summary>
     private static readonly TimeSpan MaxIdleTruncate = TimeSpan.FromMilliseconds(500);
 
     private readonly HashSet<OpenFile> _files = [];
@@ -94,6 +96,7 @@ internal sealed partial class OpenFiles(MountContext mount)
             }
 
             Add(id, node, mount.Callers.ClientOf(row.Login), row.Reads, row.Writes, row.Appends).IsJournaled = true;
+            node.OpenedBy = uint.MaxValue; // The thread is not recorded.
         }
 
         var open = _files.ToDictionary(file => file.Node.Id);
@@ -259,7 +262,10 @@ internal sealed partial class OpenFiles(MountContext mount)
         changes.Modified >= changes.WaitingSince
         && (
             (file.Hold.WritesThrough && changes.Written.Bytes > 0)
-            || (changes.EmptiedVersion is not null && SystemClock.Instance.Now - changes.Modified > MaxIdleTruncate)
+            || (
+                (changes.EmptiedVersion is not null || !changes.HasData)
+                && SystemClock.Instance.Now - changes.Modified > MaxIdleTruncate
+            )
         );
 
     private bool HasDescriptors(OpenFile file) => _handles.Values.Any(one => one.File == file && one.IsJournaled);

@@ -10,7 +10,9 @@ namespace Eos.Mount;
 /// <param name="ageOf">Returns an upper bound of a thread's age, or null if it is unknown.</param>
 internal sealed class CallStarts(IClock clock, Func<uint, TimeSpan?> ageOf)
 {
-    /// <summary>The max time for which the kernel or the mount is assumed to get no CPU while it is not paused.</summary>
+    /// <summary>
+    /// The max time for which the kernel or the mount is assumed to get no CPU while it is not paused.
+    /// </summary>
     public static readonly TimeSpan Margin = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan MaxRemembered = TimeSpan.FromMinutes(1);
@@ -27,7 +29,9 @@ internal sealed class CallStarts(IClock clock, Func<uint, TimeSpan?> ageOf)
     public void OnRequest(FuseRequest request) =>
         request.QueuedAfter = clock.Now - ResumedAt < Margin ? _pause.From : clock.Now;
 
-    /// <summary>Records the response to a request after which the thread uses no path that it resolved before.</summary>
+    /// <summary>
+    /// Records the response to a request after which the thread uses no path that it resolved before.
+    /// </summary>
     public void OnCallEnded(uint thread)
     {
         if (thread != 0) // All threads outside the mount's PID namespace have this id.

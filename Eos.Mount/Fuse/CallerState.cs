@@ -25,8 +25,8 @@ internal static class CallerState
     private static readonly TimeSpan ClockTick = TimeSpan.FromMilliseconds(10);
 
     /// <summary>
-    /// Returns an upper bound of a thread's age, or null if the thread is not visible. It is zero for the threads of the
-    /// kernel's NFS server, which resolve no paths and do not retry.
+    /// Returns an upper bound of a thread's age, or null if the thread is not visible. It is zero for the threads of
+    /// the kernel's NFS server, which resolve no paths and do not retry.
     /// </summary>
     public static TimeSpan? AgeOf(uint thread)
     {

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Eos.Client;
+using Eos.Kernel;
 using Eos.Wire;
 
 namespace Eos.Mount;
@@ -46,6 +47,9 @@ internal sealed class Callers(
     private readonly Dictionary<(uint Uid, uint Gid), EosClient> _roles = [];
     private readonly ConditionalWeakTable<EosClient, Login> _loginsOfClients = [];
 
+    /// <summary>The identity that all clients embed in their operation ids.</summary>
+    public MountAuthor Author { get; } = new(mount);
+
     public bool HasOwnLogins => logins is not null;
 
     public async ValueTask<EosClient> FindAsync(FuseRequest request)
@@ -57,7 +61,7 @@ internal sealed class Callers(
     public EosClient ClientOf(Login login)
     {
         var client = Choose(login);
-        client.Operations.Mount = mount;
+        client.Operations.Mount = Author;
         _loginsOfClients.TryAdd(client, login);
         return client;
     }

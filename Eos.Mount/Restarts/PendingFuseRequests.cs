@@ -9,7 +9,7 @@ namespace Eos.Mount;
 /// Tracks the FUSE requests that a worker has read but not answered. The kernel resends them to the next worker, and
 /// each must take effect only once.
 /// </summary>
-internal sealed partial class PendingFuseRequests(RestartJournal journal, FuseChannel channel, ulong mount)
+internal sealed partial class PendingFuseRequests(RestartJournal journal, FuseChannel channel, MountAuthor mount)
 {
     /// <summary>The number of requests between journal records of the current request ids.</summary>
     private const int RequestsPerCheckpoint = 256;

@@ -159,10 +159,21 @@ public static partial class GatewayProtocol
     /// <summary>Indicates that a request succeeded.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     [Message("gw.r.done")]
-    public sealed partial record Done(OpId Op) : IMade
+    public sealed partial record Done(OpId Op) : IMade, Api.IReportingResponse
     {
         [Field(2)]
         public string Warning { get; init; } = "";
+
+        /// <summary>Whether a mount has created a directory that the caller may list.</summary>
+        [Field(4)]
+        internal bool IsListable { get; init; }
+
+        [Field(3)]
+        internal ImmutableArray<Api.ChangeReport> Reports { get; init; } = [];
+
+        ImmutableArray<Api.ChangeReport> Api.IReportingResponse.Reports => Reports;
+
+        IFinal Api.IReportingResponse.With(ImmutableArray<Api.ChangeReport> reports) => this with { Reports = reports };
     }
 
     /// <summary>Indicates that a request was rejected and nothing was changed.</summary>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Eos.Kernel;
 using static Eos.Api.MountProtocol;
 using static Eos.Gateway.GatewayProtocol;
@@ -76,6 +77,10 @@ internal static partial class HoldProtocol
         [Field(6)] bool HasChanges
     ) : ILook, IPathRequest
     {
+        /// <summary>Whether an open for writing also requests the delegation. An older node ignores this.</summary>
+        [Field(7)]
+        public bool Delegates { get; init; }
+
         string IRequest.Command => "HoldFile";
     }
 
@@ -87,7 +92,7 @@ internal static partial class HoldProtocol
         [Field(2)] Entry Entry,
         [Field(3)] string Ticket,
         [Field(4)] Rights Rights
-    ) : IFinal
+    ) : IReportingResponse
     {
         [Field(5)]
         public bool IsDelegated { get; init; }
@@ -115,5 +120,10 @@ internal static partial class HoldProtocol
         /// <summary>Whether the file was removed or replaced and can only be read.</summary>
         [Field(9)]
         public bool IsRemoved { get; init; }
+
+        [Field(12)]
+        public ImmutableArray<ChangeReport> Reports { get; init; } = [];
+
+        IFinal IReportingResponse.With(ImmutableArray<ChangeReport> reports) => this with { Reports = reports };
     }
 }

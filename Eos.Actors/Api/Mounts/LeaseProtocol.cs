@@ -43,6 +43,9 @@ internal static partial class LeaseProtocol
 
         /// <summary>The node that the mount waits for, or empty.</summary>
         public string AwaitedNode { get; init; } = "";
+
+        /// <summary>The <see cref="MountAuthor"/> whose changes do not recall these leases, or 0 for none.</summary>
+        public ulong Author { get; init; }
     }
 
     /// <param name="Epoch">The lease epoch. A new epoch ends all leases; 0 means that none are granted.</param>
@@ -63,7 +66,7 @@ internal static partial class LeaseProtocol
 
     /// <summary>Renews a mount's leases. The response is <see cref="Renewed"/>.</summary>
     [Message("gw.renew-leases")]
-    public sealed partial record Renew(Head Head, [Field(2, 3, 4, 5, 6, 7, 8, 9, 10)] Renewal Renewal) : ILook
+    public sealed partial record Renew(Head Head, [Field(2, 3, 4, 5, 6, 7, 8, 9, 10, 11)] Renewal Renewal) : ILook
     {
         string IRequest.Command => "Leases";
 
@@ -93,5 +96,9 @@ internal static partial class LeaseProtocol
         /// <summary>The name of the gateway's node, or empty if it is of an older release or did not respond.</summary>
         [Field(11)]
         public string Node { get; init; } = "";
+
+        /// <summary>Whether the node knows <see cref="Renewal.Author"/>.</summary>
+        [Field(12)]
+        public bool SparesAuthor { get; init; }
     }
 }

@@ -52,6 +52,8 @@ internal static class OpenStateRules
             return c.Refuse(FencedError);
 
         var after = Change(before, c, WriterOf(s, c.Name), facts);
+        if (c.Delegates)
+            after = Change(after, c with { Kind = HoldKind.Delegate }, WriterOf(s, c.Name), facts);
         var set = EventFor(c.StampAt(facts), c.Name, file, after);
         var decision =
             after == before

@@ -116,8 +116,17 @@ public static partial class DirectoryProtocol
     /// <param name="Seed">The record with which to initialize the sub-directory.</param>
     [Message("dir.child-made")]
     public sealed partial record ChildMade(DirectoryId Directory, OpId Op, [Field(3)] DirectoryRecord Seed)
-        : IRememberedReply
+        : IRememberedReply,
+            IReportingReply
     {
+        [NotEncoded("remembered")]
+        [Field(40)]
+        internal TurnReport? Report { get; init; }
+
+        TurnReport? IReportingReply.Report => Report;
+
+        IReply IReportingReply.With(TurnReport report) => this with { Report = report };
+
         /// <summary>The lease on the new name. Null on a retry.</summary>
         [NotEncoded("remembered")]
         [Field(13)]

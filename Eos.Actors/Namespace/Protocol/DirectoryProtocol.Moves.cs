@@ -127,7 +127,15 @@ public static partial class DirectoryProtocol
         DirectoryId Directory,
         OpId Op,
         [Field(3, As = nameof(EntryShapes.Entry))] DirectoryEntry Entry
-    ) : IReply;
+    ) : IReply, IReportingReply
+    {
+        [Field(40)]
+        internal TurnReport? Report { get; init; }
+
+        TurnReport? IReportingReply.Report => Report;
+
+        IReply IReportingReply.With(TurnReport report) => this with { Report = report };
+    }
 
     /// <summary>Indicates that the rename is permanently aborted.</summary>
     [Message("dir.move-refused")]

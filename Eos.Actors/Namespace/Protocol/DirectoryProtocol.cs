@@ -178,7 +178,7 @@ public static partial class DirectoryProtocol
 
     /// <summary>Indicates that a command was applied, by this attempt or an earlier one.</summary>
     [Message("dir.done")]
-    public sealed partial record Done(DirectoryId Directory, OpId Op) : IRememberedReply
+    public sealed partial record Done(DirectoryId Directory, OpId Op) : IRememberedReply, IReportingReply
     {
         /// <summary>The hidden file whose links are now all elsewhere. Empty if none, and on a retry.</summary>
         [NotEncoded("remembered")]
@@ -209,6 +209,14 @@ public static partial class DirectoryProtocol
         [NotEncoded("remembered")]
         [Field(21)]
         internal ulong Epoch { get; init; }
+
+        [NotEncoded("remembered")]
+        [Field(40)]
+        internal TurnReport? Report { get; init; }
+
+        TurnReport? IReportingReply.Report => Report;
+
+        IReply IReportingReply.With(TurnReport report) => this with { Report = report };
     }
 
     /// <summary>Indicates that the request was rejected and nothing was changed.</summary>

@@ -34,6 +34,14 @@ internal static partial class OpenStateProtocol
         [Field(7)]
         public bool HasChanges { get; init; }
 
+        /// <inheritdoc cref="HoldProtocol.HoldFile.Delegates"/>
+        [Field(8)]
+        public bool Delegates { get; init; }
+
+        /// <summary>The <see cref="MountAuthor"/> of the request, or 0.</summary>
+        [Field(9)]
+        public ulong Author { get; init; }
+
         IEnumerable<string> ICommand.NamesIn(DirectoryState directory) => [Name];
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => OpenStateRules.Hold(directory, this, facts);

@@ -59,6 +59,9 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
     /// <inheritdoc cref="ResolvedPaths.HasMissedDirectory"/>
     public bool HasMissedDirectory => _resolved.HasMissedDirectory;
 
+    /// <summary>What the directories have reported about the changes of a mount, in order.</summary>
+    public ImmutableArray<ChangeReport> Reports { get; private set; } = [];
+
     /// <summary>Creates a root session for steps that Eos performs on its own behalf.</summary>
     public static DirectorySession OfRoot(OperationFacts facts, IOperationContext context) =>
         new(new Head(facts.NewOp(), 0, Claim.Nobody), RecycleBin.Keeper, facts) { Context = context };
@@ -192,6 +195,8 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
             await LearnLinkAsync(self);
         if (self?.InSnapshot is not null && reply is DirectoryProtocol.Found { Entry: var entry })
             await LearnLinksAsync((entry as FileEntry)?.File.InSnapshot ?? (entry as ChildEntry)?.Seed.InSnapshot);
+        if (reply is IReportingReply { Report: { } report })
+            Reports = Reports.Add(EntryListing.ToReport(reply.Directory, report));
         if (reply is DirectoryProtocol.Done { Stranded.Length: > 0 } done)
             await OnStranded(done.Directory, done.Stranded);
         return reply;

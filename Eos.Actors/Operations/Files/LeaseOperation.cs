@@ -39,6 +39,7 @@ internal sealed class LeaseOperation(Renew request, VirtualIdentity who, Operati
         {
             Node = granted?.Node ?? "",
             HasOpenState = true,
+            SparesAuthor = true,
             Rights = RightsOf(Who),
         };
     }

@@ -54,7 +54,14 @@ internal sealed class FileHolder(Head head, VirtualIdentity holder, OperationFac
     )
     {
         var command = CommandFor(Op, directory, path?.Name ?? "", file, request.Kind, Facts);
-        var reply = await AskAsync(command with { HasChanges = request.HasChanges });
+        var reply = await AskAsync(
+            command with
+            {
+                HasChanges = request.HasChanges,
+                Delegates = request.Delegates,
+                Author = MountAuthor.Of(Op),
+            }
+        );
         if (reply is DirectoryProtocol.Refused { Why: Errno.InputOutput or Errno.ReadOnly } refused)
             return Refuse(refused.Refusal);
         if (reply is not OpenStateProtocol.Held { File: var held })
@@ -64,7 +71,12 @@ internal sealed class FileHolder(Head head, VirtualIdentity holder, OperationFac
             && held.Opened?.Blocks(command.Mount, Facts.Now) == true
         )
             return Waiting(Op);
-        return await DescribeAsync(path, held, rights, asksQuota: request.Kind == HoldKind.Delegate);
+        return await DescribeAsync(
+            path,
+            held,
+            rights,
+            asksQuota: request.Kind == HoldKind.Delegate || request.Delegates
+        );
     }
 
     public async Task<FileHeld> DescribeAsync(EosPath? path, FileRecord file, Rights rights, bool asksQuota)

@@ -17,6 +17,7 @@ internal sealed class HoldOperation(HoldFile request, VirtualIdentity who, Opera
     public static bool IsValid(HoldFile request) =>
         request.Kind switch
         {
+            _ when request.Delegates => request.Kind == HoldKind.Open && request.Needs.HasFlag(Rights.Write),
             HoldKind.Return or HoldKind.Close => true,
             HoldKind.Delegate or HoldKind.Reserve => request.Needs.HasFlag(Rights.Write),
             HoldKind.Open or HoldKind.Renew => (request.Needs & (Rights.Read | Rights.Write)) != 0,

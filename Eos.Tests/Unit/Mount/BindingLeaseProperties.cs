@@ -1,223 +1,285 @@
-using Eos.Client;
 using Eos.Kernel;
-using Eos.Mount;
 using Eos.Mounts;
-using Microsoft.Extensions.Time.Testing;
 using static Eos.Api.LeaseProtocol;
-using static Eos.Gateway.GatewayProtocol;
+using Fate = Eos.Tests.Unit.LeasingMount.Fate;
 
 namespace Eos.Tests.Unit;
 
-/// <summary>Simulates a mount, its node and a directory's node, with delayed, lost and reordered messages.</summary>
-public sealed class BindingLeaseProperties : IClock
+/// <summary>
+/// Simulates two mounts and an S3 client that change one directory, with delayed, lost and reordered messages.
+/// </summary>
+public sealed class BindingLeaseProperties
 {
-    private const ulong Directory = 7;
+    private const string Name = "a";
 
-    private readonly EosClient _caller = new(null!, Claim.Nobody);
-    private readonly MountLeaseTable _book = new();
-    private readonly NodeTable _nodes = new(
-        new Status(default, "/eos", new("", EntryKind.Directory, Directory, default, 0, 0, Checksum.None))
-    );
-    private readonly Leases _leases;
-    private readonly RecallGate _gate;
-    private readonly ChangeSource _source;
-    private readonly List<Action> _messages = [];
-    private readonly List<Task> _changes = [];
-    private readonly FakeTimeProvider _timers = new();
-    private (RequestStamp Asked, int Version)? _seen;
+    private readonly LeasedDirectory _directory = new();
+    private readonly OpSource _s3 = OpSource.Fresh();
+    private readonly List<LeasingNode> _nodes = [];
+    private readonly List<LeasingMount> _mounts = [];
 
-    private bool _isRenewing;
+    /// <summary>The number of times that a mount could use a name without a request.</summary>
+    private int _uses;
 
-    public BindingLeaseProperties()
+    public enum Setup
     {
-        _leases = new Leases(_nodes, TimeSpan.FromSeconds(30), this) { HasOpenState = true };
-        _gate = new RecallGate(this, _timers);
-        _source = new ChangeSource(question => _messages.Add(() => Answer(question)));
+        OneNode,
+        TwoNodes,
+        OneOlderNode,
+        OlderNodes,
     }
 
-    public Instant Now
-    {
-        get;
-        private set
-        {
-            _timers.Advance(value - field);
-            field = value;
-        }
-    } = new(1);
+    private LeasingMount Mount => _mounts[0];
 
-    private int Acknowledged => _changes.FindLastIndex(recall => recall.IsCompleted) + 1;
-
-    private bool IsCurrent => _seen is var (asked, _) && _leases.IsCurrent(_nodes.Root, asked, _caller);
+    private bool IsCurrent => Mount.FindCurrent(Name).Any();
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(3)]
-    public void No_lease_hides_an_acknowledged_change(int seed)
+    [InlineData(1, Setup.OneNode)]
+    [InlineData(2, Setup.TwoNodes)]
+    [InlineData(3, Setup.OneOlderNode)]
+    public void No_lease_hides_an_acknowledged_change(int seed, Setup setup)
     {
-        var random = new Random(seed);
-        var uses = 0;
-        for (var step = 0; step < 100_000; step++)
-        {
-            Now += TimeSpan.FromMilliseconds(random.Next(500) == 0 ? random.Next(1500) : 1 + random.Next(5));
-            Step(random);
+        Start(setup);
 
-            uses += IsCurrent ? 1 : 0;
-            Assert.True(!IsCurrent || _seen!.Value.Version >= Acknowledged, $"step {step}");
-        }
+        Assert.Null(FindHiddenChange(seed));
+        Assert.InRange(_uses, 50_000, int.MaxValue);
+    }
 
-        Assert.InRange(uses, 5000, int.MaxValue);
+    [Fact]
+    public void The_simulation_finds_a_hidden_change_if_a_mount_is_spared_the_changes_of_others()
+    {
+        Start(Setup.TwoNodes);
+        _directory.ForgedAuthor = Mount.Leases.Author!.Id;
+
+        Assert.NotNull(FindHiddenChange(seed: 1));
     }
 
     [Fact]
     public void A_change_waits_only_for_leases_on_its_directory_and_only_until_the_mount_confirms()
     {
+        Start(Setup.OneNode);
         Exchange();
-        Assert.True(_gate.NoteChange(new DirectoryId(Directory + 1)).IsCompleted);
+        Assert.True(_directory.Gate.NoteChange(new DirectoryId(LeasedDirectory.Id + 1)).IsCompleted);
         Assert.True(IsCurrent);
 
-        Change();
-        Assert.Equal(0, Acknowledged);
+        ChangeByS3(Name);
+        Assert.True(_directory.IsWaiting);
         Exchange();
-        Assert.Equal(1, Acknowledged);
+        Assert.False(_directory.IsWaiting);
     }
 
     [Fact]
-    public void The_first_change_in_a_new_directory_waits_for_no_recall()
+    public void A_mount_keeps_its_lease_through_its_own_changes_which_wait_only_for_other_holders()
     {
+        Start(Setup.OneNode);
         Exchange();
-        var asked = _leases.Stamp(_caller);
-        var created = _nodes.Add(_nodes.Root, "new", _nodes.Root.Stored with { Id = Directory + 1 }, asked.Tick);
-        _leases.RecordLookup(created, asked);
-        _leases.Release(created);
+        _mounts[1].LookUp(Name);
+        Exchange();
+        for (var change = 0; change < 5; change++)
+        {
+            Mount.ChangeName(Name, Fate.Reported);
+            Exchange(looksUp: false);
+            Assert.Equal(_directory.Find(Name), Mount.FindCurrent(Name).Distinct().Single());
+        }
 
-        Assert.False(_leases.AcquirePath(created, _leases.Stamp(_caller), isUrgent: true));
+        Assert.Equal(1, _directory.Waits);
+        Assert.Empty(_mounts[1].FindCurrent(Name));
+    }
+
+    [Fact]
+    public void Two_mounts_in_one_directory_need_no_more_requests_or_waits_than_if_they_kept_no_leases()
+    {
+        var keeping = new BindingLeaseProperties().WorkTogether(Setup.TwoNodes);
+        var releasing = new BindingLeaseProperties().WorkTogether(Setup.OlderNodes);
+
+        Assert.InRange(keeping.Requests, 1, releasing.Requests);
+        Assert.InRange(keeping.Waits, 1, releasing.Waits);
+    }
+
+    [Fact]
+    public void The_first_change_in_a_new_directory_waits_for_no_recall_if_it_was_released()
+    {
+        Start(Setup.OlderNodes);
         Exchange();
-        Assert.True(_gate.NoteChange(new DirectoryId(Directory + 1)).IsCompleted);
-        Assert.True(_leases.AcquirePath(created, _leases.Stamp(_caller), isUrgent: true));
+        var (nodes, leases) = (Mount.Nodes, Mount.Leases);
+        var asked = leases.Stamp(Mount.Caller);
+        var created = nodes.Add(nodes.Root, "new", nodes.Root.Stored with { Id = LeasedDirectory.Id + 1 }, asked.Tick);
+        leases.RecordLookup(created, asked);
+        leases.Release(created);
+
+        Assert.False(leases.AcquirePath(created, leases.Stamp(Mount.Caller), isUrgent: true));
+        Exchange();
+        Assert.True(_directory.Gate.NoteChange(new DirectoryId(LeasedDirectory.Id + 1)).IsCompleted);
+        Assert.True(leases.AcquirePath(created, leases.Stamp(Mount.Caller), isUrgent: true));
     }
 
     [Fact]
     public void A_configuration_change_invalidates_earlier_leases()
     {
+        Start(Setup.OneNode);
         Exchange();
-        var before = _seen!.Value.Asked;
-        _ = _gate.NoteChange(new DirectoryId(Configuration));
+        var before = Mount.Leases.Stamp(Mount.Caller);
+        Assert.True(Mount.Leases.IsCurrent(Mount.Nodes.Root, before, Mount.Caller));
+        _ = _directory.Gate.NoteChange(new DirectoryId(Configuration));
         Exchange();
 
-        Assert.Equal((false, true), (_leases.IsCurrent(_nodes.Root, before, _caller), IsCurrent));
+        Assert.Equal((false, true), (Mount.Leases.IsCurrent(Mount.Nodes.Root, before, Mount.Caller), IsCurrent));
     }
 
     [Fact]
     public void A_mount_that_delays_a_change_temporarily_loses_its_binding_leases()
     {
+        Start(Setup.OneNode);
         Exchange();
-        Change();
-        Now += TimeSpan.FromMilliseconds(1);
-        _source.Poll(_book, Now);
-        Deliver();
-        Now += BindingTime * 0.75;
+        ChangeByS3(Name);
+        _directory.Advance(TimeSpan.FromMilliseconds(1));
+        _nodes[0].Poll();
+        DeliverAll();
+        _directory.Advance(BindingTime * 0.75);
         Exchange();
-        Assert.False(_leases.AreBinding);
+        Assert.False(Mount.Leases.AreBinding);
 
-        Now += PendingRecalls.Suspension;
+        _directory.Advance(PendingRecalls.Suspension);
         Exchange();
         Assert.True(IsCurrent);
     }
 
-    private void Step(Random random)
+    private void Start(Setup setup)
     {
-        switch (random.Next(200))
+        _nodes.Add(new LeasingNode(_directory) { IsOlder = setup == Setup.OlderNodes });
+        if (setup != Setup.OneNode)
+            _nodes.Add(new LeasingNode(_directory) { IsOlder = setup != Setup.TwoNodes });
+        _mounts.AddRange([new LeasingMount(1, _directory, _nodes[0]), new LeasingMount(2, _directory, _nodes[^1])]);
+    }
+
+    /// <returns>A description of the first outdated use of a cache, or null if there is none.</returns>
+    private string? FindHiddenChange(int seed)
+    {
+        var random = new Random(seed);
+        for (var step = 0; step < 100_000; step++)
         {
-            case < 2:
-                Change();
+            _directory.Advance(
+                TimeSpan.FromMilliseconds(random.Next(1000) == 0 ? random.Next(1500) : 1 + random.Next(3))
+            );
+
+            // The mounts take turns as the main writer, so that each keeps its lease for a while.
+            Step(random, mainWriter: _mounts[step / 10_000 % 2]);
+            foreach (var (index, mount) in _mounts.Index())
+            foreach (var name in LeasedDirectory.Names.Where(name => !mount.IsAwaited(name)))
+            foreach (var entry in mount.FindCurrent(name))
+            {
+                _uses++;
+                if (!_directory.IsRecent(name, entry))
+                    return $"step {step}: mount {index} takes version {entry?.Size} of '{name}' for current";
+            }
+        }
+
+        return null;
+    }
+
+    private void Step(Random random, LeasingMount mainWriter)
+    {
+        var (mount, node) = (_mounts[random.Next(_mounts.Count)], _nodes[random.Next(_nodes.Count)]);
+        var name = LeasedDirectory.Names[random.Next(LeasedDirectory.Names.Length)];
+        switch (random.Next(400))
+        {
+            case < 4:
+                Change(mainWriter, name, random);
                 break;
-            case < 20:
-                Read();
+            case 4 when random.Next(8) == 0:
+                Change(mount, name, random);
                 break;
-            case < 50:
-                Renew();
+            case 5 when random.Next(8) == 0:
+                ChangeByS3(name);
                 break;
-            case < 65:
-                _source.Poll(_book, Now);
+            case 6 when random.Next(20) == 0:
+                node.Table.DropAll(_directory.Now);
                 break;
-            case 65 when random.Next(20) == 0:
-                _book.DropAll(Now);
+            case 7 when random.Next(20) == 0:
+                node.Table.Mounts.ToList().ForEach(holder => node.Table.Drop(holder, _directory.Now));
                 break;
-            case 66 when random.Next(20) == 0:
-                _book.Mounts.ToList().ForEach(holder => _book.Drop(holder, Now));
+            case 8 when _directory.LateMessages.Count > 0 && random.Next(2) == 0:
+                _directory.Deliver(_directory.LateMessages, 0);
                 break;
-            case var _ when _messages.Count > 0:
-                var next = random.Next(_messages.Count);
-                var message = _messages[next];
-                _messages.RemoveAt(next);
-                message();
+            case < 35:
+                mount.LookUp(name);
+                break;
+            case < 70:
+                mount.Renew();
+                break;
+            case < 95:
+                node.Poll();
+                break;
+            case var _ when _directory.Messages.Count > 0:
+                _directory.Deliver(_directory.Messages, random.Next(_directory.Messages.Count));
                 break;
         }
+    }
+
+    private static void Change(LeasingMount mount, string name, Random random)
+    {
+        var fate = random.Next(40) switch
+        {
+            0 => Fate.Unknown,
+            1 => Fate.Unreported,
+            _ => Fate.Reported,
+        };
+        if (random.Next(2) == 0)
+            mount.ChangeName(name, fate);
+        else
+            mount.ChangeFile(name, fate);
+    }
+
+    private void ChangeByS3(string name) => _directory.Change(name, _s3.Next(), _ => { });
+
+    /// <summary>Lets each mount look up and change a name of its own, a hundred times a second for a minute.</summary>
+    /// <returns>All waits, and the requests after the first second, in which a kept lease is recalled once.</returns>
+    private (int Requests, int Waits) WorkTogether(Setup setup)
+    {
+        Start(setup);
+        Exchange();
+        var initial = 0;
+        for (var round = 0; round < 6000; round++)
+        {
+            if (round == 100)
+                initial = _mounts.Sum(mount => mount.Requests);
+            _directory.Advance(TimeSpan.FromMilliseconds(10));
+            foreach (var (mount, name) in _mounts.Zip(LeasedDirectory.Names).Where(one => !one.First.IsChanging))
+            {
+                mount.LookUp(name);
+                DeliverAll();
+                mount.ChangeName(name, Fate.Reported);
+            }
+
+            if (round % 25 == 0 || _directory.IsWaiting)
+                RenewAll();
+            DeliverAll();
+        }
+
+        return (_mounts.Sum(mount => mount.Requests) - initial, _directory.Waits);
     }
 
     /// <summary>Runs enough rounds for any lease to be recalled and acquired again.</summary>
-    private void Exchange()
+    private void Exchange(bool looksUp = true)
     {
         for (var round = 0; round < 12; round++)
         {
-            Now += TimeSpan.FromMilliseconds(30);
-            Read();
-            Renew();
-            _source.Poll(_book, Now);
-            Deliver();
+            _directory.Advance(TimeSpan.FromMilliseconds(30));
+            if (looksUp)
+                Mount.LookUp(Name);
+            RenewAll();
+            DeliverAll();
         }
     }
 
-    private void Deliver()
+    private void RenewAll()
     {
-        for (; _messages.Count > 0; _messages.RemoveAt(0))
-            _messages[0]();
+        _mounts.ForEach(mount => mount.Renew());
+        _nodes.ForEach(node => node.Poll());
     }
 
-    private void Change()
+    private void DeliverAll()
     {
-        _changes.Add(_gate.NoteChange(new DirectoryId(Directory)));
-    }
-
-    private void Read()
-    {
-        var asked = _leases.Stamp(_caller);
-        if (!IsCurrent && _leases.AcquirePath(_nodes.Root, asked, isUrgent: false))
-            _seen = (asked, _changes.Count);
-    }
-
-    private void Renew()
-    {
-        if (_isRenewing)
-            return;
-
-        var (renewal, sentAt) = (_leases.NextRenewal(1, "") with { Binds = true }, Now);
-        _isRenewing = true;
-        _messages.Add(() =>
-        {
-            _book.Receive(renewal, 0, Now);
-            _messages.Add(() =>
-            {
-                var terms = _book.Renew(renewal, 0, "", Now, _source.Last?.Sent);
-                _messages.Add(() =>
-                {
-                    _leases.Accept(terms, sentAt);
-                    _isRenewing = false;
-                });
-            });
-        });
-    }
-
-    private void Answer(LeaseManagerProtocol.AskChanges question)
-    {
-        var changes = _gate.HandlePoll("", question, Akka.Actor.ActorRefs.Nobody);
-
-        _messages.Add(() =>
-        {
-            _source.HandleChanges(changes, _book, Now);
-            _book.Registered = _source.RegisteredOf(_book);
-            _source.Confirm(_book.Recalls.FindConfirmed(Now) ?? _book.Position);
-        });
+        while (_directory.Messages.Count > 0)
+            _directory.Deliver(_directory.Messages, 0);
     }
 }

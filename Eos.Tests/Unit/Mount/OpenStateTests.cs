@@ -345,7 +345,7 @@ public sealed class OpenStateTests
     {
         var operations = new OpSequence();
         var running = operations.Begin();
-        operations.Mount = A;
+        operations.Mount = new MountAuthor(A);
         operations.End(running);
 
         Assert.Equal(A, MountIds.Of(operations.Begin().Op));

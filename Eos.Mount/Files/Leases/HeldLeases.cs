@@ -33,7 +33,9 @@ internal sealed class HeldLeases
     public bool Covers(ulong id, long askedAt) =>
         _held.GetValueOrDefault(id) is { } held && held.AskedAt <= askedAt && held.SentIn <= _acknowledgedSequence;
 
-    /// <summary>Adds a lease to the next renewal. Returns false if no position from before the request is known.</summary>
+    /// <summary>
+    /// Adds a lease to the next renewal. Returns false if no position from before the request is known.
+    /// </summary>
     /// <param name="directory">The leased directory, or null if it has no node.</param>
     public bool TryAdd(ulong id, Node? directory, long askedAt)
     {

@@ -61,6 +61,7 @@ internal sealed class LeasedOpens(MountContext mount)
         if (
             batch.Credit < MinBatch
             || reached is null
+            || reached.OwnTick != reached.Tick // The program is writing the directory, and reads back one file.
             || !mount.Leases.CoversPrefetch(directory, reached, handle.Client)
         )
             return false;
@@ -72,7 +73,7 @@ internal sealed class LeasedOpens(MountContext mount)
         {
             if (
                 !batch.Files.TryGetValue(name, out var file)
-                || batch.Stamp?.ForAccessTo(file.Entry!) is not { } asked
+                || batch.Stamp?.ForName(name).ForAccessTo(file.Entry!) is not { } asked
                 || !mount.Leases.CoversPrefetch(directory, asked, handle.Client)
                 || !batch.Files.Remove(name)
                 || Node.InodeOf(file.Entry!) != Node.InodeOf(node.Stored)
@@ -95,13 +96,45 @@ internal sealed class LeasedOpens(MountContext mount)
         var ticket = handle.File.Hold.TicketOf(handle.Client);
         if (
             handle.Writes
-            || node is not { FullPath: null, Stored.NeedsOpen: false, Names: [.., var (directory, _)] }
+            || node is not { FullPath: null, Stored.NeedsOpen: false, Names: [.., var (directory, name)] }
             || (ticket is null && node.Stored.Size > Capability.SmallBytes)
         )
             return;
 
-        if (asked.ForAccessTo(node.Stored) is { } stamp && mount.Leases.AcquirePath(directory, stamp, isUrgent: true))
+        if (
+            asked.ForName(name).ForAccessTo(node.Stored) is { } stamp
+            && mount.Leases.AcquirePath(directory, stamp, isUrgent: true)
+        )
             node.LastOpen = new CheckedOpen(directory, stamp, ticket);
+    }
+
+    /// <summary>
+    /// Records that the creator of a file may read it, which the server has checked with the creation.
+    /// </summary>
+    public void RecordCreation(Node file, RequestStamp asked, Api.MountProtocol.Rights granted)
+    {
+        // That check assumes that the mode lets the owner read and write.
+        if (
+            granted.HasFlag(Api.MountProtocol.Rights.Read)
+            && (file.Stored.Attributes.Mode & Modes.OwnerReadWrite) == Modes.OwnerReadWrite
+            && file.Names is [var (directory, name)]
+            && asked.ForName(name).ForAccessTo(file.Stored) is { } stamp
+        )
+            file.LastOpen = new CheckedOpen(directory, stamp, Ticket: null);
+    }
+
+    /// <summary>
+    /// Runs an own change that leaves the access to a file as it is, so that its last check stays valid.
+    /// </summary>
+    /// <param name="change">Returns whether it has updated the node with an entry from the server.</param>
+    public async Task<bool> KeepThroughAsync(Node file, Func<Task<bool>> change)
+    {
+        var last = file.LastOpen;
+        var isValid = last is not null && mount.Leases.OwnChanges.IsReflected(last.Directory.Stored.Id, last.Stamp);
+        var isExact = await change();
+        if (isValid && isExact && file is { LastLookup.Stamp.OwnTick: var tick, Stored.Size: <= Capability.SmallBytes })
+            file.LastOpen = last! with { Stamp = last.Stamp with { OwnTick = tick } };
+        return isExact;
     }
 
     private static bool IsSmall(Entry entry) =>

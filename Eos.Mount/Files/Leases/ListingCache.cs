@@ -78,7 +78,9 @@ internal sealed class ListingCache(Leases leases)
             return false;
         if (
             known.Names.TryGetValue(name, out var seen)
-            && (seen.Entry is not null || leases.IsCurrent(directory, seen.Asked, caller, isOfNames: true))
+            && (
+                seen.Entry is not null || leases.IsCurrent(directory, seen.Asked.ForName(name), caller, isOfNames: true)
+            )
         )
             return seen.Entry is null;
 
@@ -86,7 +88,7 @@ internal sealed class ListingCache(Leases leases)
         while (
             after is not null
             && known.Pages.GetValueOrDefault(after) is { } page
-            && leases.IsCurrent(directory, page.Stamp, caller, isOfNames: true)
+            && leases.IsCurrent(directory, page.Stamp.ForName(name), caller, isOfNames: true)
         )
             after = page.Next;
         return after is null
@@ -102,16 +104,30 @@ internal sealed class ListingCache(Leases leases)
             return;
 
         CountLookup(directory, asked);
-        var known = GetOrAddDirectory(directory);
-        if (known.Size >= MaxPerDirectory)
+        AddName(directory, name, null, asked);
+    }
+
+    /// <summary>Caches the result of a change by this mount. A null entry means that the name was removed.</summary>
+    public void RecordOwnChange(Node directory, string name, Entry? entry, RequestStamp asked)
+    {
+        leases.AcquirePath(directory, asked, isUrgent: false);
+        AddName(directory, name, entry, asked);
+    }
+
+    /// <summary>Caches the empty listing of a directory that this mount has created.</summary>
+    public void RecordCreation(Node directory, RequestStamp asked)
+    {
+        if (!leases.AcquirePath(directory, asked, isUrgent: false))
             return;
 
-        var growth = known.Names.ContainsKey(name) ? 0 : 1;
-        known.Names[name] = (null, asked);
-        known.Size += growth;
-        _entries += growth;
-        EvictIfFull();
+        AddPage(directory, "", new ListedPage(asked, [], Next: null));
+        GetOrAddDirectory(directory).IsNew = true;
     }
+
+    /// <summary>Checks whether a lease shows that the caller may list a directory.</summary>
+    public bool IsListable(Node directory, EosClient caller) =>
+        _directories.GetValueOrDefault(directory)?.Pages.GetValueOrDefault("") is { } page
+        && leases.TtlOf(directory, page.Stamp.ForName(""), caller) is not null;
 
     /// <summary>Returns the cached entries of a directory, regardless of their age.</summary>
     public IEnumerable<Entry> EntriesOf(Node directory) =>
@@ -119,7 +135,7 @@ internal sealed class ListingCache(Leases leases)
 
     /// <summary>Returns how long a lease allows the kernel to cache an entry, or null if no lease covers it.</summary>
     public TimeSpan? LeaseTtlOf(Node directory, Entry entry, RequestStamp asked, EosClient caller) =>
-        entry.Kind != EntryKind.Directory && asked.ForAttributesOf(entry) is { } stamp
+        entry.Kind != EntryKind.Directory && asked.ForName(entry.Name).ForAttributesOf(entry) is { } stamp
             ? leases.TtlOfFiles(directory, stamp, caller)
             : null;
 
@@ -131,7 +147,7 @@ internal sealed class ListingCache(Leases leases)
             return;
 
         var known = GetOrAddDirectory(directory);
-        if (known.FirstLookup is not { } first || leases.UnleasedTtlOf(first, asked.Caller) is null)
+        if (known.FirstLookup is not { } first || !IsRecent(directory, first, asked.Caller))
             (known.FirstLookup, known.Lookups) = (asked, 0);
         known.Lookups++;
     }
@@ -139,10 +155,15 @@ internal sealed class ListingCache(Leases leases)
     /// <summary>Prefetches the first missing page if there have been enough lookups.</summary>
     public Task ReadAheadAsync(Node directory, EosClient caller)
     {
-        if (
-            _directories.GetValueOrDefault(directory) is not { } known
-            || leases.UnleasedTtlOf(known.FirstLookup, caller) is null
-        )
+        if (_directories.GetValueOrDefault(directory) is not { } known)
+            return Task.CompletedTask;
+        if (known.IsNew && leases.AreBinding && leases.IsPending(directory))
+        {
+            known.IsNew = false;
+            return leases.RenewAsync(); // The lease costs as much as this lookup, and answers later ones too.
+        }
+
+        if (!IsRecent(directory, known.FirstLookup, caller))
             return Task.CompletedTask;
         if (!known.Reading.IsCompleted || known.Lookups < LookupsPerPrefetch || known.Names.Count >= MaxPerDirectory)
             return known.Reading;
@@ -154,7 +175,8 @@ internal sealed class ListingCache(Leases leases)
         return known.Reading = after is null ? Task.CompletedTask : TryAsync(after);
 
         bool IsBelieved(RequestStamp asked) =>
-            (leases.TtlOfFiles(directory, asked, caller) ?? leases.UnleasedTtlOf(asked, caller)) is not null;
+            (leases.TtlOfFiles(directory, asked.ForName(""), caller) ?? leases.UnleasedTtlOf(asked, caller))
+                is not null;
 
         async Task TryAsync(string after)
         {
@@ -167,6 +189,24 @@ internal sealed class ListingCache(Leases leases)
                 known.Lookups = int.MinValue; // The caller may not list the directory; lookups report other errors.
             }
         }
+    }
+
+    /// <summary>Checks whether a page that is fetched now may last as long as an earlier lookup has.</summary>
+    private bool IsRecent(Node directory, RequestStamp? lookup, EosClient caller) =>
+        leases.UnleasedTtlOf(lookup, caller, ignoresOwnChanges: leases.Keeps(directory) && leases.AreBinding)
+            is not null;
+
+    private void AddName(Node directory, string name, Entry? entry, RequestStamp asked)
+    {
+        var known = GetOrAddDirectory(directory);
+        if (known.Size >= MaxPerDirectory)
+            return;
+
+        var growth = known.Names.ContainsKey(name) ? 0 : 1;
+        known.Names[name] = (entry, asked);
+        known.Size += growth;
+        _entries += growth;
+        EvictIfFull();
     }
 
     private CachedDirectory GetOrAddDirectory(Node directory)
@@ -228,6 +268,9 @@ internal sealed class ListingCache(Leases leases)
 
         /// <summary>The number of entries and pages, plus one for the directory.</summary>
         public int Size { get; set; } = 1;
+
+        /// <summary>Whether this mount has created the directory, and no lookup has waited for its lease yet.</summary>
+        public bool IsNew { get; set; }
 
         public RequestStamp? FirstLookup { get; set; }
 

@@ -28,6 +28,7 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
 
     private Instant? _confirmedAt;
     private long _invalidatedAt;
+    private long _releasedAt;
 
     /// <summary>Replaces <see cref="Node.ChangedAt"/> for all leased directories that have no node.</summary>
     private Instant? _dependencyChangedAt;
@@ -41,8 +42,13 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
     /// <summary>Whether the next renewal releases leases.</summary>
     public bool HasPendingReleases => _held.HasPendingReleases;
 
-    /// <summary>The logical time of the last change by this mount.</summary>
-    public long ChangedAt { get; private set; }
+    /// <summary>The identity of this mount's changes, or null if all of them recall its leases.</summary>
+    public MountAuthor? Author { get; init; }
+
+    /// <inheritdoc cref="Renewed.SparesAuthor"/>
+    public bool SparesAuthor { get; set; }
+
+    public OwnChangeLog OwnChanges { get; } = new(clock, MaxResponseAge);
 
     /// <inheritdoc cref="Renewed.HasOpenState"/>
     public bool HasOpenState { get; set; }
@@ -71,7 +77,7 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
         LastUsedAt = clock.Now;
         if (
             node is not { LastLookup: var (stamp, parent, name), IsRemoved: false }
-            || stamp.ForAttributesOf(node.Stored) is not { } asked
+            || stamp.ForName(name).ForAttributesOf(node.Stored) is not { } asked
         )
             return null;
         if (parent is null)
@@ -107,7 +113,7 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
         var life = cache - (now - _confirmedAt);
         var isGood = asked.Caller == caller && asked.Tick > _invalidatedAt && !IsTooOld(asked);
         var isCovered = Covers(directory, asked) && asked.Dependencies.All(id => Covers(id, asked));
-        return life is { Ticks: > 0 } && isGood && isCovered ? life : null;
+        return life is { Ticks: > 0 } && isGood && isCovered && OwnChanges.IsReflected(directory, asked) ? life : null;
     }
 
     public bool IsTooOld(RequestStamp asked) => clock.Now - asked.SentAt >= MaxResponseAge;
@@ -132,8 +138,8 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
     /// <summary>Checks whether a node's name and attributes reflect all acknowledged changes.</summary>
     public bool IsCurrent(Node node, EosClient caller) =>
         TtlOf(node, caller) is not null
-        && node.LastLookup is { Parent: { } directory, Stamp: var asked }
-        && IsCurrent(directory, asked, caller);
+        && node.LastLookup is { Parent: { } directory, Stamp: var asked } seen
+        && IsCurrent(directory, asked.ForName(seen.Name), caller);
 
     /// <summary>Acquires all leases that make a response to a request by path current.</summary>
     /// <param name="isUrgent">Whether similar requests are likely to follow immediately.</param>
@@ -156,9 +162,11 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
     }
 
     /// <summary>Returns how long a response may still be cached without a lease, or null if it has expired.</summary>
-    public TimeSpan? UnleasedTtlOf(RequestStamp? asked, EosClient caller) =>
+    /// <param name="ignoresOwnChanges">True if the response only decides whether to prefetch.</param>
+    public TimeSpan? UnleasedTtlOf(RequestStamp? asked, EosClient caller, bool ignoresOwnChanges = false) =>
         asked?.Caller == caller
-        && asked.Tick > Math.Max(ChangedAt, _invalidatedAt)
+        && asked.Tick > _invalidatedAt
+        && (asked.OwnTick >= OwnChanges.LastTick || ignoresOwnChanges)
         && cache - (clock.Now - asked.SentAt) is { Ticks: > 0 } rest
             ? rest
             : null;
@@ -193,55 +201,94 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
             Acquire(id, null, asked);
     }
 
-    /// <summary>Records a node's state from the response to this mount's own change, which no lease covers.</summary>
-    public void RecordOwnChange(Node node, EosClient caller)
-    {
-        node.ChangedAt = clock.Now;
-        TryObserve(node, Stamp(caller));
-    }
-
     /// <summary>Acquires the lease that covers a response about a directory.</summary>
     /// <returns>Whether the lease is held or will be requested.</returns>
     public bool Acquire(Node directory, RequestStamp asked) =>
         !(AreBinding && asked.SentAt < directory.ChangedAt + QuietTime)
         && Acquire(directory.Stored.Id, directory, asked);
 
-    /// <summary>Awaits a change by this mount and releases the directory's lease, which avoids a recall.</summary>
+    /// <summary>Returns the directory whose lease covers a node's attributes, or null if it is unknown.</summary>
+    public static Node? DirectoryOf(Node node) =>
+        node.IsDirectory ? node
+        : node.Names is [.., var named] ? named.Parent
+        : null;
+
+    /// <summary>Checks whether a lease is kept through own changes. Other writers would have to recall it.</summary>
+    public bool Keeps(Node directory) => SparesAuthor && !directory.OtherWriters.AreExpected(clock.Now);
+
+    /// <summary>Checks whether a directory's lease waits only for the response to a renewal.</summary>
+    public bool IsPending(Node directory) =>
+        _held.Contains(directory.Stored.Id) && !_held.Covers(directory.Stored.Id, long.MaxValue);
+
+    public void BeginChange(Node directory)
+    {
+        directory.OtherWriters.OnOwnChange(clock.Now);
+        if (!Keeps(directory))
+            ReleaseAtOnce(directory);
+    }
+
+    public void EndChange(Node directory)
+    {
+        if (!Keeps(directory))
+            Release(directory);
+    }
+
+    /// <summary>
+    /// Awaits a change that may affect other directories, and releases the leases that cover its node.
+    /// </summary>
     public async Task TrackChangeAsync(Node node, Task change)
     {
-        if (AreBinding && DirectoryOf(node) is { } leased && _held.Contains(leased.Stored.Id))
-        {
-            Release(leased);
-            RequestRenewal();
-        }
-
+        if (DirectoryOf(node) is { } leased)
+            ReleaseAtOnce(leased);
         try
         {
             await change;
         }
+        catch (Exception failure)
+        {
+            OnChangeFailed(failure);
+            throw;
+        }
         finally
         {
-            ChangedAt = nodes.Tick();
+            OwnChanges.AddInode(Node.InodeOf(node.Stored), nodes.Tick());
             node.LastLookup = null;
             if (node.Stored.Home != 0)
-                _held.Release(node.Stored.Home);
+                Release(node.Stored.Home);
             if (DirectoryOf(node) is { } directory)
                 Release(directory);
             else if (!node.IsRemoved)
                 InvalidateAll(); // The parent directory is unknown.
         }
+    }
 
-        static Node? DirectoryOf(Node node) =>
-            node.IsDirectory ? node
-            : node.Names is [.., var named] ? named.Parent
-            : null;
+    public void OnChangeFailed(Exception failure)
+    {
+        if (failure is not EosException { Why: not Errno.NoNetwork })
+            DisownChanges();
+    }
+
+    /// <summary>
+    /// Gives up all leases after an unknown outcome. If that change is applied late, it recalls new ones.
+    /// </summary>
+    public void DisownChanges()
+    {
+        Author?.BeginTerm();
+        _held.Clear();
+        InvalidateAll();
     }
 
     /// <summary>Releases a directory that this mount is changing, and starts its <see cref="QuietTime"/>.</summary>
     public void Release(Node changed)
     {
         changed.ChangedAt = clock.Now;
-        _held.Release(changed.Stored.Id);
+        Release(changed.Stored.Id);
+    }
+
+    public void Release(ulong directory)
+    {
+        _releasedAt = nodes.Tick();
+        _held.Release(directory);
     }
 
     /// <summary>Invalidates all cached responses, because one proved stale before its recall arrived.</summary>
@@ -256,7 +303,11 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
     }
 
     /// <summary>Builds the next renewal request. Pass its response to <see cref="Accept"/>.</summary>
-    public Renewal NextRenewal(ulong mount, string place) => _held.NextRenewal(mount, place);
+    public Renewal NextRenewal(ulong mount, string place) =>
+        _held.NextRenewal(mount, place) with
+        {
+            Author = Author?.Id ?? 0,
+        };
 
     /// <param name="sentAt">The time at which the renewal was sent.</param>
     public void Accept(Terms terms, Instant sentAt)
@@ -265,6 +316,7 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
         AreBinding = terms.IsBinding;
         foreach (var directory in _held.Accept(terms, nodes.Tick()))
         {
+            directory?.OtherWriters.OnRecalled(clock.Now);
             if (directory is null)
                 _dependencyChangedAt = clock.Now;
             else
@@ -281,6 +333,16 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
     {
         AcquireRights(asked);
         return !TreeSnapshotIds.IsVirtual(id) && Hold(id, directory, asked);
+    }
+
+    /// <summary>Releases a lease before a change, which then need not wait for its recall.</summary>
+    private void ReleaseAtOnce(Node directory)
+    {
+        if (!AreBinding || !_held.Contains(directory.Stored.Id))
+            return;
+
+        Release(directory);
+        RequestRenewal();
     }
 
     /// <summary>Returns the leases on the rights of a caller, which may be a role of the user who mounted.</summary>
@@ -300,7 +362,7 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
 
     private bool Hold(ulong id, Node? directory, RequestStamp asked) =>
         _held.Contains(id)
-        || (asked.Tick >= ChangedAt && cache > TimeSpan.Zero && _held.TryAdd(id, directory, asked.Tick));
+        || (asked.Tick > _releasedAt && cache > TimeSpan.Zero && _held.TryAdd(id, directory, asked.Tick));
 
     private bool CoversPath(Node directory, RequestStamp asked) =>
         NodeTable.AncestorsOf(directory) is { } ancestors
@@ -314,7 +376,7 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
     /// <summary>Records a lookup. Returns false if the node has no known name or a newer lookup exists.</summary>
     private bool TryObserve(Node node, RequestStamp asked)
     {
-        if (node.LastLookup?.Stamp.Tick > asked.Tick)
+        if (node.LastLookup?.Stamp.OwnTick > asked.OwnTick)
             return false;
 
         node.LastLookup = node switch
