@@ -30,6 +30,7 @@ internal sealed class LookupRequests(MountContext mount)
         }
 
         var parent = Nodes[request.Node];
+        request.MayRevalidate = Nodes.Find(parent, name) is not null;
         await mount.Walker.ThrowIfElsewhereAsync(parent, name, request);
         if (TryRespondFromCache(request, parent, name))
             return;
@@ -39,7 +40,7 @@ internal sealed class LookupRequests(MountContext mount)
             return;
 
         if (await FindAsync(request, name) is { } node)
-            AnswerEntry(request, node, mount.Options.Cache);
+            AnswerLookup(request, node, mount.Options.Cache);
         else
             request.Fail(Errno.NoEntry);
     }
@@ -53,6 +54,22 @@ internal sealed class LookupRequests(MountContext mount)
 
     public async Task<Node> GetNodeAsync(FuseRequest request, string name) =>
         await FindAsync(request, name) ?? throw new EosException(Errno.NoEntry, $"{name}: no such file or directory");
+
+    /// <summary>
+    /// Answers a lookup. Linux does nothing for a rename between two names of one inode, so a file whose old name the
+    /// call may have used gets an inode that no node has. Any request for that fails with ESTALE, and is retried.
+    /// </summary>
+    private void AnswerLookup(FuseRequest request, Node node, TimeSpan life)
+    {
+        if (!mount.Names.MayHaveUsedOtherName(node, request))
+        {
+            AnswerEntry(request, node, life);
+            return;
+        }
+
+        request.Respond(new FuseResponse().Entry(Nodes.NewLocalId(), node.Attributes, TimeSpan.Zero, life));
+        Nodes.Forget(node.Id, 1);
+    }
 
     /// <summary>Answers a lookup from a leased earlier lookup or from a cached directory page, if possible.</summary>
     private bool TryRespondFromCache(FuseRequest request, Node parent, string name)
@@ -80,7 +97,7 @@ internal sealed class LookupRequests(MountContext mount)
             return false;
         }
 
-        AnswerEntry(request, node, life);
+        AnswerLookup(request, node, life);
         return true;
     }
 

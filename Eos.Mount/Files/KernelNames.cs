@@ -86,6 +86,7 @@ internal sealed class KernelNames(
         .ToDictionary(row => (uint)row.Key, row => new PathRetry(clock.Now, row.Value));
 
     private readonly List<(Node Node, StaleName Stale, (Node Parent, string Name) Name)> _toInvalidate = [];
+    private readonly HashSet<uint> _failedRevalidations = [];
     private readonly CallStarts _calls = new(clock, ageOf ?? (_ => null));
     private bool _isInvalidating;
 
@@ -165,6 +166,14 @@ internal sealed class KernelNames(
         return path;
     }
 
+    /// <summary>Checks whether a call that looks up a file's only name may also have used an old one.</summary>
+    public bool MayHaveUsedOtherName(Node file, FuseRequest request) =>
+        file is { IsDirectory: false, Stored.OtherLinks: 0, StaleName.Path: { } old }
+        && old != NodeTable.PathOf(file)
+        && request.Pid != 0
+        && RetryOf(request) is not { IsExpected: true }
+        && MayHaveUsedOldName(file, request);
+
     /// <summary>Checks whether a retry has just looked up a symbolic link, so that its name needs no check.</summary>
     public bool IsFoundByRetry(Node link, FuseRequest request) =>
         RetryOf(request) is { } retry && link.LookedUpAt >= retry.Since && retry.FollowedLinks.Add(link);
@@ -184,6 +193,13 @@ internal sealed class KernelNames(
         // The kernel sends these in the background, so they may be left over from the thread's earlier calls.
         if (request.Opcode is Opcode.Read or Opcode.Write or Opcode.Release or Opcode.ReleaseDirectory)
             return;
+
+        // After a failed revalidation, the kernel drops the name and looks it up again. That is not yet the retry.
+        if (!_failedRevalidations.Remove(request.Pid) && request.MayRevalidate && error == Errno.Stale)
+        {
+            _failedRevalidations.Add(request.Pid);
+            return;
+        }
 
         var endsCall = request.Opcode is not (Opcode.Lookup or Opcode.ReadLink);
         if (endsCall)

@@ -62,6 +62,9 @@ internal sealed class NodeTable
     /// <summary>Advances the logical clock, which keeps a late response from overwriting newer state.</summary>
     public long Tick() => ++_ticks;
 
+    /// <summary>Returns an id that is not an inode, and that no node has had.</summary>
+    public ulong NewLocalId() => ++_lastLocalId;
+
     public Node? Find(ulong id) => _byId.GetValueOrDefault(id);
 
     public void MarkChanged(Node node)
@@ -331,7 +334,7 @@ internal sealed class NodeTable
     private Node Create(Entry entry)
     {
         var inode = Node.InodeOf(entry);
-        var node = new Node(_byId.ContainsKey(inode) ? ++_lastLocalId : inode, entry) { LookedUpAt = Clock.Now };
+        var node = new Node(_byId.ContainsKey(inode) ? NewLocalId() : inode, entry) { LookedUpAt = Clock.Now };
         return _byId[node.Id] = _byInode[inode] = node;
     }
 

@@ -59,6 +59,9 @@ internal sealed class FuseRequest : IDisposable
     /// <summary>The earliest time at which the kernel can have queued the request, or null if it is unknown.</summary>
     public Instant? QueuedAfter { get; set; }
 
+    /// <summary>Whether the request looks up a name that the kernel has probably cached.</summary>
+    public bool MayRevalidate { get; set; }
+
     public bool IsAnswered { get; private set; }
 
     /// <summary>Whether the calling process has received a signal.</summary>

@@ -60,10 +60,11 @@ internal sealed class FuseResponse
 
     /// <summary>Writes a <c>fuse_entry_out</c>.</summary>
     /// <param name="life">How long the kernel may cache the entry.</param>
-    public FuseResponse Entry(ulong node, FuseAttributes attributes, TimeSpan life)
+    /// <param name="attributeLife">How long it may cache the attributes, or null for as long as they allow.</param>
+    public FuseResponse Entry(ulong node, FuseAttributes attributes, TimeSpan life, TimeSpan? attributeLife = null)
     {
         var (seconds, nanoseconds) = Split(life);
-        var (attributeSeconds, attributeNanoseconds) = attributes.IsVolatile ? default : Split(life);
+        var (attributeSeconds, attributeNanoseconds) = Split(attributeLife ?? (attributes.IsVolatile ? default : life));
         U64(node).U64(attributes.Generation).U64(seconds).U64(attributeSeconds);
         return U32(nanoseconds).U32(attributeNanoseconds).Add(attributes);
     }

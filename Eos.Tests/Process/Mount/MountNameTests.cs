@@ -42,6 +42,34 @@ public sealed class MountNameTests(MountedInstance eos)
             """
         );
 
+    [FuseFact("python3")]
+    public Task A_rename_onto_the_name_that_the_cached_file_has_got_elsewhere_moves_the_new_file() =>
+        eos.RunAsync(
+            """
+            mkdir m; eos mount m --path $E --cache 60
+            echo old > $B/f; is old "$(cat m/f)"; mv $B/f $B/f.bak; echo new > $B/f
+            python3 -c 'import os; os.rename("m/f", "m/f.bak")'
+            is "f.bak new" "$(eos ls $E | xargs) $(eos cat $E/f.bak)"
+            eos umount m
+            """
+        );
+
+    [FuseFact("python3")]
+    public Task A_write_reaches_the_new_directory_if_only_the_name_of_the_file_has_expired() =>
+        eos.RunAsync(
+            """
+            mkdir m $B/out; echo old > $B/out/f; eos mount m --path $E --cache 3
+            python3 -c '
+            import os, pathlib, time
+            other = pathlib.Path(os.environ["B"])
+            os.stat("m/out/f"); time.sleep(3.5); os.stat("m/out")
+            (other / "out").rename(other / "kept"); (other / "out").mkdir(); (other / "out/f").write_text("new")
+            pathlib.Path("m/out/f").write_text("mine")'
+            is "old mine" "$(eos cat $E/kept/f) $(eos cat $E/out/f)"
+            eos umount m
+            """
+        );
+
     private Task RunDelayedAsync(string delayed) =>
         eos.RunAsync(
             $$"""
