@@ -175,7 +175,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             Awake = parts.Awake,
             SigningKeys = () => parts.AllKeys,
             OtherTokenKey = () => parts.AllKeys.Previous is { } other ? TokenRules.KeyOf(other) : null,
-            Roster = () => parts.Roster?.Last,
+            Roster = parts.LastRoster,
             Deletion = DeletionGate.Of(Context.System),
             ServerKeys = () => parts.Ring?.Keys.Pins ?? default,
             Endpoints = () => Volatile.Read(ref _endpoints),

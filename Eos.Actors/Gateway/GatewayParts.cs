@@ -57,6 +57,13 @@ public sealed record GatewayParts(
     /// <summary>This node's roster, or null if the instance has none and never rotates its keys.</summary>
     internal NodeRoster? Roster { get; init; }
 
+    /// <summary>Returns a recent state of the roster, or null if the instance has none.</summary>
+    internal Func<RosterState?> LastRoster
+    {
+        get => field ?? (() => Roster?.Last);
+        init;
+    }
+
     /// <summary>The cluster keys that TLS data ports present, or null if the node has none.</summary>
     internal KeyRing? Ring { get; init; }
 

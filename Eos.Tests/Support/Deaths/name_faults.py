@@ -37,7 +37,7 @@ class Faults(socketserver.UnixStreamServer):
         end = self._begin(kind, node)
         time.sleep(seconds)
         end()
-        if kind == "PowerLoss" or (kind in DEATH_OF_FAULT and seconds > HARMLESS_SECONDS):
+        if kind == "PowerLoss" or (kind != "PausedMount" and seconds > HARMLESS_SECONDS):
             self._instance.wait_until_whole()
 
     def _begin(self, kind: str, node: int) -> Callable[[], object]:

@@ -59,7 +59,10 @@ internal sealed class NameRound(INameSite site, SimRandom random, string top)
             }
         );
 
-        var mayBeCached = client.Protocol == NameProtocol.Mount && request.Kind is CallKind.Stat or CallKind.List;
+        // The kernel refuses a mkdir by itself, after a lookup like that of stat.
+        var isLookup = request.Kind == CallKind.MakeFolder && result.Outcome == CallOutcome.Exists;
+        var mayBeCached =
+            client.Protocol == NameProtocol.Mount && (isLookup || request.Kind is CallKind.Stat or CallKind.List);
         var call = new NameCall($"{client}", request.Kind, request.Path, request.Argument, start, site.Now, result)
         {
             IsKey = client.Protocol == NameProtocol.S3,

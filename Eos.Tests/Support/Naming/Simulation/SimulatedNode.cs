@@ -10,6 +10,7 @@ using Eos.Kernel;
 using Eos.Mounts;
 using Eos.Namespace;
 using Eos.Operations;
+using Eos.Roster;
 using Eos.Views;
 using Settings = Eos.Kernel.Settings;
 
@@ -20,6 +21,10 @@ namespace Eos.Tests.Support.Naming;
 /// </summary>
 internal sealed class SimulatedNode
 {
+    private const string GatewayName = "gateway";
+
+    private static readonly RosterState Roster = new(0, [], []) { Format = Levels.Current.Formats.Highest };
+
     private static readonly TimeSpan RenewalInterval = TimeSpan.FromMilliseconds(500),
         MaxIsolation = TimeSpan.FromSeconds(10),
         Never = TimeSpan.FromDays(1);
@@ -129,8 +134,10 @@ internal sealed class SimulatedNode
             Rows = new KvClient(system.ActorOf(Props.Create<SimulatedStoreClient>())),
             Awake = awake,
             Mounts = mounts,
+            LastRoster = () => Roster,
+            Leases = new(BootClock.Instance) { SessionEnd = () => BootClock.Instance.Now + (_sessionEnd - Now) },
         };
-        var gateway = system.ActorOf(GatewayActor.Props(parts), "gateway");
+        var gateway = system.ActorOf(GatewayActor.Props(parts), GatewayName);
         Gateway = Remoting.Export(gateway);
 
         // The gateway would ask the operating system about its callers, on another thread.
@@ -171,6 +178,10 @@ internal sealed class SimulatedNode
             View = () => view.State,
             ConfigurationVersion = () => view.ConfigurationVersion,
             Awake = awake,
+            Holders = new(system, GatewayName, () => [.. Store.Members.Select(node => node.Address)])
+            {
+                TryAsk = SimulatedRef.TryAskAsync,
+            },
             Changed = gate.NoteChange,
             Uptime = () => Now - startedAt,
         };

@@ -19,6 +19,15 @@ internal sealed class SimulatedRef(SimulatedProcess process, ActorPath path, Act
             receive(message)
         );
 
+    /// <summary>Replaces Akka.NET's <c>Ask</c>, which uses real time. Returns null after the timeout.</summary>
+    public static Task<object?> TryAskAsync(ICanTell recipient, object request, TimeSpan timeout)
+    {
+        var response = new TaskCompletionSource<object?>();
+        recipient.Tell(request, Of(reply => response.TrySetResult(reply)));
+        SimulatedProcess.Current.After(timeout, () => response.TrySetResult(null));
+        return response.Task;
+    }
+
     protected override void TellInternal(object message, IActorRef? sender)
     {
         var replyTo =
@@ -72,7 +81,7 @@ internal sealed class SimulatedRemoting(string systemName, Settings settings, Ev
         if (address == DefaultAddress || address == RootPath.Address)
             return RootGuardian;
 
-        var node = Node.Cluster.Nodes.Single(other => other.Address == address).Remoting;
+        var node = NodeAt(address);
         return new SimulatedRef(node._process, new RootActorPath(address), (message, sender) =>
         {
             var selected = (ActorSelectionMessage)message;
@@ -104,7 +113,18 @@ internal sealed class SimulatedRemoting(string systemName, Settings settings, Ev
 
     public IActorRef ResolveActorRef(string path) => _local.ResolveActorRef(path);
 
-    public IActorRef ResolveActorRef(ActorPath actorPath) => _local.ResolveActorRef(actorPath);
+    public IActorRef ResolveActorRef(ActorPath actorPath)
+    {
+        var node = NodeAt(actorPath.Address);
+        return new SimulatedRef(
+            node._process,
+            actorPath,
+            new ActorSelection(node.RootGuardian, actorPath.Elements).Tell
+        );
+    }
 
     public Address GetExternalAddressFor(Address address) => DefaultAddress;
+
+    private SimulatedRemoting NodeAt(Address address) =>
+        Node.Cluster.Nodes.SingleOrDefault(other => other.Address == address)?.Remoting ?? this;
 }

@@ -10,12 +10,16 @@ namespace Eos.Tests.Support.Naming;
 /// </summary>
 internal sealed class SimulatedWorld(ulong seed)
 {
+    /// <summary>Work takes a little time, or a loop that retries until a deadline would never end.</summary>
+    private const int StepsPerMillisecond = 500;
+
     private static readonly TimeSpan MaxTime = TimeSpan.FromMinutes(10),
         RetransmitInterval = TimeSpan.FromMilliseconds(200);
 
     private readonly PriorityQueue<Action, (TimeSpan Time, long Order)> _agenda = new();
     private readonly Dictionary<(SimulatedProcess From, SimulatedProcess To), Queue<Action>> _inFlight = [];
     private long _planned;
+    private long _stepsAtOnce;
     private Thread? _thread;
     private volatile ExceptionDispatchInfo? _failure;
 
@@ -103,7 +107,11 @@ internal sealed class SimulatedWorld(ulong seed)
     private void Step()
     {
         Assert.True(_agenda.TryDequeue(out var act, out var due) && due.Time < MaxTime, "something waits for ever");
-        Now = due.Time;
+        _stepsAtOnce = due.Time > Now ? 0 : _stepsAtOnce + 1;
+        if (due.Time > Now)
+            Now = due.Time;
+        else if (_stepsAtOnce % StepsPerMillisecond == 0)
+            Now += TimeSpan.FromMilliseconds(1);
         act();
     }
 }
