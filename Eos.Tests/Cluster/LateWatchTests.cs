@@ -6,7 +6,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>A shard region may begin to watch a node just after its removal, and routes to it until that ends.</summary>
+/// <summary>A shard region may begin to watch a removed node, and routes to it until that watch ends.</summary>
 public sealed class LateWatchTests() : ActorTest(WithDetectorOfNodes())
 {
     /// <summary>Akka's default detector needs more than 13 s, which a writer's stall cannot include.</summary>

@@ -3,7 +3,14 @@
 The arguments name workloads. A and B are one directory on two mounts, and L is a local one. The script prints the
 requests for each item of a workload, and fails if that exceeds the workload's limit.
 """
-import collections, os, random, re, subprocess, sys, tempfile, time
+import collections
+import os
+import random
+import re
+import subprocess
+import sys
+import tempfile
+import time
 
 A, L = os.environ["A"], os.environ["L"]
 FILES, REPEATS = 300, 50

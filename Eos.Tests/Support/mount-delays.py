@@ -1,5 +1,14 @@
 """Calls by path after another mount has replaced that path, for MountNameTests. The argument says what delays them."""
-import contextlib, ctypes, os, pathlib, signal, socket, subprocess, sys, threading, time
+import contextlib
+import ctypes
+import os
+import pathlib
+import signal
+import socket
+import subprocess
+import sys
+import threading
+import time
 from concurrent.futures import ThreadPoolExecutor
 
 OTHER, MOUNT = pathlib.Path(os.environ["A"]), pathlib.Path(os.environ["L"], "m")

@@ -251,6 +251,20 @@ public sealed class TurnStepTests
         Assert.Single(orders);
     }
 
+    [Fact, Trait(Step, "OwnChange.Of")]
+    public void Only_the_change_of_a_mount_is_answered_with_a_report()
+    {
+        _eos.Put(F);
+        var ofMount = Call() with { Op = new OpId(new MountAuthor(77).Mark(Guid.NewGuid()), 1) };
+
+        var own = _eos.Tell(new DirectoryProtocol.Rename(_id, ofMount, "f", "g", false));
+        var other = _eos.Tell(new DirectoryProtocol.Rename(_id, Call(), "g", "h", false));
+
+        var report = Assert.IsType<DirectoryProtocol.Done>(own).Report!;
+        Assert.Equal(("f", "g"), (Assert.Single(report.Removed), Assert.Single(report.Entries).Name));
+        Assert.Null(Assert.IsType<DirectoryProtocol.Done>(other).Report);
+    }
+
     [Fact, Trait(Step, "TreeRules.RowsFor")]
     public void A_change_in_a_tree_is_stored_with_its_feed_row()
     {
