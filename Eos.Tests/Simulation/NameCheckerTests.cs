@@ -69,7 +69,7 @@ public sealed class NameCheckerTests
         var uploads = Enumerable.Range(1, 6).Select(number => $"10-20 dav Upload a/f {number}");
         var calls = Parse($"{string.Join("; ", uploads)}; 21-22 dav Read a/f = Done old");
 
-        Assert.IsType<NameVerdict.Undecided>(NameChecker.Check(calls, maxStates: 20));
+        Assert.IsType<NameVerdict.Undecided>(NameChecker.Check(calls, maxAttempts: 20));
         Assert.IsType<NameVerdict.Violated>(NameChecker.Check(calls));
     }
 

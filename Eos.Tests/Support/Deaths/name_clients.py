@@ -14,7 +14,7 @@ import sys
 import time
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
+from typing import Any, ClassVar
 
 from clients import BUCKETS, S3, HttpFailure, WebDav, trust_instance
 from instance import LAPTOP
@@ -39,8 +39,17 @@ class Refused(Exception):
 
 
 class MountClient:
-    OUTCOMES = {errno.ENOENT: "NotFound", errno.EEXIST: "Exists", errno.ENOTEMPTY: "NotEmpty", errno.EACCES: "Denied"}
-    OPEN_FLAGS = {"Read": os.O_RDONLY, "Write": os.O_WRONLY | os.O_CREAT | os.O_TRUNC, "Update": os.O_WRONLY}
+    OUTCOMES: ClassVar[dict[int, str]] = {
+        errno.ENOENT: "NotFound",
+        errno.EEXIST: "Exists",
+        errno.ENOTEMPTY: "NotEmpty",
+        errno.EACCES: "Denied",
+    }
+    OPEN_FLAGS: ClassVar[dict[str, int]] = {
+        "Read": os.O_RDONLY,
+        "Write": os.O_WRONLY | os.O_CREAT | os.O_TRUNC,
+        "Update": os.O_WRONLY,
+    }
 
     def __init__(self, node: int) -> None:
         self._top = LAPTOP / f"mount{node}"
@@ -105,10 +114,15 @@ class S3Client:
 
 
 class WebDavClient:
-    METHODS = {"Stat": "HEAD", "Remove": "DELETE", "RemoveTree": "DELETE", "MakeFolder": "MKCOL"}
+    METHODS: ClassVar[dict[str, str]] = {
+        "Stat": "HEAD",
+        "Remove": "DELETE",
+        "RemoveTree": "DELETE",
+        "MakeFolder": "MKCOL",
+    }
 
     # Status 409 means that the parent is missing.
-    OUTCOMES = {403: "Denied", 404: "NotFound", 405: "Exists", 409: "NotFound", 412: "Exists"}
+    OUTCOMES: ClassVar[dict[int, str]] = {403: "Denied", 404: "NotFound", 405: "Exists", 409: "NotFound", 412: "Exists"}
 
     def __init__(self, node: int) -> None:
         connection = http.client.HTTPSConnection(f"host{node}", 8444, timeout=TIMEOUT, context=trust_instance())
@@ -137,8 +151,12 @@ class WebDavClient:
 
 
 class RootClient:
-    OUTCOMES = {3010: "Denied", 3011: "NotFound", 3018: "Exists"}
-    OPEN_FLAGS = {"Read": OpenFlags.READ, "Write": OpenFlags.DELETE, "Update": OpenFlags.UPDATE}
+    OUTCOMES: ClassVar[dict[int, str]] = {3010: "Denied", 3011: "NotFound", 3018: "Exists"}
+    OPEN_FLAGS: ClassVar[dict[str, int]] = {
+        "Read": OpenFlags.READ,
+        "Write": OpenFlags.DELETE,
+        "Update": OpenFlags.UPDATE,
+    }
 
     # The library repeats a request after a lost connection, which its first attempt may then make fail.
     MIN_RECONNECT_SECONDS = 2

@@ -26,24 +26,25 @@ internal sealed class NameChecker
     private readonly ImmutableArray<NameCall> _calls;
     private readonly List<Answer> _answers;
     private readonly HashSet<string> _visited = [];
-    private readonly int _maxStates;
+    private readonly int _maxAttempts;
+    private int _attempts;
     private int _furthest;
 
-    private NameChecker(IEnumerable<NameCall> history, int maxStates)
+    private NameChecker(IEnumerable<NameCall> history, int maxAttempts)
     {
-        _maxStates = maxStates;
+        _maxAttempts = maxAttempts;
         _calls = [.. history.Where(call => !call.IsQuery || IsAnswered(call)).OrderBy(call => call.AcknowledgedAt)];
         _answers = [.. Enumerable.Range(0, _calls.Count(IsAnswered)).Select(DescribeAnswer)];
     }
 
-    public static NameVerdict Check(IEnumerable<NameCall> history, int maxStates = 100_000)
+    public static NameVerdict Check(IEnumerable<NameCall> history, int maxAttempts = 100_000)
     {
-        var checker = new NameChecker(history, maxStates);
+        var checker = new NameChecker(history, maxAttempts);
         if (checker.Search(0, NameTree.Empty, [.. new CallProgress[checker._calls.Length]]))
             return new NameVerdict.Valid();
 
         var call = checker._calls[checker._furthest];
-        return checker._visited.Count >= maxStates ? new NameVerdict.Undecided(call) : new NameVerdict.Violated(call);
+        return checker._attempts > maxAttempts ? new NameVerdict.Undecided(call) : new NameVerdict.Violated(call);
     }
 
     private static bool IsAnswered(NameCall call) => call.Result.Outcome != CallOutcome.Unknown;
@@ -73,7 +74,7 @@ internal sealed class NameChecker
         var isExplained = CallAnswers.IsExplained(call, tree, progress[number], answer.OverlapsUpload);
         if (isExplained && !CallEffects.HasSideEffects(call))
             return Search(number + 1, tree, progress);
-        if (_visited.Count >= _maxStates || !_visited.Add(Describe(number, tree, progress)))
+        if (++_attempts > _maxAttempts || !_visited.Add(Describe(number, tree, progress)))
             return false;
         if (isExplained && Search(number + 1, tree, progress))
             return true;
