@@ -31,7 +31,7 @@ KILLED = {
     "close": (2, "os.close(file)"),
     "truncate": (1, "os.ftruncate(file, 7); os.fsync(file)"),
     "mkdir": (1, "os.mkdir('m/mkdir/new')"),
-    "stat": (1, "os.stat('m/stat/missing')"),
+    "stat": (1, "time.sleep(4); os.stat('m/stat/missing')"),  # The mount caches its new directory for a second.
     "lock": (1, "os.lockf(file, os.F_LOCK, 0)"),
     "terminated": (1, "os.fsync(file)"),
 }
