@@ -104,6 +104,7 @@ public sealed class MountCacheTests(MountedInstance eos)
             looks() { eos ns stat -m | grep -oP 'cmd=Stat total=\K\d+'; }
             mkdir -m 777 $A/d; echo text > $A/d/f; check() { as 4079 sh -c "test -r $A/d/f && test -w $A/d"; }
             warm() { check; local before=$(looks); check && [ "$before" = "$(looks)" ]; }
+            sleep 1.5 # The user's first lookup of d comes only when the kernel's entry from the mkdir has expired.
             for _ in $(seq 20); do ! warm || break; sleep 0.5; done; warm
             chmod 755 $B/d; is refused "$(check || echo refused)"
             """
