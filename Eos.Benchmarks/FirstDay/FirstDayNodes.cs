@@ -73,8 +73,7 @@ internal sealed class FirstDayNodes(string folder) : IAsyncDisposable
 
         await Admin.RetryAsync("vid", "anonymous", "off");
         var invitation = await Admin.RunAsync(["user", "add", "ann"]);
-        string[] allowance = Program == HostNodes.EosCommand ? ["--allowance", "100%"] : []; // The release has none.
-        await Admin.RetryAsync(["snapshot", "schedule", "/eos/dev", "hourly=24", "daily=30", .. allowance]);
+        await Admin.RetryAsync(["snapshot", "schedule", "/eos/dev", "hourly=24", "daily=30", "--allowance", "100%"]);
         await User.RunAsync(["login", Regex.Match(invitation, @"https://\S+").Value], $"{Password}\n");
     }
 
