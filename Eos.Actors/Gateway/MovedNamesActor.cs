@@ -50,7 +50,11 @@ internal sealed class MovedNamesActor : ReceiveActor
         foreach (var pin in commands)
         {
             while (!pin.Released.IsCompleted && pin.Deadline - leases.Now is var left && left > TimeSpan.Zero)
-                await pin.Released.WaitAsync(left, Ambient.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            {
+                // A timer drops fractions of a millisecond, so the loop would spin through the last one.
+                var wait = pin.Released.WaitAsync(left + TimeSpan.FromMilliseconds(1), Ambient.Time);
+                await wait.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
         }
     }
 }
