@@ -67,6 +67,8 @@ internal sealed class LookupRequests(MountContext mount)
             return;
         }
 
+        // A stat of the old name must not be answered from the kernel's cache, or both names would show one inode.
+        mount.Channel.InvalidateAttributes(node.Id);
         request.Respond(new FuseResponse().Entry(Nodes.NewLocalId(), node.Attributes, TimeSpan.Zero, life));
         Nodes.Forget(node.Id, 1);
     }
