@@ -14,7 +14,9 @@ internal sealed class AccountLog(IClock clock, ILoggingAdapter log)
 {
     /// <summary>The options whose values are logged. Others may be secrets, so only their names are.</summary>
     private static readonly string[] PublicOptions =
-        "user group owner uid gid email home directory quota files id path permission expires bucket prefix".Split(' ');
+        "user group owner uid gid email home directory quota files id path permission expires bucket prefix days".Split(
+            ' '
+        );
 
     private readonly FailedLogins _failures = new(clock, line => log.Warning("{0}", line));
     private readonly Dictionary<OpId, Lines> _running = [];
@@ -76,6 +78,7 @@ internal sealed class AccountLog(IClock clock, ILoggingAdapter log)
         (command.Noun, command.Verb) switch
         {
             ("user", "ls" or "show" or "names" or "credentials" or "followed") or ("team", "ls") => false,
+            ("sso", var verb) => verb != "status",
             ("user" or "team" or "macaroon", _) or ("password", "new" or "rm") or ("quota", "buckets") => true,
             ("console", "link" or "logout") => true,
             ("s3", "key") => command.Arguments is ["add" or "rm", ..],
@@ -93,7 +96,7 @@ internal sealed class AccountLog(IClock clock, ILoggingAdapter log)
             "accept" => (invited, "accept invitation"),
             "change" => (command.Arguments.FirstOrDefault(), "password change"),
             "bind" when accounts.UserOfSubject(Option("subject")) is null => (
-                invited ?? Option("email"),
+                invited ?? (Option("email").Length > 0 ? Option("email") : Option("name")),
                 $"bind single sign-on {Option("subject")}"
             ),
             _ => (null, ""),

@@ -46,6 +46,9 @@ internal sealed class AffectedRights(InstanceState state, VidBook vid, UserBook 
             {
                 InvitationExpires = 0,
                 BoundAt = 0,
+                FollowedSubject = null,
+                KeptSubjectId = null,
+                AwaitsHome = false,
             };
 
     private static IEnumerable<uint> Difference(IEnumerable<uint> before, IEnumerable<uint> after) =>

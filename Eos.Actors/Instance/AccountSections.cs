@@ -12,6 +12,9 @@ internal static class AccountSections
         Share = InstanceState.AccountPrefix + "share",
         EndedShare = InstanceState.AccountPrefix + "ended-share",
         LeftShare = InstanceState.AccountPrefix + "left-share",
+        SignOn = InstanceState.AccountPrefix + "sso",
+        SignOnDate = InstanceState.AccountPrefix + "sso-date",
+        TeamLink = InstanceState.AccountPrefix + "team-link",
         Password = "password",
         Console = "console";
 
@@ -29,6 +32,9 @@ internal static class AccountSections
                 or Share
                 or EndedShare
                 or LeftShare
+                or SignOn
+                or SignOnDate
+                or TeamLink
                 or Password
                 or Console
                 or AccessKey;

@@ -69,6 +69,7 @@ internal static class Nouns
         new("logout", LoginCommand.Logout),
         new("user", UserCommand.Build),
         new("team", UserCommand.Team),
+        new("sso", SignOnCommand.Build),
         new("share", ShareCommand.Build),
         new("vid", VidCommand.Build),
         new("access", AccessCommand.Build),

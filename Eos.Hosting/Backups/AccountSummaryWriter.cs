@@ -142,12 +142,18 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
     private async Task ReapplyAsync(AccountSummary earlier)
     {
         var cluster = _cluster;
-        var change = new InstanceProtocol.Change(_ops.Next(), now => earlier.ReapplyTo(now, cluster));
-        if (await _instance.Ask<InstanceProtocol.IReply>(change, Timeout) is not InstanceProtocol.Changed changed)
-            throw new IOException("the metadata store does not respond");
-        if (changed.State.Version < _state.Version || changed.State.Changes == _delta!.Changes)
+        InstanceState state;
+        do
+        {
+            var change = new InstanceProtocol.Change(_ops.Next(), now => earlier.ReapplyTo(now, cluster));
+            if (await _instance.Ask<InstanceProtocol.IReply>(change, Timeout) is not InstanceProtocol.Changed changed)
+                throw new IOException("the metadata store does not respond");
+            state = changed.State;
+        } while (!earlier.ReapplyTo(state, cluster).Values.IsEmpty);
+
+        if (state.Version < _state.Version || state.Changes == _delta!.Changes)
             return;
-        _state = changed.State;
+        _state = state;
         Summarize();
     }
 

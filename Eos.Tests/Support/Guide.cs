@@ -25,6 +25,7 @@ internal static class Guide
     public const string PlanALargeSite = Folder + "plan-a-large-site.md";
     public const string Runbook = Folder + "runbook.md";
     public const string SetQuotas = Folder + "set-quotas.md";
+    public const string SignOn = Folder + "sign-on.md";
     public const string Sites = Folder + "sites.md";
     public const string ShareData = Folder + "share-data.md";
     public const string UndoADeletion = Folder + "undo-a-deletion.md";

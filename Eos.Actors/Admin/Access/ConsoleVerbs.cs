@@ -157,7 +157,7 @@ internal static class ConsoleVerbs
                 "home",
                 f.Who.Token is { Paths: [var path, ..] } ? path : f.Users.Accounts.User(f.Who.Uid)?.Home ?? ""
             );
-        return Rows([caller, .. NodesOf(facts)]);
+        return Rows([SignOnRecords.AddToStatus(f, caller), .. NodesOf(facts)]);
     }
 
     internal static IEnumerable<AdminRecord> NodesOf(OperationFacts facts) =>

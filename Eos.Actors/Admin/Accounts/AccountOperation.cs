@@ -16,8 +16,9 @@ namespace Eos.Admin;
 internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
     : Operation(admin.Request.Head, RecycleBin.Keeper, facts)
 {
-    private const string DefaultQuota = "100G",
-        DefaultFiles = "1M";
+    public const string DefaultQuota = "100G",
+        DefaultFiles = "1M",
+        InvalidLimits = "--quota and --files take a size above 0, such as 100G and 1M";
 
     private static readonly uint PrivateMode = Modes.Parse("700"),
         TeamMode = Modes.Parse("770"),
@@ -40,6 +41,11 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
     /// <summary>Builds the response from the new state and the output lines about the directory and shares.</summary>
     public required Func<InstanceState, ImmutableArray<string>, Report> Describe { get; init; }
 
+    /// <summary>Checks whether a directory is in a mirror or a demoted tree.</summary>
+    public static bool IsReadOnly(DirectoryRecord directory, InstanceState instance) =>
+        instance[TreeSettings.Section, TreeSettings.KeyOf(directory.Tree)] is { } settings
+        && TreeSettings.Parse(settings).State != TreeState.Writable;
+
     protected override async Task<IFinal> RunAsync()
     {
         if (Directory is null)
@@ -48,7 +54,7 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
             return error ?? Describe(changed, [.. _lines]);
         }
         if (ParseLimit("quota", DefaultQuota) is not { } volume || ParseLimit("files", DefaultFiles) is not { } files)
-            return Refuse(Errno.Invalid, "--quota and --files take a size above 0, such as 100G and 1M");
+            return Refuse(Errno.Invalid, InvalidLimits);
         var (path, end) = await ParseAsync(Directory);
         if (end is not null)
             return end;
@@ -96,9 +102,8 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
     }
 
     private async Task<bool> IsInReadOnlyTreeAsync(EosPath path) =>
-        await StatEntryAsync(path.Parent, follow: true) is (FoundDirectory { Record.Tree: var tree }, null)
-        && admin.Instance[TreeSettings.Section, TreeSettings.KeyOf(tree)] is { } settings
-        && TreeSettings.Parse(settings).State != TreeState.Writable;
+        await StatEntryAsync(path.Parent, follow: true) is (FoundDirectory { Record: var parent }, null)
+        && IsReadOnly(parent, admin.Instance);
 
     private async Task<IFinal?> AdoptAsync(EosPath path, DirectoryRecord directory)
     {

@@ -1,3 +1,4 @@
+using System.Text;
 using Eos.Identity;
 using Eos.Kernel;
 using static Eos.Admin.AdminVerdict;
@@ -15,6 +16,20 @@ internal static class FullNames
 
     /// <summary>Returns the full name that a command gives, or null.</summary>
     public static string? Of(AdminFacts f) => f.Option(Key).Trim() is { Length: > 0 } name ? name : null;
+
+    /// <summary>Shortens the name that an identity provider has sent to one that can be stored, or to null.</summary>
+    public static string? OfClaim(string claim)
+    {
+        var name = "";
+        foreach (var rune in claim.Trim().EnumerateRunes().Where(one => !Rune.IsControl(one)))
+        {
+            if (name.Length + rune.Utf16SequenceLength > MaxLength)
+                break;
+            name += rune.ToString();
+        }
+
+        return name.Length > 0 ? name : null;
+    }
 
     /// <summary>Returns the verdict, or an error if the command has a full name that cannot be stored.</summary>
     public static AdminVerdict Admit(AdminFacts f, AdminVerdict verdict)

@@ -8,7 +8,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>
-/// Implements <c>login hash|invited|accept|change|bind|begin</c>, which a node's HTTP endpoint sends as root during a
+/// Implements <c>login hash|invited|accept|change|begin</c>, which a node's HTTP endpoint sends as root during a
 /// login. The endpoint itself computes slow hashes and contacts the identity provider. Each response names the user and
 /// the credential from which <c>login begin</c> derives a session or stored login.
 /// </summary>
@@ -48,7 +48,6 @@ internal static class LoginVerbs
                 )
             )
         ),
-        new("login", "bind", AdminRight.Root, f => Run(facts => Bind(f, facts))),
         new("login", "begin", AdminRight.Root, f => Change(now => Begin(f, now))),
     ];
 
@@ -80,8 +79,8 @@ internal static class LoginVerbs
                     return f.Has("code")
                         ? Revision.Refuse(Errno.KeyExpired, InvitationUsed)
                         : Revision.Refuse(WrongPassword);
-                if (user.IsDisabled)
-                    return Revision.Refuse(Lineage.Disabled);
+                if (Lineage.CheckUser(user.Uid, now) is { } lockedOut)
+                    return Revision.Refuse(lockedOut);
                 var changed = user with { PasswordHash = f.Option("hash"), Invitation = "" };
                 var revision = AccountTable.Store(
                     Revision.None with
@@ -114,46 +113,6 @@ internal static class LoginVerbs
         id.StartsWith(CredentialIds.Login, StringComparison.Ordinal)
         || id.StartsWith(CredentialIds.Console, StringComparison.Ordinal);
 
-    /// <summary>
-    /// Finds the user of a single sign-on <c>subject</c>. The first sign-on binds the subject to the user with the
-    /// invitation <c>code</c> or the verified <c>email</c>.
-    /// </summary>
-    private static AccountOperation Bind(AdminFacts f, OperationFacts facts)
-    {
-        var (subject, email) = (f.Option("subject"), f.Option("email").ToLowerInvariant());
-        return CreateStoreOperation(f, facts, Revise, book =>
-            book.UserOfSubject(subject) is { } user ? RecordOf(user, user.SubjectId()) : null
-        );
-
-        Revision Revise(InstanceState now)
-        {
-            var book = AccountTable.Of(now);
-            if (book.UserOfSubject(subject) is not null)
-                return Revision.None;
-            var user = facts.SigningKeys() is { } keys
-                ? InvitationCode.Open(f.Option("code"), book, keys, f.Now)
-                : null;
-            user ??= book.UsersOfEmail(email).FirstOrDefault(one => one.Subject.Length == 0);
-            return user is null
-                ? Revision.Refuse(
-                    Errno.AccessDenied,
-                    "no user of this instance has this identity; ask for an invitation"
-                )
-                : AccountTable.Store(
-                    Revision.None with
-                    {
-                        Note = $"{user.Name} uses single sign-on",
-                    },
-                    user with
-                    {
-                        Subject = subject,
-                        BoundAt = f.Now.Nanoseconds,
-                        Invitation = "",
-                    }
-                );
-        }
-    }
-
     /// <param name="describe">Returns the record of the user who has the presented credential, or null.</param>
     private static AccountOperation CreateStoreOperation(
         AdminFacts f,
@@ -177,8 +136,8 @@ internal static class LoginVerbs
         var (credential, id, book) = (f.Option("credential"), f.Option("id"), AccountTable.Of(now));
         if (book.User(f.Word(0)) is not { } user || (credential != user.PasswordId() && credential != user.SubjectId()))
             return Revision.Refuse(WrongPassword);
-        if (user.IsDisabled)
-            return Revision.Refuse(Lineage.Disabled);
+        if (Lineage.CheckUser(user.Uid, now) is { } lockedOut)
+            return Revision.Refuse(lockedOut);
         var origin = Lineage.Join(Lineage.OfUser(user.Uid, now), credential);
         var note = $"{user.Name} has logged in from {f.Option("host")}";
         if (f.Has("console"))
@@ -215,7 +174,7 @@ internal static class LoginVerbs
         return CredentialRules.Record(AccountTable.Store(revision, id, login), CredentialIds.Login + id, origin);
     }
 
-    private static AdminRecord RecordOf(Account user, string credential) =>
+    public static AdminRecord RecordOf(Account user, string credential) =>
         AdminRecord
             .Empty.Add("name", user.Name)
             .Add("uid", user.Uid)

@@ -28,12 +28,15 @@ internal static class TeamVerbs
                 f.Request,
                 f.Users.Accounts.TeamsFrom(f.Request.Cursor),
                 team => team.Name,
-                team => RecordOf(f, team),
+                team => TeamLinks.AddGroups(f, RecordOf(f, team), team),
                 "name",
                 "members"
             )
         ),
     ];
+
+    public static Revision NoSuchTeam(AdminFacts f) =>
+        Revision.Refuse(Errno.NoEntry, $"no such team: '{f.Word(0)}'; 'eos team ls' lists the teams");
 
     private static AdminVerdict WithMembers(AdminFacts f, Func<ImmutableArray<uint>, AdminVerdict> decide)
     {
@@ -48,7 +51,7 @@ internal static class TeamVerbs
 
     private static AdminVerdict Join(AdminFacts f, ImmutableArray<uint> members)
     {
-        var change = (Alter)Update(f, team => team with { Members = [.. team.Members.Union(members)] });
+        var change = (Alter)Update(f, team => team with { Members = [.. team.Members.Union(members)] }, members);
         return Run(facts => new AccountOperation(f, facts)
         {
             Revise = (now, _) => change.Revise(now),
@@ -110,17 +113,20 @@ internal static class TeamVerbs
         return AccountTable.Store(Revision.None with { Note = $"add team {name}, gid {team.Gid}" }, team);
     }
 
-    private static AdminVerdict Update(AdminFacts f, Func<Team, Team> change)
+    /// <param name="added">The users whom the change adds, also if they are members already.</param>
+    private static AdminVerdict Update(AdminFacts f, Func<Team, Team> change, params ImmutableArray<uint> added)
     {
         var note = $"team {f.Request.Verb} {string.Join(' ', f.Request.Arguments)}";
         return Change(
             now =>
                 AccountTable.Of(now).Team(f.Word(0)) is { } team
-                    ? PeerIds.RejectFollowed(now, team.Name, team.Peer)
-                        ?? AccountTable.Store(Revision.None with { Note = note }, change(team))
-                    : Revision.Refuse(Errno.NoEntry, $"no such team: '{f.Word(0)}'; 'eos team ls' lists the teams"),
+                    ? PeerIds.RejectFollowed(now, team.Name, team.Peer) ?? Store(now, change(team))
+                    : NoSuchTeam(f),
             $"success: {note}"
         );
+
+        Revision Store(InstanceState now, Team team) =>
+            TeamLinks.Pin(AccountTable.Store(Revision.None with { Note = note }, team), now, team, added);
     }
 
     private static AdminRecord RecordOf(AdminFacts f, Team team) =>

@@ -48,7 +48,12 @@ internal static class UserVerbs
                 f.Request,
                 f.Users.Accounts.UsersFrom(f.Request.Cursor),
                 user => user.Name,
-                user => FullNames.AddIfRequested(f, RecordOf(f, user).Add("role", RoleOf(f, user)), user),
+                user =>
+                    SignOnRecords.AddDates(
+                        f,
+                        FullNames.AddIfRequested(f, RecordOf(f, user).Add("role", RoleOf(f, user)), user),
+                        user
+                    ),
                 "name",
                 FullNames.Key,
                 "teams"
@@ -131,6 +136,14 @@ internal static class UserVerbs
         return AccountTable.Of(now).NextId(id => f.Users.IsSystemId(id) || taken.Contains(id));
     }
 
+    public static string DefaultHome(AdminFacts f, string name) => $"/eos/{f.Settings.Instance}/home/{name}";
+
+    /// <summary>Rejects a further user if the instance has reached its limit, or else returns null.</summary>
+    public static Revision? RejectIfFull(AccountTable accounts) =>
+        accounts.UserCount >= AccountTable.MaxUsers
+            ? Revision.Refuse(Errno.QuotaExceeded, $"an instance can have at most {AccountTable.MaxUsers} users")
+            : null;
+
     /// <summary>Checks whether the user came from another site, is enabled, and has no way to log in yet.</summary>
     private static bool NeedsInvitation(Account user) =>
         user is { Peer: not null, IsDisabled: false, PasswordHash: "", Subject: "" };
@@ -157,7 +170,7 @@ internal static class UserVerbs
         if (uid is { } given && (f.Users.Uid(name) ?? given) != given)
             return Refuse(Errno.Exists, $"{name} already has uid {f.Users.Uid(name)}");
 
-        var home = f.Has("home") ? f.Option("home") : $"/eos/{f.Settings.Instance}/home/{name}";
+        var home = f.Has("home") ? f.Option("home") : DefaultHome(f, name);
         return Run(facts => new AccountOperation(f, facts)
         {
             Directory = home,
@@ -178,10 +191,8 @@ internal static class UserVerbs
             return Revision.None;
         if (book.Team(name) is not null)
             return Revision.Refuse(Errno.Exists, $"{name} is already the name of a team");
-        if (RejectUsedName(f, book) is { } used)
-            return used;
-        if (book.UserCount >= AccountTable.MaxUsers)
-            return Revision.Refuse(Errno.QuotaExceeded, $"an instance can have at most {AccountTable.MaxUsers} users");
+        if ((RejectUsedName(f, book) ?? RejectIfFull(book)) is { } rejected)
+            return rejected;
         var uid = wanted ?? NewId(f, now);
         if (book.User(uid) is { IsRemoved: false } other)
             return Revision.Refuse(Errno.Exists, $"uid {uid} belongs to {other.Name}");
@@ -311,7 +322,7 @@ internal static class UserVerbs
         if (user.FullName is { } fullName)
             record = record.Add(FullNames.Key, fullName);
         if (f.Who.IsSudoer || f.Who.Uid == user.Uid)
-            record = record.Add("email", user.Email);
+            record = SignOnRecords.AddDates(f, record.Add("email", user.Email), user);
         return Rows([record], record.Pairs.Select(pair => $"{pair.Key + ':', -7} {pair.Value}".TrimEnd()));
     }
 
@@ -328,6 +339,15 @@ internal static class UserVerbs
     private static string RoleOf(AdminFacts f, Account user) =>
         f.Instance[VidBook.Section, $"{user.Uid}:root"] == "true" ? "admin" : "user";
 
+    private static string StateOf(AdminFacts f, Account user) =>
+        user switch
+        {
+            { IsDisabled: true } => "disabled",
+            _ when SuspensionRules.Check(user.Uid, f.Instance) is not null => "suspended",
+            { PasswordHash: "", Subject: "" } => "invited",
+            _ => "active",
+        };
+
     private static string NoSuchUserMessage(AdminFacts f) =>
         $"no such user: '{(f.Word(0).Length > 0 ? f.Word(0) : f.Who.Name)}'; 'eos user ls' lists the users";
 
@@ -335,12 +355,7 @@ internal static class UserVerbs
         AdminRecord
             .Empty.Add("name", user.Name)
             .Add("uid", user.Uid)
-            .Add(
-                "state",
-                user.IsDisabled ? "disabled"
-                    : user is { PasswordHash: "", Subject: "" } ? "invited"
-                    : "active"
-            )
+            .Add("state", StateOf(f, user))
             .Add("teams", string.Join(',', f.Users.Accounts.TeamsOf(user.Uid).Select(f.Users.Group)))
             .Add("home", user.Home);
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Eos.Api;
+using Eos.Kernel;
 
 namespace Eos.Identity;
 
@@ -50,13 +51,69 @@ internal sealed record Account(string Name, uint Uid, uint Gid)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? FullName { get; init; }
 
+    /// <summary>
+    /// The identity by which the user follows the provider, or null. Unlike <see cref="Subject"/>, it outlasts a
+    /// revocation and the user's removal, so that a sign-on cannot undo them by creating another user.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? FollowedSubject { get; init; }
+
+    /// <summary>The credential id that <see cref="Subject"/> had before the issuer's URL changed, or null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? KeptSubjectId { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public Suspension Suspension { get; init; }
+
+    /// <summary>Whether a sign-on has created the user, but not yet the home with its quota.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool AwaitsHome { get; init; }
+
     public Account WithoutCredentials() => this with { PasswordHash = "", Invitation = "", Subject = "", Email = "" };
+
+    /// <summary>Binds a single sign-on identity, which uses up the invitation.</summary>
+    public Account BoundTo(string subject, Instant now) =>
+        this with
+        {
+            Subject = subject,
+            BoundAt = now.Nanoseconds,
+            KeptSubjectId = null,
+            Invitation = "",
+        };
+
+    /// <summary>Returns the user as a local one, whom the provider neither logs in nor suspends.</summary>
+    public Account Unbound() =>
+        this with
+        {
+            Subject = "",
+            Email = "",
+            FollowedSubject = null,
+            KeptSubjectId = null,
+            Suspension = Suspension.None,
+        };
+
+    /// <summary>Replaces an issuer's URL. The credential id stays, as lineages refer to it.</summary>
+    public Account WithIssuer(string from, string to)
+    {
+        var subject = Replace(Subject);
+        return this with
+        {
+            Subject = subject,
+            FollowedSubject = FollowedSubject is null ? null : Replace(FollowedSubject),
+            KeptSubjectId = subject == Subject ? KeptSubjectId : SubjectId(),
+        };
+
+        string Replace(string identity) =>
+            identity.StartsWith($"{from}#", StringComparison.Ordinal) ? to + identity[from.Length..] : identity;
+    }
 
     /// <summary>The credential id of the current password.</summary>
     public string PasswordId() => $"{CredentialIds.Account}{Passwords.DigestOf(PasswordHash)[..12]}";
 
     /// <summary>The credential id of the bound single sign-on identity.</summary>
-    public string SubjectId() => $"{CredentialIds.SingleSignOn}{Passwords.DigestOf($"{Subject} {BoundAt}")[..12]}";
+    public string SubjectId() =>
+        (Subject.Length > 0 ? KeptSubjectId : null)
+        ?? $"{CredentialIds.SingleSignOn}{Passwords.DigestOf($"{Subject} {BoundAt}")[..12]}";
 }
 
 /// <summary>A group stored by the instance.</summary>

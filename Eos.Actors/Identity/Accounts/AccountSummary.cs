@@ -26,6 +26,9 @@ internal sealed record AccountSummary(
     /// <summary>The shares that existed at that time.</summary>
     public ImmutableArray<string> Shares { get; init; } = [];
 
+    /// <summary>The suspended users, by uid.</summary>
+    public ImmutableDictionary<uint, Suspension> Suspended { get; init; } = ImmutableDictionary<uint, Suspension>.Empty;
+
     /// <summary>The shares that have ended since, according to an <see cref="AccountSummaryDelta"/>.</summary>
     [JsonIgnore]
     public ImmutableHashSet<string> EndedShares { get; init; } = [];
@@ -38,6 +41,9 @@ internal sealed record AccountSummary(
         return new(cluster, instance.Changes, ids, [.. disabled])
         {
             Time = now.Seconds,
+            Suspended = accounts
+                .UsersWithRemoved.Where(user => user.Suspension != Suspension.None)
+                .ToImmutableDictionary(user => user.Uid, user => user.Suspension),
             Shares = [.. ShareTable.Of(instance).All.Select(VersionOf).Order(StringComparer.Ordinal)],
         };
     }
@@ -48,7 +54,9 @@ internal sealed record AccountSummary(
         try
         {
             var summary = JsonSerializer.Deserialize<AccountSummary>(bytes);
-            return summary is { Ids.IsDefault: false, Disabled.IsDefault: false, Shares.IsDefault: false }
+            return
+                summary
+                    is { Ids.IsDefault: false, Disabled.IsDefault: false, Shares.IsDefault: false, Suspended: not null }
                 ? summary
                 : null;
         }
@@ -65,7 +73,8 @@ internal sealed record AccountSummary(
 
     /// <summary>
     /// Reserves the ids, disables the users and ends the shares again if the configuration was rolled back. A removed
-    /// user is only disabled, because the restore may be meant to undo the removal.
+    /// user is only disabled, because the restore may be meant to undo the removal. Suspensions follow in further
+    /// changes, until one has no values.
     /// </summary>
     public Revision ReapplyTo(InstanceState now, string cluster)
     {
@@ -77,7 +86,7 @@ internal sealed record AccountSummary(
         var revived = accounts.Users.Where(user => !user.IsDisabled && disabled.Contains(user.Uid)).ToList();
         var reserved = EndShares(accounts.Reserve(Ids), now);
         if (revived.Count == 0)
-            return reserved;
+            return Suspend(reserved, now);
 
         var note = $"after a restore, disable {string.Join(' ', revived.Select(user => user.Name))}";
         return revived.Aggregate(reserved with { Note = note }, (revision, user) =>
@@ -87,9 +96,9 @@ internal sealed record AccountSummary(
 
     public static string VersionOf(Share share) => $"{share.Id} {share.Created} {share.IsWritable}";
 
-    private static (uint Gid, bool IsDisabled)? StatusOf(string? row) =>
+    private static (uint Gid, bool IsDisabled, Suspension Suspension)? StatusOf(string? row) =>
         row is not null && AccountTable.ParseUser(row) is var user
-            ? (user.Gid, user.IsDisabled || user.IsRemoved)
+            ? (user.Gid, user.IsDisabled || user.IsRemoved, user.Suspension)
             : null;
 
     /// <remarks>A restore leaves newer shares alone. But a summary without shares may have no file yet.</remarks>
@@ -105,6 +114,38 @@ internal sealed record AccountSummary(
                 == VersionOf(Share.Parse(new(edit.Key, row))),
             _ => false,
         };
+
+    /// <summary>
+    /// Suspends the next users again. One who did not follow the provider in the backup is disabled instead, because
+    /// the backup's format may have no suspensions.
+    /// </summary>
+    private Revision Suspend(Revision revision, InstanceState now)
+    {
+        var revived = AccountTable
+            .Of(now)
+            .Users.Where(user => user.Suspension == Suspension.None && Suspended.ContainsKey(user.Uid))
+            .Where(user => user.FollowedSubject is not null || !user.IsDisabled)
+            .Take(SuspensionRules.MaxChanged)
+            .ToList();
+        var note = $"after a restore, lock out the suspended {string.Join(' ', revived.Select(user => user.Name))}";
+        return revived.Aggregate(revision, (all, user) =>
+            AccountTable.Store(
+                all with
+                {
+                    Note = note,
+                },
+                user.FollowedSubject is null
+                    ? user with
+                    {
+                        IsDisabled = true,
+                    }
+                    : user with
+                    {
+                        Suspension = Suspended[user.Uid],
+                    }
+            )
+        );
+    }
 
     /// <summary>Ends the shares that were removed or changed. An outdated summary leaves newer shares alone.</summary>
     private Revision EndShares(Revision revision, InstanceState now)

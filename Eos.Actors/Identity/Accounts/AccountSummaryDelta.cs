@@ -20,6 +20,10 @@ internal sealed record AccountSummaryDelta(
     /// <summary>A summary is written again when its delta has reached this percentage of its size.</summary>
     private const int MaxPercent = 1;
 
+    /// <summary>The suspension that each changed user now has.</summary>
+    public ImmutableDictionary<uint, Suspension> Suspensions { get; init; } =
+        ImmutableDictionary<uint, Suspension>.Empty;
+
     public static AccountSummaryDelta EmptyFor(AccountSummary summary) =>
         new(
             NameOf(summary),
@@ -33,7 +37,9 @@ internal sealed record AccountSummaryDelta(
     {
         try
         {
-            return JsonSerializer.Deserialize<AccountSummaryDelta>(bytes) is { Ids: not null, Shares: not null } delta
+            return
+                JsonSerializer.Deserialize<AccountSummaryDelta>(bytes)
+                    is { Ids: not null, Shares: not null, Suspensions: not null } delta
                 ? delta
                 : null;
         }
@@ -68,6 +74,11 @@ internal sealed record AccountSummaryDelta(
             uint[] ids = edit.Section == AccountSections.User ? [own, AccountTable.ParseUser(row).Gid] : [own];
             foreach (var id in ids)
                 next = next with { Ids = next.Ids.SetItem(id, accounts.IsDisabled(id) || accounts.IsLost(id)) };
+            if (edit.Section == AccountSections.User)
+                next = next with
+                {
+                    Suspensions = next.Suspensions.SetItem(own, accounts.User(own)?.Suspension ?? default),
+                };
         }
 
         return next;
@@ -83,6 +94,10 @@ internal sealed record AccountSummaryDelta(
                 Ids = [.. summary.Ids.Union(Ids.Keys)],
                 Disabled = [.. summary.Disabled.Union(Ids.Keys).Where(id => Ids.GetValueOrDefault(id, true))],
                 Shares = [.. summary.Shares.Union(Shares.Keys).Where(share => Shares.GetValueOrDefault(share, true))],
+                Suspended = summary
+                    .Suspended.SetItems(Suspensions)
+                    .Where(user => user.Value != Suspension.None)
+                    .ToImmutableDictionary(),
                 EndedShares = [.. Shares.Keys.Where(share => !Shares[share])],
             };
 

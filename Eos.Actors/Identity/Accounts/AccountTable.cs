@@ -33,6 +33,7 @@ internal sealed class AccountTable
         _homes = RowLookup<string, uint>.Empty,
         _teamDirectories = RowLookup<string, uint>.Empty,
         _subjects = RowLookup<string, uint>.Empty,
+        _followers = RowLookup<string, uint>.Empty,
         _emails = RowLookup<string, uint>.Empty;
     private RowLookup<uint, uint> _memberships = RowLookup<uint, uint>.Empty,
         _primaryGroups = RowLookup<uint, uint>.Empty,
@@ -97,6 +98,9 @@ internal sealed class AccountTable
     /// <summary>Returns the user to whom a single sign-on identity is bound, or null.</summary>
     public Account? UserOfSubject(string subject) => UsersIn(_subjects[subject]).FirstOrDefault();
 
+    /// <summary>Returns the users, removed ones too, who follow an identity or its subject at another issuer.</summary>
+    public IEnumerable<Account> FollowersOfAnyIssuer(string subject) => UsersIn(_followers[WithoutIssuer(subject)]);
+
     public IEnumerable<Account> UsersOfEmail(string email) => UsersIn(_emails[email]);
 
     public IEnumerable<Account> UsersOfPrimaryGroup(uint gid) =>
@@ -147,8 +151,22 @@ internal sealed class AccountTable
         ids.Where(id => id >= FirstId && !UsedIds.Contains(id))
             .Aggregate(Revision.None, (revision, id) => revision.And(AccountSections.Reserved, $"{id}", "restore"));
 
-    /// <summary>Removes the credentials from a value of <see cref="UserSection"/>.</summary>
-    public static string RedactUser(string row) => Write(ParseUser(row).WithoutCredentials());
+    /// <summary>
+    /// Removes the credentials from a value of <see cref="UserSection"/>. A user who follows the provider stays bound:
+    /// the identity is no secret, and after a restore everybody would otherwise need an invitation.
+    /// </summary>
+    public static string RedactUser(string row)
+    {
+        var user = ParseUser(row);
+        return Write(
+            user.WithoutCredentials() with
+            {
+                Subject = user.Subject == user.FollowedSubject ? user.Subject : "",
+            }
+        );
+    }
+
+    private static string WithoutIssuer(string subject) => subject[(subject.IndexOf('#') + 1)..];
 
     private static string Write<T>(T row) => JsonSerializer.Serialize(row, typeof(T), AccountJson.Default);
 
@@ -199,6 +217,8 @@ internal sealed class AccountTable
         _ownGroups = _ownGroups.Set(user.Gid, uid, exists && user.HasOwnGroup);
         _subjects = _subjects.Set(user.Subject, uid, exists && !string.IsNullOrEmpty(user.Subject));
         _emails = _emails.Set(user.Email, uid, exists && !string.IsNullOrEmpty(user.Email));
+        if (user.FollowedSubject is { } followed)
+            _followers = _followers.Set(WithoutIssuer(followed), uid, isPresent);
         UpdateUsedId(uid);
         UpdateUsedId(user.Gid);
     }

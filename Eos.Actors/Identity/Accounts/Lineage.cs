@@ -11,6 +11,9 @@ internal static class CredentialIds
     /// <summary><c>user:UID.N</c> stands for all credentials of a user. Revoking them all increments N.</summary>
     public const string User = "user:";
 
+    /// <summary>Precedes the user's id if one of the user's shares acts for her, which a suspension allows.</summary>
+    public const string Share = "share-of-";
+
     public const string Account = "account:",
         SingleSignOn = "sso:",
         Login = "login:",
@@ -70,18 +73,33 @@ internal static class Lineage
             ? ulong.Parse(text, CultureInfo.InvariantCulture)
             : 0;
 
-    /// <summary>Returns an error if a credential in the lineage is revoked or its user is disabled.</summary>
+    /// <summary>Returns the lineage of a caller who acts as a user through one of her shares.</summary>
+    public static string OfShare(uint owner, InstanceState instance) =>
+        SuspensionRules.Check(owner, instance) is null
+            ? OfUser(owner, instance)
+            : CredentialIds.Share + OfUser(owner, instance);
+
+    /// <summary>Returns an error if a user is disabled, removed or suspended, and so cannot use credentials.</summary>
+    public static Refusal? CheckUser(uint uid, InstanceState instance) =>
+        AccountTable.Of(instance).IsDisabled(uid) ? Disabled : SuspensionRules.Check(uid, instance);
+
+    /// <summary>Returns an error if a credential in the lineage is revoked, or its user is locked out.</summary>
     public static Refusal? Validate(string lineage, InstanceState instance)
     {
-        foreach (var id in Ids(lineage))
+        Refusal? suspended = null;
+        foreach (var entry in Ids(lineage))
         {
+            var isOfShare = entry.StartsWith(CredentialIds.Share, StringComparison.Ordinal);
+            var id = isOfShare ? entry[CredentialIds.Share.Length..] : entry;
             var uid = UserOf(id);
             if (uid is not null && AccountTable.Of(instance).IsDisabled(uid.Value))
                 return Disabled;
             if (uid is null ? IsRevoked(id, instance) : id != OfUser(uid.Value, instance))
                 return Revoked;
+            if (uid is not null && !isOfShare)
+                suspended ??= SuspensionRules.Check(uid.Value, instance);
         }
-        return null;
+        return suspended;
     }
 
     /// <summary>Returns the users whose credentials are in a lineage.</summary>

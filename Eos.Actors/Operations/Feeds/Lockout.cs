@@ -38,7 +38,11 @@ internal sealed record Lockout(string User, string? Team = null, bool IsRemoval 
 
     public bool IsSettled(AccountTable accounts) =>
         accounts.User(User) is not { } user
-        || (Team is null ? user.IsDisabled : accounts.Team(Team)?.Members.Contains(user.Uid) != true);
+        || (
+            Team is null
+                ? user.IsDisabled || user.Suspension != Suspension.None
+                : accounts.Team(Team)?.Members.Contains(user.Uid) != true
+        );
 
     private string Command() =>
         Team is null ? $"eos user {(IsRemoval ? "rm" : "disable")} {User}" : $"eos team leave {Team} {User}";

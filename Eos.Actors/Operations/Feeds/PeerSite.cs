@@ -64,7 +64,7 @@ internal sealed record PeerSite(
         var users = accounts.UsersWithRemoved.Select(user => new PeerUser(user.Name, user.Uid, user.Gid)
         {
             Home = user.Home,
-            IsDisabled = user.IsDisabled,
+            IsDisabled = user.IsDisabled || user.Suspension != Suspension.None, // Or a failover would lift it.
             AwaitsPromotion = user.AwaitsPromotion,
             IsRemoved = user.IsRemoved,
             HasOwnGroup = user.HasOwnGroup,

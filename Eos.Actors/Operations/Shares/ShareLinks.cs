@@ -61,7 +61,8 @@ internal static class ShareLinks
         var path = Encoding.UTF8.GetString(Base64Url.DecodeFromChars(encoded));
         var scopes = new Scopes([new(Activities.ReadMetadata | Activities.Upload, path)]);
         var caller = owner.Caller with { App = bearer.App, IsSudoer = false };
-        return new(owner with { Caller = caller, Proof = Proof.Macaroon, Scopes = scopes }, null);
+        var lineage = Lineage.OfShare(upload.Owner, facts.Instance());
+        return new(owner with { Caller = caller, Proof = Proof.Macaroon, Scopes = scopes, Lineage = lineage }, null);
     }
 
     private static Share? Verify(string code, string purpose, OperationFacts facts) =>

@@ -101,6 +101,20 @@ internal static class UserCommand
             Reports.Verb(
                 session,
                 "team",
+                "link",
+                "Let a team's members follow groups of the identity provider. Replaces the earlier groups.",
+                [TeamName(), SignOnCommand.Groups()]
+            ),
+            Reports.Verb(
+                session,
+                "team",
+                "unlink",
+                "End the link to groups. Only the members who were added by hand stay.",
+                [TeamName()]
+            ),
+            Reports.Verb(
+                session,
+                "team",
                 "rm",
                 "Remove a team. Its directory is kept.",
                 [TeamName()],

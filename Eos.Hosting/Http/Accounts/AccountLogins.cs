@@ -30,6 +30,8 @@ internal sealed class AccountLogins(HttpSettings settings, Func<EosClient> node,
         Options.Create(new PasswordHasherOptions { IterationCount = 210_000 })
     );
 
+    private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(5);
+
     private readonly Lazy<LoginThrottle> _throttle = new();
     private readonly Lazy<SingleSignOn>? _provider = settings.Oidc is null ? null : new(() => new(settings, log));
 
@@ -75,21 +77,18 @@ internal sealed class AccountLogins(HttpSettings settings, Func<EosClient> node,
             )
         );
 
-    /// <summary>Maps an external identity to its user.</summary>
+    /// <summary>Maps an external identity to its user, who may be created for it.</summary>
     /// <param name="invitation">Empty if the identity is already bound or matches a user's email address.</param>
-    public async Task<VerifiedUser> BindAsync(HttpContext http, ExternalIdentity identity, string invitation) =>
-        UserOf(
-            await LogFailureAsync(http, "sso", () =>
-                SendCommandAsync(
-                    http,
-                    "bind",
-                    "",
-                    ("subject", identity.Subject),
-                    ("email", identity.VerifiedEmail),
-                    ("code", invitation)
-                )
-            )
+    public async Task<VerifiedUser> BindAsync(HttpContext http, SignOnClaims identity, string invitation)
+    {
+        var unused = (SignOnNames.UnusedOption, await FindUnusedNamesAsync(identity));
+        var report = await LogFailureAsync(http, "sso", () =>
+            RunCommandAsync(http, "bind", "", [.. identity.ToOptions(), unused, ("code", invitation)])
         );
+        foreach (var change in report.Lines)
+            log.LogInformation("account follows the provider: {Change}", PlainText.OneLine(change));
+        return UserOf(report.Records.FirstOrDefault());
+    }
 
     /// <summary>Runs a step of a login, and logs it if the credentials are rejected.</summary>
     /// <param name="user">The name or uid that the caller gave, or empty.</param>
@@ -156,6 +155,29 @@ internal sealed class AccountLogins(HttpSettings settings, Func<EosClient> node,
         return isRight && found is not null ? UserOf(found) : throw LoginVerbs.WrongPassword.ToException();
     }
 
+    /// <summary>
+    /// Lists the possible names for a new user that the system does not know. The gateway reads only the passwd and
+    /// group files, so it would miss an account in LDAP. If the system does not answer, no name counts as unused.
+    /// </summary>
+    private async Task<string> FindUnusedNamesAsync(SignOnClaims identity)
+    {
+        if ((await settings.Names.ReadAsync()).Accounts.UserOfSubject(identity.Subject) is not null)
+            return "";
+
+        var unused = SignOnNames
+            .Candidates(identity)
+            .Where(name => (SystemUsers.Uid(name) ?? SystemUsers.Gid(name)) is null);
+        try
+        {
+            return await Task.Run(() => string.Join(' ', unused)).WaitAsync(LookupTimeout);
+        }
+        catch (TimeoutException)
+        {
+            log.LogWarning("the system's user database does not answer, so this sign-on cannot create a user");
+            return "";
+        }
+    }
+
     private Task<VerifiedUser> WithInvitationAsync(HttpContext http, string code, Func<Task<AdminRecord?>> step)
     {
         var uid = code[..Math.Min(code.Length, MaxNameLength)].Split('.')[0];
@@ -200,16 +222,22 @@ internal sealed class AccountLogins(HttpSettings settings, Func<EosClient> node,
         string verb,
         string user,
         params (string Key, string Value)[] options
+    ) => (await RunCommandAsync(http, verb, user, options)).Records.FirstOrDefault();
+
+    private async Task<Report> RunCommandAsync(
+        HttpContext http,
+        string verb,
+        string user,
+        (string Key, string Value)[] options
     )
     {
         var own = CallerResolver.RootClient(node(), "login");
-        var report = await own.AdministerAsync(
+        return await own.AdministerAsync(
             "login",
             verb,
             [user],
             [new("host", HostOf(http)), .. options.Select(option => KeyValuePair.Create(option.Key, option.Value))],
             http.RequestAborted
         );
-        return report.Records.FirstOrDefault();
     }
 }

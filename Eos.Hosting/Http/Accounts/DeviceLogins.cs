@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Eos.Admin;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 
@@ -16,7 +17,7 @@ internal sealed record DeviceGrant(string Code, string Verifier);
 /// <summary>The result of one poll.</summary>
 /// <param name="Identity">Null while the user has not confirmed the login.</param>
 /// <param name="SlowDown">Whether the client must poll less often.</param>
-internal sealed record DevicePoll(ExternalIdentity? Identity, bool SlowDown);
+internal sealed record DevicePoll(SignOnClaims? Identity, bool SlowDown);
 
 /// <summary>
 /// Runs the OAuth device flow (RFC 8628) for <c>eos login</c>, so that the CLI needs no client secret and never holds
@@ -102,8 +103,10 @@ internal sealed class DeviceLogins(OidcSettings settings, HttpClient http)
         using var request = new HttpRequestMessage(HttpMethod.Get, provider.UserInfoEndpoint);
         request.Headers.Authorization = new("Bearer", (string?)answer["access_token"] ?? throw ErrorOf(answer));
         using var response = await http.SendAsync(request, cancel);
-        var claims = await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonObject>(cancel);
-        return new(ExternalIdentity.From(settings.Issuer, name => claims?[name]?.ToString()), SlowDown: false);
+        var claims = await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonElement>(cancel);
+        var identity = ProviderClaims.IdentityOf(settings.Issuer, name => ProviderClaims.TextOf(claims, name));
+        var idToken = ProviderClaims.PayloadOf(answer["id_token"]?.ToString());
+        return new(ProviderClaims.WithProfile(identity, settings, claims, idToken), SlowDown: false);
     }
 
     private static Kernel.EosException ErrorOf(JsonObject answer) =>

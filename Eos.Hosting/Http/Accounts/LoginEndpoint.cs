@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Eos.Admin;
 using Eos.Host.Authentication;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
@@ -100,7 +101,7 @@ internal sealed class LoginEndpoint(AccountLogins logins, InstanceAuthority? aut
     }
 
     /// <param name="identity">Null unless the request has completed a single sign-on.</param>
-    private async Task<VerifiedUser> VerifyAsync(HttpContext http, LoginRequest request, ExternalIdentity? identity)
+    private async Task<VerifiedUser> VerifyAsync(HttpContext http, LoginRequest request, SignOnClaims? identity)
     {
         if (identity is not null)
             return await logins.BindAsync(http, identity, request.Invitation ?? "");

@@ -10,6 +10,9 @@ internal sealed record OidcSettings(string Issuer, string ClientId, string Clien
 
     public string DeviceClientSecret { get; private init; } = ClientSecret;
 
+    /// <summary>The name of the claim that lists a person's groups.</summary>
+    public string GroupsClaim { get; private init; } = "";
+
     /// <summary>Returns a key that all nodes share. The node sets it before it opens its ports.</summary>
     public Func<byte[]> SharedKey { get; init; } = () => throw new InvalidOperationException("no key is set");
 
@@ -22,7 +25,10 @@ internal sealed record OidcSettings(string Issuer, string ClientId, string Clien
             s.Text("client-id"),
             s.Text("client-secret"),
             s.Texts("scopes")
-        );
+        )
+        {
+            GroupsClaim = s.Text("groups-claim"),
+        };
         var deviceId = s.Text("device-client-id");
         var deviceSecret = s.Text("device-client-secret");
         if (deviceId.Length > 0)

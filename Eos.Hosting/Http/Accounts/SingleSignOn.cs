@@ -1,6 +1,8 @@
+using System.Net.Http.Json;
 using System.Security.Claims;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Eos.Admin;
 using Eos.Host.XRootD;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Authentication;
@@ -14,21 +16,6 @@ using Microsoft.IdentityModel.Tokens;
 
 namespace Eos.Host.Http;
 
-/// <summary>A user authenticated by the identity provider.</summary>
-/// <param name="Subject"><c>ISSUER#SUBJECT</c>.</param>
-/// <param name="VerifiedEmail">Empty if the provider has not verified an address.</param>
-internal sealed record ExternalIdentity(string Subject, string VerifiedEmail)
-{
-    /// <exception cref="EosException">EACCES: the claims have no valid subject.</exception>
-    public static ExternalIdentity From(string issuer, Func<string, string?> claim) =>
-        claim("sub") is { Length: > 0 and <= 255 } subject
-            ? new(
-                $"{issuer}#{subject}",
-                bool.TryParse(claim("email_verified"), out var isVerified) && isVerified ? claim("email") ?? "" : ""
-            )
-            : throw SingleSignOn.Failed("the provider did not return a valid subject");
-}
-
 /// <summary>
 /// Implements OpenID Connect. Browsers use ASP.NET Core's handler with the authorization code flow, and <c>eos
 /// login</c> uses <see cref="DeviceLogins"/>.
@@ -41,7 +28,9 @@ internal sealed class SingleSignOn : IDisposable
     public const int MaxResponseBytes = 1 << 20;
 
     private const string Scheme = "oidc",
-        InvitationItem = "invitation";
+        InvitationItem = "invitation",
+        IdTokenItem = "oidc-id-token",
+        UserInfoItem = "oidc-user-info";
 
     private const int MaxDescriptionLength = 300;
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
@@ -79,16 +68,33 @@ internal sealed class SingleSignOn : IDisposable
         );
 
     /// <summary>Handles the provider's callback. Fails with EACCES if the sign-on failed.</summary>
-    public async Task<(ExternalIdentity Identity, string Invitation)> FinishAsync(HttpContext http)
+    public async Task<(SignOnClaims Identity, string Invitation)> FinishAsync(HttpContext http)
     {
         await RunHandlerAsync(http, handler => handler.HandleRequestAsync());
-        return http.Items[Scheme] is TicketReceivedContext { Principal: { } user } ticket
-            ? (
-                ExternalIdentity.From(_settings.Issuer, user.FindFirstValue),
-                ticket.Properties!.Items[InvitationItem] ?? ""
-            )
-            : throw Failed("the provider's response is not valid");
+        if (http.Items[Scheme] is not TicketReceivedContext { Principal: { } user } ticket)
+            throw Failed("the provider's response is not valid");
+
+        var identity = ProviderClaims.IdentityOf(_settings.Issuer, user.FindFirstValue);
+        JsonElement[] documents =
+        [
+            .. new[] { http.Items[UserInfoItem], http.Items[IdTokenItem] }.OfType<JsonElement>(),
+        ];
+        return (
+            ProviderClaims.WithProfile(identity, _settings, documents),
+            ticket.Properties!.Items[InvitationItem] ?? ""
+        );
     }
+
+    /// <summary>Checks that the provider answers now, which its cached description does not show.</summary>
+    /// <exception cref="EosException">ENONET: it does not.</exception>
+    public Task ProbeAsync(CancellationToken cancel) =>
+        CallProviderAsync(async () =>
+        {
+            var url = new Uri($"{_settings.Issuer.TrimEnd('/')}/.well-known/openid-configuration");
+            var description = await _http.GetFromJsonAsync<JsonElement>(url, cancel);
+            return ProviderClaims.TextOf(description, "token_endpoint")
+                ?? throw new JsonException("its description has no token endpoint");
+        });
 
     /// <inheritdoc cref="DeviceLogins.StartAsync"/>
     public Task<JsonObject> StartDeviceAsync(CancellationToken cancel) =>
@@ -159,6 +165,16 @@ internal sealed class SingleSignOn : IDisposable
         {
             _log.LogWarning("single sign-on failed: {Text}", PlainText.OneLine(context.Failure?.Message ?? ""));
             throw Failed(Describe(context.Failure));
+        };
+        options.Events.OnTokenValidated = context =>
+        {
+            context.HttpContext.Items[IdTokenItem] = ProviderClaims.PayloadOf(context.TokenEndpointResponse?.IdToken);
+            return Task.CompletedTask;
+        };
+        options.Events.OnUserInformationReceived = context =>
+        {
+            context.HttpContext.Items[UserInfoItem] = context.User.RootElement.Clone();
+            return Task.CompletedTask;
         };
         options.Events.OnTicketReceived = context =>
         {

@@ -22,7 +22,7 @@ internal static class GrowthExemptions
         io disable, enable, shaping config set, shaping disable, shaping enable, shaping policy rm
         io shaping policy set
         key retire, rotate
-        login accept, begin, bind, change
+        login accept, begin, bind, change, count
         macaroon
         map link, unlink
         mirror add, demote, follow, pause, peer, promote, resume, rm, set, verify
@@ -43,7 +43,8 @@ internal static class GrowthExemptions
         snapshot allowance, apply, create, disable, enable, exclude, include, keep, lock, mkdir, pause, purge
         snapshot resume, rm, schedule
         space config, define, node-set, quota, reset, rm, set
-        team add, join, leave, rm
+        sso disable, enable, rebind, unbind
+        team add, join, leave, link, rm, unlink
         token
         tree add, notify, rm, watch
         upgrade finish
@@ -80,7 +81,7 @@ internal static class GrowthExemptions
     /// <summary>These commands read one entry, or a table that an administrator writes by hand.</summary>
     private const string Lookups = """
         console status
-        login hash, invited
+        login due, hash, invited
         map ls
         member
         mirror check

@@ -6,7 +6,10 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Web;
 using Akka.Configuration;
+using Eos.Admin;
+using Eos.Client;
 using Eos.Host.Http;
+using Eos.Identity;
 using Eos.Kernel;
 using Eos.Tests.Support;
 using Microsoft.AspNetCore.Builder;
@@ -85,6 +88,60 @@ public sealed class SingleSignOnTests : IAsyncLifetime
     {
         _claims = new { sub = "s1", email = "ann@example.org" };
         Assert.Equal(new($"{Issuer}#s1", ""), await LogInAsync(Node(), Node()));
+    }
+
+    [Theory]
+    [InlineData("groups", """{"groups":["/a/b","c"]}""", "{}", "/a/b c")]
+    [InlineData("groups", "{}", """{"groups":["guid"]}""", "guid")]
+    [InlineData("groups", """{"groups":["a"]}""", """{"groups":["a",7,{}]}""", "a 7")]
+    [InlineData("groups", """{"groups":"single"}""", "{}", "single")]
+    [InlineData("groups", "{}", """{"groups":[]}""", "")]
+    [InlineData("groups", """{"groups":null}""", """{"_claim_names":{"groups":"src1"}}""", null)]
+    [InlineData("groups", "{}", """{"sub":"another","groups":["a"]}""", null)]
+    [InlineData("wlcg.groups", """{"wlcg.groups":["/cms"],"groups":["a"]}""", "{}", "/cms")]
+    [InlineData("realm_access.roles", "{}", """{"realm_access":{"roles":["r"]}}""", "r")]
+    public async Task Groups_come_from_UserInfo_and_the_ID_token(string claim, string info, string id, string? groups)
+    {
+        var payload = WithSubject(id);
+        payload["preferred_username"] = "ann";
+        var encoded = Base64Url.EncodeToString(Encoding.UTF8.GetBytes(payload.ToJsonString()));
+        _token = new { access_token = "token", id_token = $"header.{encoded}.signature" };
+        _claims = WithSubject(info);
+        var node = Node($"groups-claim = \"{claim}\"");
+
+        var identity = (await LogInAsync(node, node))!;
+
+        Assert.Equal(groups, identity.Groups is { } sent ? string.Join(' ', sent) : null);
+        Assert.Equal(id.Contains("another", StringComparison.Ordinal) ? "" : "ann", identity.UserName);
+
+        static JsonObject WithSubject(string json)
+        {
+            var claims = JsonNode.Parse(json)!.AsObject();
+            claims["sub"] ??= "s1";
+            return claims;
+        }
+    }
+
+    [Fact]
+    public async Task An_hour_is_counted_once_and_only_if_the_provider_answers()
+    {
+        var lab = new LabInMemory();
+        var client = new EosClient(new LinkInMemory(lab.Eos), lab.Eos.Head().Claim);
+        var watch = new ProviderWatch(Node(), () => client, NullLogger.Instance);
+        await watch.PollAsync(default);
+        Assert.Equal(0, Hours());
+
+        lab.Run(LabInMemory.Root, "sso enable staff");
+        await watch.PollAsync(default);
+        Assert.Equal(1, Hours());
+
+        await _provider.StopAsync();
+        await watch.PollAsync(default); // This hour is counted already, so the provider is not asked.
+        lab.Eos.Now += TimeSpan.FromHours(1);
+        await Assert.ThrowsAsync<EosException>(() => watch.PollAsync(default));
+        Assert.Equal(1, Hours());
+
+        long Hours() => SignOnTable.Of(lab.Eos.Instance.State).Clock.Hours;
     }
 
     [Theory]
@@ -233,7 +290,7 @@ public sealed class SingleSignOnTests : IAsyncLifetime
     private static async Task<string> PollAsync(AccountLogins node, string? code) =>
         (await PostAsync(node, new() { ["deviceCode"] = code })).ToJsonString();
 
-    private static async Task<ExternalIdentity?> LogInAsync(AccountLogins first, AccountLogins second)
+    private static async Task<SignOnClaims?> LogInAsync(AccountLogins first, AccountLogins second)
     {
         var code = (string)(await PostAsync(first, []))["device_code"]!;
         return (await second.Provider.PollDeviceAsync(second.Provider.OpenDeviceCode(code)!, default)).Identity;

@@ -58,7 +58,12 @@ public sealed class AccountSummaryDeltaTests
         if (random.Next(2) == 0)
             return AccountTable.Store(
                 Revision.None,
-                new Account($"user{uid}", uid, uid) { IsDisabled = random.Next(2) == 0 }
+                new Account($"user{uid}", uid, uid)
+                {
+                    IsDisabled = random.Next(2) == 0,
+                    FollowedSubject = random.Next(2) == 0 ? $"issuer#{uid}" : null,
+                    Suspension = (Suspension)random.Next(3),
+                }
             );
 
         var share = new Share($"s{random.Next(5)}", uid, default, ShareKind.Link, 0, false, 0) { Created = second };

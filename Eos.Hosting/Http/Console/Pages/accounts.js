@@ -3,10 +3,11 @@ import { hasAccount } from "./api.js";
 import { action } from "./actions.js";
 import { badge, h, hashOf, link, name, table } from "./dom.js";
 import { pagedPanel, panel } from "./panels.js";
+import { signOnPanel, signOnState } from "./signon.js";
 
 const PAUSE_MS = 10_000;
 const INVITATION_CAPTION = "Send this link to the user. It works once, within seven days:";
-const LEVELS = { active: "ok", invited: "busy", disabled: "off" };
+const LEVELS = { active: "ok", invited: "busy", disabled: "off", suspended: "off" };
 
 /** `user` is the one whose credentials are shown, if any. */
 export function accounts(user) {
@@ -32,6 +33,7 @@ export function accounts(user) {
             draw: teamTable,
             pause: PAUSE_MS,
         }),
+        signOnPanel(),
     ];
 }
 
@@ -54,7 +56,7 @@ function userTable(users) {
         [
             ["Name", (user) => [name(user.name), user.role === "admin" && [" ", badge("busy", "administrator")]]],
             ["Full name", (user) => name(user["full-name"] ?? ""), "text.minor"],
-            ["State", (user) => badge(LEVELS[user.state], user.state)],
+            ["State", (user) => [badge(LEVELS[user.state], user.state), signOnState(user)]],
             ["Teams", (user) => name(user.teams), "text"],
             ["Home", (user) => link(name(user.home), "files", { path: user.home }), "text.minor"],
             ["", rowActions, "actions"],
@@ -64,12 +66,19 @@ function userTable(users) {
     );
 }
 
+const membersOf = (team) => [
+    name(team.members.replaceAll(",", ", ")),
+    team.groups && h("small.quiet", " follows ", name(team.groups)),
+];
+
 function teamTable(teams) {
     const rowActions = (team) => {
         const options = { about: team.name, given: { name: team.name } };
         return [
             action("Add members", "teams/join", options),
             action("Remove members", "teams/leave", options),
+            action("Link to groups", "teams/link", { ...options, fields: { groups: { value: team.groups } } }),
+            team.groups && action("Unlink", "teams/unlink", options),
             action("Remove", "teams/remove", options),
             action("Archive", "teams/archive", options),
         ];
@@ -77,7 +86,7 @@ function teamTable(teams) {
     return table(
         [
             ["Name", (team) => name(team.name)],
-            ["Members", (team) => name(team.members.replaceAll(",", ", ")), "text"],
+            ["Members", membersOf, "text"],
             ["Directory", (team) => link(name(team.directory), "files", { path: team.directory }), "text.minor"],
             ["", rowActions, "actions"],
         ],

@@ -17,6 +17,7 @@ import { profile } from "./profile.js";
 import { search } from "./search.js";
 import { services } from "./services.js";
 import { allShares, sharedByMe, sharedWithMe } from "./shared.js";
+import { suspensionWarning } from "./signon.js";
 
 const NOBODY = { user: "nobody", uid: 99, right: "everybody" };
 const HEARTBEAT_MS = 2000;
@@ -77,6 +78,7 @@ function show() {
         menu.map(([other, { title }]) => h("a", { href: hashOf(other), "aria-current": current(other) }, title)),
     );
     update(document.querySelector("#caller"), callerLine());
+    update(document.querySelector("#suspension"), suspensionWarning());
     closePanels();
     main.replaceChildren(h("div.page", h("h1.unseen", page.title), page.draw(new URLSearchParams(query))));
     loginProblem = "";

@@ -35,6 +35,7 @@ function summary() {
     return section(
         "Your account",
         home &&
+            session.caller.login !== "sso" &&
             action("Change your password", "session/password", { fields: { password: { title: "Current password" } } }),
         properties([
             ["User", name(user)],
@@ -63,12 +64,13 @@ const authorityNote = (addresses) =>
 /** @param {Addresses} addresses */
 function mount(addresses) {
     const url = authorityOf(addresses) ? `${addresses.node}/#ca=${authorityOf(addresses)}` : addresses.node;
+    const method = session.caller.login === "sso" ? "--sso" : `--user ${quote(session.caller.user)}`;
     return section(
         "Mount",
         null,
         quiet("On Linux, these commands make your files appear in ~/eos. They need the eos package."),
         script(
-            `eos login ${quote(url)} --user ${quote(session.caller.user)}`,
+            `eos login ${quote(url)} ${method}`,
             "mkdir -p ~/eos",
             session.caller.home ? "eos mount ~/eos --my" : `eos mount ~/eos --path ${quote(startPath())}`,
         ),
