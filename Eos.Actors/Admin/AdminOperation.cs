@@ -32,6 +32,7 @@ public sealed class AdminOperation(Administer request, AdminVerdict verdict, Vir
                 Sessions = facts.Sessions,
                 Endpoints = facts.Endpoints(),
                 TokenSigners = () => IssuedToken.SignersOf(facts),
+                Format = facts.Format,
             }
         );
         return verdict is AdminVerdict.Start start
@@ -132,6 +133,8 @@ public sealed class AdminOperation(Administer request, AdminVerdict verdict, Vir
                     return Part(request, new HeldReport(Who.Uid, tell.Records, tell.Lines), Facts);
                 case AdminVerdict.Finished finished:
                     return finished.Part;
+                case AdminVerdict.Start start:
+                    return await start.Operation(Facts).RunAsync(Context);
                 case AdminVerdict.No no:
                     return Refuse(no.Why);
                 default:

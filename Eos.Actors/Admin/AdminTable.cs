@@ -15,6 +15,7 @@ public static class AdminTable
         ConsoleVerbs.All,
         MapVerbs.All,
         AccessKeyVerbs.All,
+        TrustVerbs.All,
         BucketVerbs.All,
         QuotaVerbs.All,
         RouteVerbs.All,

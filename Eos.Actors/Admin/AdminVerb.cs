@@ -47,6 +47,9 @@ public sealed record AdminFacts(
     /// <inheritdoc cref="IssuedToken.SignersOf"/>
     internal Func<ImmutableArray<string>> TokenSigners { get; init; } = () => [];
 
+    /// <inheritdoc cref="OperationFacts.Format"/>
+    internal int Format { get; init; } = Levels.Current.Formats.Highest;
+
     /// <summary>Returns the argument at the index, or an empty string if there is none.</summary>
     public string Word(int index) => index < Request.Arguments.Length ? Request.Arguments[index] : "";
 

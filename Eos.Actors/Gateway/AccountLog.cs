@@ -13,10 +13,10 @@ namespace Eos.Gateway;
 internal sealed class AccountLog(IClock clock, ILoggingAdapter log)
 {
     /// <summary>The options whose values are logged. Others may be secrets, so only their names are.</summary>
-    private static readonly string[] PublicOptions =
-        "user group owner uid gid email home directory quota files id path permission expires bucket prefix days".Split(
-            ' '
-        );
+    private static readonly string[] PublicOptions = (
+        "user group owner uid gid email home directory quota files id path permission expires bucket prefix team "
+        + "issuer audience subject days"
+    ).Split(' ');
 
     private readonly FailedLogins _failures = new(clock, line => log.Warning("{0}", line));
     private readonly Dictionary<OpId, Lines> _running = [];
@@ -81,7 +81,7 @@ internal sealed class AccountLog(IClock clock, ILoggingAdapter log)
             ("sso", var verb) => verb != "status",
             ("user" or "team" or "macaroon", _) or ("password", "new" or "rm") or ("quota", "buckets") => true,
             ("console", "link" or "logout") => true,
-            ("s3", "key") => command.Arguments is ["add" or "rm", ..],
+            ("s3", "key" or "trust") => command.Arguments is ["add" or "add-extended" or "rotate" or "rm", ..],
             ("vid", "set" or "rm") => command.Arguments is ["membership", ..],
             ("token", _) => !command.Options.ContainsKey("token"),
             _ => false,

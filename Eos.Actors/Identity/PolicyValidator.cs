@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using Eos.Api;
 using Eos.Kernel;
@@ -35,12 +36,11 @@ internal static partial class PolicyValidator
     public static IEnumerable<(PolicyStatement Statement, string Text)> FindErrors(
         BucketPolicy policy,
         UserBook users
-    ) =>
-        from one in policy.Statements.Index()
-        let error = FindUnknownNames(one.Item, users).Concat(FindUselessParts(one.Item)).FirstOrDefault()
-        where error is not null
-        let sid = one.Item.Sid.Length > 0 ? $" ('{one.Item.Sid}')" : ""
-        select (one.Item, $"statement {one.Index + 1}{sid}: {error}");
+    ) => FindErrors(policy, statement => FindUnknownNames(statement, users).Concat(FindUselessParts(statement)));
+
+    /// <summary>Returns the first error in the policy of a key or session, or null if there is none.</summary>
+    public static string? FindCredentialError(BucketPolicy policy) =>
+        FindErrors(policy, FindCredentialErrors).FirstOrDefault().Text;
 
     /// <summary>Adds the users that a policy names and that only the system's directory service knows.</summary>
     public static async Task<UserBook> AddSystemUsersAsync(BucketPolicy policy, UserBook users)
@@ -61,6 +61,46 @@ internal static partial class PolicyValidator
         }
 
         return users;
+    }
+
+    private static IEnumerable<(PolicyStatement Statement, string Text)> FindErrors(
+        BucketPolicy policy,
+        Func<PolicyStatement, IEnumerable<string>> find
+    ) =>
+        from statement in policy.Statements
+        let error = find(statement).FirstOrDefault()
+        where error is not null
+        select (statement, $"{policy.NameOf(statement)}: {error}");
+
+    private static IEnumerable<string> FindCredentialErrors(PolicyStatement statement)
+    {
+        var plain = statement with
+        {
+            Resources = statement.Resources with { Values = WithoutEscapes(statement.Resources.Values) },
+            Conditions = [.. statement.Conditions.Select(test => test with { Values = WithoutEscapes(test.Values) })],
+        };
+        var tags =
+            from test in statement.Conditions
+            where
+                test.Key.StartsWith(PolicyCondition.ExistingTag, StringComparison.Ordinal)
+                || test.Key.StartsWith(PolicyCondition.RequestTag, StringComparison.Ordinal)
+            select $"the condition key '{test.Key}' is not supported in the policy of a key or session";
+        var errors = FindUnknownNames(plain, UserBook.Empty).Concat(tags);
+
+        // These can match any kind of resource, or a request that has none.
+        var resources = plain.Resources;
+        if (resources.IsNegated || (resources.Values.Contains("/*") && plain.Names("ListAllMyBuckets")))
+            return errors;
+        var inBucket = resources with { Values = [.. resources.Values.SelectMany(KindsOf)] };
+        return errors.Concat(FindUselessParts(plain with { Resources = inBucket }));
+
+        static ImmutableArray<string> WithoutEscapes(ImmutableArray<string> values) =>
+            [.. values.Select(PolicyPattern.WithoutEscapes)];
+
+        static string[] KindsOf(string resource) =>
+            resource[1..].Contains('/') ? ["/*"]
+            : resource.Contains('*') ? ["", "/*"]
+            : [""];
     }
 
     private static IEnumerable<string> FindUnknownNames(PolicyStatement statement, UserBook users)

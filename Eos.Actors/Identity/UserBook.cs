@@ -118,7 +118,10 @@ public sealed class UserBook
 
     /// <summary>Returns a name for display. A removed user's is marked, as another user may have it now.</summary>
     internal string DisplayName(uint uid) =>
-        Accounts.User(uid) is { IsRemoved: true } former ? $"{former.Name}(removed)" : User(uid);
+        Accounts.User(uid) is { IsRemoved: true } former ? $"{former.Name}(removed)" : KeyOwner(uid);
+
+    /// <summary>Returns the name of a user, or <c>NAME(team)</c> for the uid of a team's keys.</summary>
+    internal string KeyOwner(uint uid) => Accounts.TeamOfKeyUid(uid) is { } team ? $"{team.Name}(team)" : User(uid);
 
     /// <inheritdoc cref="User"/>
     public string Group(uint gid) =>

@@ -21,6 +21,13 @@ internal static class AccountSections
     /// <summary>The S3 keys. They are written as rows under <see cref="InstanceRows.AccessKeys"/>.</summary>
     public const string AccessKey = InstanceState.AccountPrefix + "s3-key";
 
+    /// <summary>The last use of each S3 key, and the uids that have seen the secret of each team's key.</summary>
+    public const string AccessKeyUse = InstanceState.AccountPrefix + "s3-use",
+        AccessKeyViewers = InstanceState.AccountPrefix + "s3-seen";
+
+    /// <summary>The rules that map web identities to users and teams.</summary>
+    public const string TrustRule = InstanceState.AccountPrefix + "s3-trust";
+
     public static bool Contains(string section) =>
         section
             is User
@@ -37,5 +44,8 @@ internal static class AccountSections
                 or TeamLink
                 or Password
                 or Console
-                or AccessKey;
+                or AccessKey
+                or AccessKeyUse
+                or AccessKeyViewers
+                or TrustRule;
 }

@@ -63,6 +63,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format in which accounts and teams follow the identity provider.</summary>
     public const int SignOnFormat = 9;
 
+    /// <summary>The first format with policies and last uses of S3 keys, keys of teams, and trust rules.</summary>
+    public const int KeyPoliciesFormat = 9;
+
     /// <summary>
     /// Each range runs from the highest level of the previous release to this build's own. An instance with an older
     /// format is converted to the lowest one before it serves.

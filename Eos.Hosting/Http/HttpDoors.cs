@@ -188,7 +188,8 @@ public sealed class HttpDoors : IAsyncDisposable
                 HasUnencryptedDisk = () => HasUnencryptedDisk(),
                 Stopping = server.Lifetime.ApplicationStopping,
             };
-            server.MapWhen(ports.IsS3, branch => branch.Run(new S3Endpoint(parts, _meter, server.Logger).RunAsync));
+            var objects = new S3Endpoint(parts, logins.WebIdentities, _meter, server.Logger);
+            server.MapWhen(ports.IsS3, branch => branch.Run(objects.RunAsync));
         }
 
         var accounts = _accounts = new AccountLogins(settings, client, loginLog);

@@ -13,6 +13,7 @@ internal sealed class NodeLogins : IDisposable
     {
         var clock = SystemClock.Instance;
         Certificates = HttpTls.CreateUsers(settings, log);
+        WebIdentities = new WebIdentityVerifier(settings, clock, log);
         if (settings.Grid is { } grid)
         {
             var authorities = new SourceAuthorities(settings.Tls?.TrustedForServers ?? "");
@@ -40,9 +41,15 @@ internal sealed class NodeLogins : IDisposable
     /// <summary>The verifier of tokens from external issuers, or null if none are accepted.</summary>
     public IssuerTokens? Issuers { get; }
 
+    public WebIdentityVerifier WebIdentities { get; }
+
     public Authentications? ForXRootD { get; }
 
     public HttpLogins ForHttp { get; }
 
-    public void Dispose() => Issuers?.Dispose();
+    public void Dispose()
+    {
+        Issuers?.Dispose();
+        WebIdentities.Dispose();
+    }
 }

@@ -205,6 +205,7 @@ internal sealed class NodeRuntime(
                 ? S3Settings.From(Section("eos.s3")) with
                 {
                     Instance = Section("eos").Text("instance"),
+                    SharedKeys = () => TicketKeysOf(Keys),
                 }
                 : null,
             Grid = GridSettings.From(Section("eos.grid")),
@@ -217,6 +218,9 @@ internal sealed class NodeRuntime(
                 : null,
             Tls = CertificateNames.Complete(http, config, folder.Authority),
         };
+
+    private static byte[][] TicketKeysOf(CapabilityKeys all) =>
+        [.. new[] { all.Current, all.Previous }.OfType<CapabilityKey>().Select(SignedTicket.KeyOf)];
 
     private void WarnIfMoved(int wanted, int port)
     {

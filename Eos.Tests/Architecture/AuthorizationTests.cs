@@ -26,7 +26,7 @@ public sealed class AuthorizationTests
     [
         (typeof(AclRights), "Evaluate|FromToken"),
         (typeof(Permission), "FindNeeds"),
-        (typeof(BucketPolicy), "Evaluate"),
+        (typeof(BucketPolicy), "Evaluate|Decide"),
         (typeof(GrantRules), "Allow"),
         (typeof(TokenScope), "Has.*"),
         (typeof(Scopes), "Allow|At|GainsByMove"),

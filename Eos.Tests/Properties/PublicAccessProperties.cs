@@ -78,10 +78,13 @@ public sealed class PublicAccessProperties
     [Fact]
     public void A_key_that_is_limited_to_a_bucket_cannot_change_its_block()
     {
-        var scope = KeyScope.Unlimited with { Bucket = "b" };
+        var limit = Assert.Single((KeyScope.Unlimited with { Bucket = "b" }).ToPolicies("the key"));
 
-        Assert.True(Authorization.IsWithin(scope, "b", ["GetBucketPublicAccessBlock"], null));
-        Assert.False(Authorization.IsWithin(scope, "b", ["PutBucketPublicAccessBlock"], null));
+        Assert.Null(DenialOf("GetBucketPublicAccessBlock"));
+        Assert.NotNull(DenialOf("PutBucketPublicAccessBlock"));
+
+        string? DenialOf(string action) =>
+            Authorization.FindCredentialDenial(limit, new(5, "ann", []), "b", new([action], null, NoOptions));
     }
 
     [Theory]

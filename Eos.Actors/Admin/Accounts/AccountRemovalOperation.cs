@@ -69,10 +69,11 @@ internal sealed class AccountRemovalOperation(
             return new Unknown(Op, "the metadata store does not respond");
 
         var removed = await new AdminOperation(admin.Request, remove, admin.Who, Facts).RunAsync(Context);
-        if (removed is not Report)
+        if (removed is not Report report)
             return removed;
 
         _lines.Add($"success: removed {admin.Request.Noun} {former.Name}");
+        _lines.AddRange(report.Lines.Where(AffectedKeys.IsNote));
         if (top is null)
             _lines.Add($"{source} was already moved or deleted");
         var failure = await TransferBinAsync() ?? await HandOverAsync(top, buckets);

@@ -76,7 +76,7 @@ internal static class CredentialRules
         {
             CredentialIds.Password => revision.And(PasswordRow.Section, id[colon..], null),
             CredentialIds.Login => revision.And(AccountTable.LoginSection, id[colon..], null),
-            CredentialIds.AccessKey => revision.AndRow(AccessKeyVerbs.Rows + id[colon..], null),
+            CredentialIds.AccessKey => StoredAccessKey.Remove(revision, id[colon..]),
             CredentialIds.Console => ConsoleSession
                 .In(instance, CredentialTable.Of(instance).Families[id])
                 .Where(row => !row.Session.IsLoggedOut)

@@ -34,7 +34,7 @@ internal static class CredentialVerbs
             decide([
                 .. OfAccount(f.Users.Accounts.User(uid)),
                 .. Stored(f, uid),
-                .. from key in AccessKeyVerbs.KeysOf(f.Instance, uid)
+                .. from key in StoredAccessKey.OwnedBy(f.Instance, uid)
                 select new Credential(
                     CredentialIds.AccessKey + key.Id,
                     key.Made,
@@ -108,9 +108,13 @@ internal static class CredentialVerbs
         if (f.Has("all") == f.Has("id"))
             return Refuse(Errno.Invalid, "specify either one credential with --id, or --all");
         if (f.Has("all"))
-            return Change(
-                now => RevokeAll(now, uid, all, f.Now) with { Note = $"revoke all credentials of {name}" },
-                $"success: revoked all credentials of {name}"
+            return AffectedKeys.OfRevokedUser(
+                f,
+                uid,
+                Change(
+                    now => RevokeAll(now, uid, all, f.Now) with { Note = $"revoke all credentials of {name}" },
+                    $"success: revoked all credentials of {name}"
+                )
             );
         return Change(RevokeOne, $"success: revoked {id}, and all that was made with it");
 

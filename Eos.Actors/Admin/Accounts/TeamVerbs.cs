@@ -18,10 +18,19 @@ internal static class TeamVerbs
         ),
         UserVerbs.ManagementVerb("team", "join", f => WithMembers(f, members => Join(f, members))),
         UserVerbs.ManagementVerb("team", "leave", f =>
-            WithMembers(f, members => Update(f, team => team with { Members = team.Members.RemoveRange(members) }))
+            WithMembers(f, members =>
+                AffectedKeys.OfLeavers(
+                    f,
+                    members,
+                    Update(f, team => team with { Members = team.Members.RemoveRange(members) })
+                )
+            )
         ),
         UserVerbs.ManagementVerb("team", "rm", f =>
-            FormerAccount.RemoveTeam(f, Update(f, team => team with { Members = [], IsRemoved = true }))
+            FormerAccount.RemoveTeam(
+                f,
+                AffectedKeys.OfRemovedTeam(f, Update(f, team => team with { Members = [], IsRemoved = true }))
+            )
         ),
         UserVerbs.ReadOnlyVerb("team", "ls", f =>
             ReportPage.List(

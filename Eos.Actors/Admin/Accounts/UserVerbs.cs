@@ -32,7 +32,7 @@ internal static class UserVerbs
         ),
         ManagementVerb("user", "invite", f => WithUser(f, user => Invite(f, user))),
         ManagementVerb("user", "disable", f =>
-            Update(f, user => user with { IsDisabled = true, AwaitsPromotion = false })
+            AffectedKeys.OfDisabledUser(f, Update(f, user => user with { IsDisabled = true, AwaitsPromotion = false }))
         ),
         ManagementVerb("user", "enable", f =>
             Update(f, user => user with { IsDisabled = false, AwaitsPromotion = false })
@@ -40,7 +40,11 @@ internal static class UserVerbs
         ManagementVerb("user", "rm", f =>
             FormerAccount.RemoveUser(
                 f,
-                WithUser(f, user => CredentialVerbs.Read(f, user.Uid, all => Remove(f, user, all)))
+                WithUser(f, user =>
+                    CredentialVerbs.Read(f, user.Uid, all =>
+                        AffectedKeys.OfRemovedUser(f, user.Uid, Remove(f, user, all))
+                    )
+                )
             )
         ),
         ReadOnlyVerb("user", "ls", f =>
@@ -303,7 +307,7 @@ internal static class UserVerbs
                             AccountTable.Store(others, team with { Members = team.Members.Remove(user.Uid) })
                     );
                 return AccountTable.Store(
-                    revision with
+                    TrustRule.RemoveAllOf(revision, now, user.Uid) with
                     {
                         Note = $"remove user {user.Name}",
                     },

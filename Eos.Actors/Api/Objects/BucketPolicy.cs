@@ -46,6 +46,15 @@ internal sealed record PolicyCaller(uint? Uid, string Name, ImmutableArray<strin
 {
     /// <summary>The caller's groups, which decide whether the caller owns a team's bucket.</summary>
     public ImmutableArray<uint> Gids { get; init; } = [];
+
+    /// <summary>Returns the request with the condition keys and variables that name this caller.</summary>
+    public PolicyRequest AddTo(PolicyRequest request) =>
+        Uid is { } uid
+            ? request with
+            {
+                Context = request.Context.SetItem("aws:userid", $"{uid}").SetItem("aws:username", Name),
+            }
+            : request;
 }
 
 internal enum PolicyEffect
@@ -55,9 +64,13 @@ internal enum PolicyEffect
     Deny,
 }
 
+/// <param name="Action">The action that is denied or that no statement allows; empty for an Allow.</param>
+/// <param name="Denial">The Deny statement that applies, or null.</param>
+internal readonly record struct PolicyDecision(PolicyEffect Effect, string Action, PolicyStatement? Denial);
+
 /// <summary>
-/// Evaluates a bucket policy, without side effects. Like a grant, an Allow lends the bucket owner's permissions,
-/// through S3 only. A Deny overrides every permission on every protocol.
+/// Evaluates a policy, without side effects. In the policy of a bucket, an Allow lends the bucket owner's permissions
+/// through S3, and a Deny overrides every permission on every protocol. The policy of a key or session only narrows.
 /// </summary>
 internal sealed record BucketPolicy(ImmutableArray<PolicyStatement> Statements)
 {
@@ -95,19 +108,23 @@ internal sealed record BucketPolicy(ImmutableArray<PolicyStatement> Statements)
         }
     }
 
-    public PolicyEffect Evaluate(PolicyCaller caller, PolicyRequest request)
+    /// <summary>Names one of the statements by its position and id, for a message.</summary>
+    public string NameOf(PolicyStatement statement) =>
+        $"statement {Statements.IndexOf(statement) + 1}{(statement.Sid.Length > 0 ? $" ('{statement.Sid}')" : "")}";
+
+    public PolicyEffect Evaluate(PolicyCaller caller, PolicyRequest request) => Decide(caller, request).Effect;
+
+    public PolicyDecision Decide(PolicyCaller caller, PolicyRequest request)
     {
-        if (caller.Uid is { } uid)
-            request = request with
-            {
-                Context = request.Context.SetItem("aws:userid", $"{uid}").SetItem("aws:username", caller.Name),
-            };
-        var performed = request.Actions.Concat(request.SideActions);
-        if (performed.Any(action => Statements.Any(one => !one.Allows && one.Applies(caller, action, request))))
-            return PolicyEffect.Deny;
-        return request.Actions.All(action => Statements.Any(one => one.Allows && one.Applies(caller, action, request)))
-            ? PolicyEffect.Allow
-            : PolicyEffect.None;
+        request = caller.AddTo(request);
+        foreach (var action in request.Actions.Concat(request.SideActions))
+            if (Statements.FirstOrDefault(one => !one.Allows && one.Applies(caller, action, request)) is { } denial)
+                return new(PolicyEffect.Deny, action, denial);
+
+        foreach (var action in request.Actions)
+            if (!Statements.Any(one => one.Allows && one.Applies(caller, action, request)))
+                return new(PolicyEffect.None, action, null);
+        return new(PolicyEffect.Allow, "", null);
     }
 }
 
@@ -120,7 +137,10 @@ internal sealed record PolicyList(ImmutableArray<string> Values, bool IsNegated)
 /// <param name="Principals">
 /// Each is <c>*</c>, <c>group/NAME</c>, or a user's name or uid after <c>user/</c> or <c>account/</c>.
 /// </param>
-/// <param name="Resources">The resources: empty for the bucket, or <c>/PATTERN</c> for objects.</param>
+/// <param name="Resources">
+/// The resources: empty for the bucket, or <c>/PATTERN</c> for objects. In the policy of a credential, each is
+/// <c>/PATTERN</c>, and matches <c>BUCKET</c> or <c>BUCKET/KEY</c>.
+/// </param>
 internal sealed record PolicyStatement(
     bool Allows,
     PolicyList Principals,
@@ -140,15 +160,8 @@ internal sealed record PolicyStatement(
         && Covers(request)
         && Conditions.All(test => test.IsMetBy(request));
 
-    private static bool MatchesPrincipal(string name, PolicyCaller caller) =>
-        name.Split('/', 2) switch
-        {
-            ["group", var group] => caller.Uid is not null && caller.Groups.Contains(group),
-            [_, var user] => caller.Uid is { } uid && (user == $"{uid}" || user == caller.Name),
-            _ => name == "*",
-        };
-
-    private bool Covers(PolicyRequest request)
+    /// <summary>Checks the resources only. For a tree, it is enough that they can match one of its keys.</summary>
+    public bool Covers(PolicyRequest request)
     {
         if (request.Key is not { } key)
             return Resources.Matches(pattern => pattern.Length == 0);
@@ -161,47 +174,12 @@ internal sealed record PolicyStatement(
             ? !patterns.Any(pattern => pattern.EndsWith('*') && PolicyPattern.IsMatch(pattern, key))
             : patterns.Any(pattern => PolicyPattern.CanMatchWithPrefix(pattern, key));
     }
-}
 
-/// <summary>Matches patterns with <c>*</c>, <c>?</c>, <c>${aws:username}</c> and <c>${aws:userid}</c>.</summary>
-internal static class PolicyPattern
-{
-    public static bool IsMatch(string pattern, string text)
-    {
-        var (at, next, star, resume) = (0, 0, -1, 0);
-        while (at < text.Length)
+    private static bool MatchesPrincipal(string name, PolicyCaller caller) =>
+        name.Split('/', 2) switch
         {
-            if (next < pattern.Length && pattern[next] == '*')
-                (star, resume) = (next++, at);
-            else if (next < pattern.Length && (pattern[next] == '?' || pattern[next] == text[at]))
-                (at, next) = (at + 1, next + 1);
-            else if (star >= 0)
-                (at, next) = (++resume, star + 1);
-            else
-                return false;
-        }
-        return !pattern.AsSpan(next).ContainsAnyExcept('*');
-    }
-
-    /// <summary>Checks whether the pattern can match some text that starts with the prefix.</summary>
-    public static bool CanMatchWithPrefix(string pattern, string prefix)
-    {
-        var head = pattern.Split('*')[0];
-        var common = Math.Min(head.Length, prefix.Length);
-        return (head.Length >= prefix.Length || head != pattern) && IsMatch(head[..common], prefix[..common]);
-    }
-
-    /// <summary>Substitutes the variables. An unset variable becomes NUL, which matches no key.</summary>
-    public static string Expand(string pattern, IReadOnlyDictionary<string, string> context) =>
-        pattern
-            .Replace(
-                "${aws:username}",
-                context.GetValueOrDefault("aws:username", "\0"),
-                StringComparison.OrdinalIgnoreCase
-            )
-            .Replace(
-                "${aws:userid}",
-                context.GetValueOrDefault("aws:userid", "\0"),
-                StringComparison.OrdinalIgnoreCase
-            );
+            ["group", var group] => caller.Uid is not null && caller.Groups.Contains(group),
+            [_, var user] => caller.Uid is { } uid && (user == $"{uid}" || user == caller.Name),
+            _ => name == "*",
+        };
 }

@@ -156,8 +156,11 @@ internal sealed record PolicyCondition(string Operator, string Key, ImmutableArr
     private bool? Compare(string wanted, string actual) =>
         Operator switch
         {
-            "StringEquals" => actual == wanted,
-            "StringEqualsIgnoreCase" => actual.Equals(wanted, StringComparison.OrdinalIgnoreCase),
+            "StringEquals" => actual == PolicyPattern.Unescape(wanted),
+            "StringEqualsIgnoreCase" => actual.Equals(
+                PolicyPattern.Unescape(wanted),
+                StringComparison.OrdinalIgnoreCase
+            ),
             "StringLike" => PolicyPattern.IsMatch(wanted, actual),
             "Bool" or "Null" => bool.TryParse(wanted, out _)
                 ? actual.Equals(wanted, StringComparison.OrdinalIgnoreCase)

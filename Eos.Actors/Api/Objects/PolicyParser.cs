@@ -5,13 +5,17 @@ using Eos.Kernel;
 namespace Eos.Api;
 
 /// <summary>
-/// Parses a bucket policy. Unknown fields are errors: an ignored condition could expose the bucket. Stored policies
+/// Parses a policy. Unknown fields are errors: an ignored condition could expose a bucket. Stored policies
 /// must remain parsable, so new restrictions belong in <c>PolicyValidator</c>.
 /// </summary>
 internal static class PolicyParser
 {
-    private const string ResourcePrefix = "arn:aws:s3:::",
-        PrincipalPrefix = "arn:aws:iam::";
+    public const string ResourcePrefix = "arn:aws:s3:::";
+
+    private const string PrincipalPrefix = "arn:aws:iam::",
+        KmsResourcePrefix = "arn:aws:kms:";
+
+    private static readonly PolicyList Nothing = new([], IsNegated: false);
 
     private static readonly string[] StatementFields =
     [
@@ -28,7 +32,21 @@ internal static class PolicyParser
 
     /// <param name="bucket">The bucket name that all resources must match, or null if already checked.</param>
     /// <exception cref="EosException">EINVAL if the policy is invalid.</exception>
-    public static BucketPolicy Parse(string json, string? bucket)
+    public static BucketPolicy Parse(string json, string? bucket) =>
+        ParseStatements(json, fields =>
+            StatementOf(fields, text => [ActionOf(text)], text => ResourcesOf(text, bucket))
+        );
+
+    /// <summary>Parses the policy of a key or session, which has no principals and may name several buckets.</summary>
+    /// <exception cref="EosException">EINVAL if the policy is invalid.</exception>
+    public static BucketPolicy ParseForCredential(string json) => ParseStatements(json, CredentialStatementOf);
+
+    public static EosException Malformed(string why) => new(Errno.Invalid, $"policy: {why}");
+
+    private static BucketPolicy ParseStatements(
+        string json,
+        Func<Dictionary<string, JsonElement>, PolicyStatement> statementOf
+    )
     {
         try
         {
@@ -40,7 +58,7 @@ internal static class PolicyParser
             if (root.TryGetValue("Version", out var version) && $"{version}" is not ("2012-10-17" or "2008-10-17"))
                 throw Malformed("Version must be 2012-10-17 or 2008-10-17");
             return root.TryGetValue("Statement", out var statements)
-                ? new([.. Items(statements).Select(one => StatementOf(Fields(one, StatementFields), bucket))])
+                ? new([.. Items(statements).Select(one => statementOf(Fields(one, StatementFields)))])
                 : throw Malformed("Statement is missing");
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
@@ -49,9 +67,34 @@ internal static class PolicyParser
         }
     }
 
-    public static EosException Malformed(string why) => new(Errno.Invalid, $"policy: {why}");
+    /// <remarks>Eos has no key management service, so an Allow of its actions grants nothing.</remarks>
+    private static PolicyStatement CredentialStatementOf(Dictionary<string, JsonElement> fields)
+    {
+        if (fields.Keys.FirstOrDefault(name => name is "Principal" or "NotPrincipal") is { } principal)
+            throw Malformed($"the field '{principal}' is not supported in the policy of a key or session");
+        fields["Principal"] = JsonElement.Parse("\"*\"");
 
-    private static PolicyStatement StatementOf(Dictionary<string, JsonElement> fields, string? bucket)
+        ImmutableArray<string> allowed =
+            $"{fields.GetValueOrDefault("Effect")}" == "Allow" && fields.TryGetValue("Action", out var actions)
+                ? ReadStrings(actions)
+                : [];
+        var hasKms = allowed.Any(IsKms);
+        if (hasKms && allowed.All(IsKms))
+            return new(Allows: true, Nothing, Nothing, Nothing, []);
+        return StatementOf(
+            fields,
+            text => hasKms && IsKms(text) ? [] : [ActionOf(text)],
+            text => hasKms && text.StartsWith(KmsResourcePrefix, StringComparison.Ordinal) ? [] : [FullResourceOf(text)]
+        );
+
+        static bool IsKms(string action) => action.StartsWith("kms:", StringComparison.OrdinalIgnoreCase);
+    }
+
+    private static PolicyStatement StatementOf(
+        Dictionary<string, JsonElement> fields,
+        Func<string, IEnumerable<string>> actionsOf,
+        Func<string, IEnumerable<string>> resourcesOf
+    )
     {
         var effect = fields.TryGetValue("Effect", out var given) ? $"{given}" : "";
         if (effect is not ("Allow" or "Deny"))
@@ -74,8 +117,8 @@ internal static class PolicyParser
         return new(
             effect == "Allow",
             principals,
-            List("Action", value => ReadStrings(value).Select(ActionOf)),
-            List("Resource", value => ReadStrings(value).SelectMany(text => ResourcesOf(text, bucket))),
+            List("Action", value => ReadStrings(value).SelectMany(actionsOf)),
+            List("Resource", value => ReadStrings(value).SelectMany(resourcesOf)),
             [.. conditions]
         )
         {
@@ -132,6 +175,16 @@ internal static class PolicyParser
         return parts is [_, var keys] ? [$"/{keys}"]
             : parts[0].EndsWith('*') ? ["", "/*"]
             : [""];
+    }
+
+    private static string FullResourceOf(string text)
+    {
+        var name = text.StartsWith(ResourcePrefix, StringComparison.Ordinal) ? text[ResourcePrefix.Length..] : "";
+        if (text == "*")
+            return "/*";
+        return name is [not '/', ..]
+            ? $"/{name}"
+            : throw Malformed($"'{text}' is not an S3 resource; use a form such as {ResourcePrefix}BUCKET/*");
     }
 
     private static Dictionary<string, JsonElement> Fields(JsonElement element, params string[] known)

@@ -120,10 +120,15 @@ internal sealed class AccountTable
     /// <summary>Returns the team whose directory has this path, or null.</summary>
     public Team? TeamOfDirectory(string path) => TeamsIn(_teamDirectories[path]).FirstOrDefault();
 
+    /// <summary>Returns the team whose own keys act under this uid, even if the team was removed.</summary>
+    public Team? TeamOfKeyUid(uint uid) =>
+        Team(unchecked(uid - Identity.Team.KeyUidOffset)) is { } team && team.KeyUid == uid ? team : null;
+
     /// <summary>Checks whether a removed user or team had this name.</summary>
     public bool WasUsed(string name) => _removedUsers[name].Any() || _removedTeams[name].Any();
 
-    public bool IsDisabled(uint uid) => User(uid) is { IsDisabled: true } or { IsRemoved: true };
+    public bool IsDisabled(uint uid) =>
+        User(uid) is { IsDisabled: true } or { IsRemoved: true } || TeamOfKeyUid(uid) is { IsRemoved: true };
 
     /// <summary>Checks whether a restore has lost the user or team with this id.</summary>
     public bool IsLost(uint id) => _reserved.Contains(id) && !_users.ContainsKey(id) && !_teams.ContainsKey(id);

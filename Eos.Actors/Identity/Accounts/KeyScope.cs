@@ -1,4 +1,7 @@
+using System.Buffers.Text;
+using System.Collections.Immutable;
 using System.Globalization;
+using System.Text;
 using Eos.Kernel;
 
 namespace Eos.Identity;
@@ -9,39 +12,94 @@ namespace Eos.Identity;
 /// <param name="Expires">The expiry time in Unix seconds, or 0 for never.</param>
 internal sealed record KeyScope(string Bucket, string Prefix, bool IsReadOnly, long Expires)
 {
+    public const int MaxPolicyLength = 8192;
+
     public static readonly KeyScope Unlimited = new("", "", false, 0);
 
     private const int MaxLength = 1024;
 
-    /// <summary>Reads the options of <c>s3 key add</c>. Returns null if they are invalid or inconsistent.</summary>
-    public static KeyScope? Read(IReadOnlyDictionary<string, string> options, Instant now)
+    /// <summary>The first field of a scope that format 8 cannot express.</summary>
+    private const string ExtendedMark = "v9";
+
+    /// <summary>An expiry time in the past. A node that cannot read a scope rejects its key as expired.</summary>
+    private const long Expired = 1;
+
+    public bool IsWriteOnly { get; init; }
+
+    /// <summary>The JSON of the policy that applies in addition to the other limits, or empty.</summary>
+    public string Policy { get; init; } = "";
+
+    /// <summary>Whether the scope needs <see cref="Levels.KeyPoliciesFormat"/>.</summary>
+    public bool IsExtended => IsWriteOnly || Policy.Length > 0;
+
+    /// <summary>Reads the options of <c>s3 key add</c>. Returns an error if they are invalid or inconsistent.</summary>
+    public static (KeyScope Scope, Refusal? Error) Read(IReadOnlyDictionary<string, string> options, Instant now)
     {
         var (bucket, prefix) = (options.GetValueOrDefault("bucket", ""), options.GetValueOrDefault("prefix", ""));
-        return
+        var isValid =
             long.TryParse(options.GetValueOrDefault("expires", "0"), CultureInfo.InvariantCulture, out var expires)
             && (expires == 0 || (expires > now.Seconds && expires <= uint.MaxValue))
             && (bucket.Length > 0 || prefix.Length == 0)
             && bucket.Length + prefix.Length <= MaxLength
-            && !(bucket + prefix).Any(char.IsControl)
-            ? new(bucket, prefix, options.ContainsKey("read-only"), expires)
-            : null;
+            && !(bucket + prefix).Any(char.IsControl);
+        var scope = new KeyScope(bucket, prefix, options.ContainsKey("read-only"), expires)
+        {
+            IsWriteOnly = options.ContainsKey("write-only"),
+            Policy = options.GetValueOrDefault("policy", ""),
+        };
+        if (!isValid)
+            return (scope, new(Errno.Invalid, "a prefix requires a bucket, and the expiry time must be in the future"));
+        if (scope is { IsReadOnly: true, IsWriteOnly: true })
+            return (scope, new(Errno.Invalid, "--read-only and --write-only are mutually exclusive"));
+        return (scope, options.ContainsKey("policy") ? CredentialPolicy.Validate(scope.Policy, MaxPolicyLength) : null);
     }
 
     /// <summary>Parses the fields that <see cref="Write"/> produces.</summary>
     public static KeyScope Parse(string[] fields) =>
-        fields is [var access, var expires, var place] && place.Split('/', 2) is [var bucket, var prefix]
-            ? new(
+        fields switch
+        {
+            [] or [""] => Unlimited,
+            [ExtendedMark, _, ['/', .. var rest]]
+                when rest.Split(',') is [var access, var end, var place, var policy] => Parse([access, end, place]) with
+            {
+                Policy = Encoding.UTF8.GetString(Base64Url.DecodeFromChars(policy)),
+            },
+            [("r" or "w" or "rw") and var access, var end, var place]
+                when place.Split('/', 2) is [var bucket, var prefix] => new(
                 Uri.UnescapeDataString(bucket),
                 Uri.UnescapeDataString(prefix),
                 access == "r",
-                long.Parse(expires, CultureInfo.InvariantCulture)
+                long.Parse(end, CultureInfo.InvariantCulture)
             )
-            : Unlimited;
+            {
+                IsWriteOnly = access == "w",
+            },
+            _ => Unlimited with { Expires = Expired },
+        };
 
-    public string Write() =>
-        this == Unlimited
-            ? ""
-            : $"{(IsReadOnly ? "r" : "rw")} {Expires} {Uri.EscapeDataString(Bucket)}/{Uri.EscapeDataString(Prefix)}";
+    /// <remarks>Release 0.7.0 takes anything but three fields for an unlimited key, so there are never more.</remarks>
+    public string Write()
+    {
+        if (this == Unlimited)
+            return "";
+
+        var access = (IsWriteOnly ? "" : "r") + (IsReadOnly ? "" : "w");
+        var place = $"{Uri.EscapeDataString(Bucket)}/{Uri.EscapeDataString(Prefix)}";
+        var policy = Base64Url.EncodeToString(Encoding.UTF8.GetBytes(Policy));
+        return IsExtended
+            ? $"{ExtendedMark} {Expired} /{access},{Expires},{place},{policy}"
+            : $"{access} {Expires} {place}";
+    }
+
+    /// <summary>Returns the policies that enforce this scope, apart from its expiry time.</summary>
+    /// <param name="owner">What a denial calls the owner of the scope, such as "the access key".</param>
+    public ImmutableArray<CredentialPolicy> ToPolicies(string owner)
+    {
+        ImmutableArray<CredentialPolicy> policies = [];
+        if (ScopePolicy.Of(this) is { } json)
+            policies = [CredentialPolicy.Parse($"{owner} is limited to: {this with { Policy = "" }}; it", json)];
+        return Policy.Length > 0 ? policies.Add(CredentialPolicy.Parse($"the policy of {owner}", Policy)) : policies;
+    }
 
     public override string ToString()
     {
@@ -49,6 +107,8 @@ internal sealed record KeyScope(string Bucket, string Prefix, bool IsReadOnly, l
         [
             Bucket.Length > 0 ? $"{Bucket}/{Prefix}" : "",
             IsReadOnly ? "read-only" : "",
+            IsWriteOnly ? "write-only" : "",
+            Policy.Length > 0 ? "policy" : "",
             Expires > 0 ? $"until {DateTimeOffset.FromUnixTimeSeconds(Expires):u}" : "",
         ];
         return string.Join(", ", parts.Where(part => part.Length > 0));

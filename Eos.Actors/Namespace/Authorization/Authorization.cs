@@ -27,11 +27,18 @@ internal static class Authorization
         Func<string, string> map
     ) => ScopeRules.Narrow(request, who, map);
 
-    /// <summary>Checks an S3 request against the bucket, prefix and read-only limits of its access key.</summary>
-    /// <param name="actions">The request's action, followed by those that its headers imply.</param>
-    /// <param name="key">The object key or listing prefix, or null for a request on the bucket itself.</param>
-    public static bool IsWithin(KeyScope scope, string bucket, IReadOnlyList<string> actions, string? key) =>
-        ScopeRules.IsWithin(scope, bucket, actions, key);
+    /// <summary>Applies the policy of a key or session to an S3 request.</summary>
+    /// <returns>A message that names the rule that rejects the request, or null if the policy allows it.</returns>
+    public static string? FindCredentialDenial(
+        CredentialPolicy limit,
+        PolicyCaller caller,
+        string bucket,
+        PolicyRequest request
+    ) => CredentialPolicyRules.FindDenial(limit, caller, bucket, request);
+
+    /// <summary>Checks whether the policy of a key or session lets ListBuckets show a bucket.</summary>
+    public static bool ShowsBucket(CredentialPolicy limit, PolicyCaller caller, string bucket, PolicyRequest listing) =>
+        CredentialPolicyRules.ShowsBucket(limit, caller, bucket, listing);
 
     /// <summary>Checks whether a token's paths let it read a file, or list a directory.</summary>
     public static bool Covers(TokenScope scope, string path, bool isFile) =>

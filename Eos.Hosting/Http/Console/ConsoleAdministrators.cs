@@ -15,6 +15,8 @@ internal static class ConsoleAdministrators
     [
         "s3",
         "s3/show",
+        "s3/policy",
+        "s3/rotate",
         "s3/remove",
         "buckets",
         "bin/restore",

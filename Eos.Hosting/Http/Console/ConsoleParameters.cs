@@ -11,6 +11,7 @@ internal static class ConsoleParameters
     public static readonly Dictionary<string, ConsoleParameterInfo> All = new()
     {
         ["after"] = new("Start after", "The value of next in the previous page."),
+        ["audience"] = new("Audience", "The value that the token's claim aud must contain."),
         ["backups"] = new("Directory", "A path on the node. Required unless eos.backup.folder is set."),
         ["bucket"] = new("Bucket", "The only bucket that the key may use."),
         ["bytes"] = new("Bytes", "Raw disk space including all replicas, such as 500G or 2T."),
@@ -31,6 +32,7 @@ internal static class ConsoleParameters
         ["heir"] = new("Give the files to", "The user who receives the directory and its files."),
         ["id"] = new("Key", "The access key id."),
         ["invitation"] = new("Invitation", "The value after #invitation= in the link."),
+        ["issuer"] = new("Issuer", "The URL in the token's claim iss."),
         ["key"] = new("Key", "The key as shown in the listing."),
         ["kind"] = new("Type", "", "user", "group", "host", "domain", "token"),
         ["label"] = new("Label", "What the password is for, such as laptop."),
@@ -45,6 +47,7 @@ internal static class ConsoleParameters
         ["owner"] = new("Owner", "A user, or user:group."),
         ["password"] = new("Password"),
         ["path"] = new("Path", "An absolute path starting with /eos/."),
+        ["policy"] = new("Policy", "JSON in AWS's policy language. It can only narrow the owner's permissions."),
         ["prefix"] = new("Prefix", "The key may use only objects whose names start with this prefix."),
         ["protocol"] = new("Authentication method", "", "https", "krb5", "gsi", "sss", "unix", "voms", "oauth2"),
         ["quota"] = new("Quota", "Raw disk space. Default: 100G, which holds 50 GB of files in two replicas."),
@@ -58,6 +61,7 @@ internal static class ConsoleParameters
         ["size"] = new("Upload limit", "Such as 10G. The link then only adds files, up to this total."),
         ["space"] = new("Space", "The space name, such as default."),
         ["state"] = new("State", "", "on", "off"),
+        ["subject"] = new("Subject", "The token's claim sub, or a pattern with * and ?."),
         ["switch"] = new(
             "Service",
             "",
@@ -69,6 +73,7 @@ internal static class ConsoleParameters
             "lru",
             "wfe"
         ),
+        ["team"] = new("Team", "The team that is the owner, instead of a user."),
         ["text"] = new("Text", "A part of the name, or a pattern such as *.pdf in a search for files."),
         ["snapshot"] = new("Snapshot", "The name of the snapshot."),
         ["to"] = new("New path", "An absolute path starting with /eos/."),

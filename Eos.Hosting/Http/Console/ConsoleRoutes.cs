@@ -24,6 +24,7 @@ internal static class ConsoleRoutes
         .. ConsoleUserRoutes.Files(),
         .. ConsoleUserRoutes.Shares(),
         .. People(),
+        .. ConsoleKeyRoutes.All,
         .. Accounts(),
         .. Buckets(),
     ];
@@ -321,21 +322,6 @@ internal static class ConsoleRoutes
             new(Post, "tokens/issue", "Issue a token", "token")
             {
                 Options = "--path={path} --permission={flags} --expires={expires} --owner={user?} --tree",
-            },
-            new ConsoleRoute(Get, "s3", "List S3 access keys", "s3 key ls") { ExtraParameters = "{user?}" }.WithPages(),
-            new(Post, "s3/add", "Create a key", "s3 key add")
-            {
-                Options = "--user={user?} --bucket={bucket?} --prefix={prefix?} --expires={until?}",
-            },
-            new(Post, "s3/add-read-only", "Create a read-only key", "s3 key add")
-            {
-                Options = "--read-only --user={user?} --bucket={bucket?} --prefix={prefix?} --expires={until?}",
-            },
-            new(Post, "s3/show", "Show the secret", "s3 key show", "{id}"),
-            new(Post, "s3/remove", "Remove the key", "s3 key rm", "{id}")
-            {
-                Warning =
-                    "Clients that use this key will be denied access, and URLs presigned with it will stop working.",
             },
             new(Post, "tokens/revoke", "Revoke all tokens", "space config", "default space.token.generation={value}")
             {

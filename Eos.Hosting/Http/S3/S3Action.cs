@@ -1,6 +1,5 @@
 using Eos.Api;
 using Eos.Host.Callers;
-using Eos.Identity;
 
 namespace Eos.Host.Http;
 
@@ -13,6 +12,9 @@ internal sealed record S3Action(string Name, string? Key)
 
     /// <summary>The tags to be set, encoded like <c>x-amz-tagging</c>, or null to use that header.</summary>
     public string? Tags { get; init; }
+
+    /// <summary>The version id, which is empty for the latest version, or null to use that of the query.</summary>
+    private string? Version { get; init; }
 
     private bool IsReading =>
         Name.StartsWith("Get", StringComparison.Ordinal) || Name.StartsWith("List", StringComparison.Ordinal);
@@ -33,7 +35,7 @@ internal sealed record S3Action(string Name, string? Key)
     }
 
     public static S3Action OnObject(string verb, string key, string version) =>
-        new(OfObject(verb, "", version.Length > 0), key);
+        new(OfObject(verb, "", version.Length > 0), key) { Version = version };
 
     public PolicyRequest ToRequest(S3Call call)
     {
@@ -47,12 +49,13 @@ internal sealed record S3Action(string Name, string? Key)
             ("s3:prefix", Key is null ? request.Query("prefix") ?? "" : null),
             ("s3:delimiter", request.Query("delimiter")),
             ("s3:max-keys", request.Query("max-keys")),
-            ("s3:versionid", request.Query("versionId")),
+            ("s3:versionid", Version is "" ? null : Version ?? request.Query("versionId")),
             ($"s3:{ServerSideEncryption.Header}", IsEncryptedPart(call) ? ServerSideEncryption.Algorithm : null),
             .. headers
                 .Where(one =>
                     one.Key.StartsWith("x-amz-", StringComparison.Ordinal)
                     && !one.Key.StartsWith("x-amz-meta-", StringComparison.Ordinal)
+                    && one.Key != SessionToken.Header
                 )
                 // Normalize the copy source: it has many spellings, and a Deny must match all of them.
                 .Select(one =>
@@ -79,18 +82,20 @@ internal sealed record S3Action(string Name, string? Key)
         };
     }
 
-    /// <summary>Checks whether an access key's scope includes this action.</summary>
-    public bool IsWithin(KeyScope scope, S3Call call)
+    /// <summary>
+    /// Describes the action for the policy of a key or session. Only a listing has the condition keys of a listing,
+    /// so that adding <c>prefix</c> to another request does not get it allowed.
+    /// </summary>
+    public PolicyRequest ToCredentialRequest(S3Call call)
     {
-        var request = call.Request;
-        var isListing = Name.StartsWith("List", StringComparison.Ordinal) && request.Method == "GET";
-        return scope == KeyScope.Unlimited
-            || Namespace.Authorization.IsWithin(
-                scope,
-                call.RequestedBucket?.Name ?? request.Bucket,
-                [Name, .. ImpliedBy(Headers ?? request.Headers)],
-                Key ?? (isListing ? request.Query("prefix") ?? "" : null)
-            );
+        var request = ToRequest(call);
+        var isListing = Name.StartsWith("ListBucket", StringComparison.Ordinal) && call.Request.Method == "GET";
+        return isListing
+            ? request
+            : request with
+            {
+                Context = request.Context.RemoveRange(["s3:prefix", "s3:delimiter", "s3:max-keys"]),
+            };
     }
 
     /// <summary>Only the start of a multipart upload has the encryption header, so policies test it there.</summary>

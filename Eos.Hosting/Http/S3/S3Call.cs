@@ -35,6 +35,8 @@ internal sealed record S3Dependencies(
 
     public BucketCache Buckets => field ??= new(this);
 
+    public KeyUseReporter KeyUses => field ??= new(this);
+
     public ListenerCount Listeners { get; } = new();
 
     /// <summary>Signals that the server is stopping, which ends event streams.</summary>
@@ -185,14 +187,37 @@ internal sealed record S3Call(
     private GrantQuery PolicyQuery =>
         new(Bucket.At(""), default, null) { IsPolicyOnly = true, Policy = Action.ToRequest(this) };
 
-    /// <summary>Returns this call with the given action. Throws if the access key's scope excludes it.</summary>
+    /// <summary>Whether the caller's key or session has less than the permissions of its owner.</summary>
+    public bool IsNarrowed => Signer is { Key.Policies.IsEmpty: false };
+
+    /// <summary>The team whose own key or session has signed the request, or null.</summary>
+    public Team? Team => Signer is null ? null : Users.Accounts.TeamOfKeyUid(Signer.Key.User.Uid);
+
+    /// <summary>The values of the variables in the policy of a key or session.</summary>
+    private PolicyCaller CredentialOwner => new(UidOrNobody, Team?.Name ?? Users.User(UidOrNobody), []);
+
+    /// <summary>Returns this call with the given action. Throws if a policy of its credential excludes that.</summary>
     public S3Call For(S3Action action) =>
-        Signer is null || action.IsWithin(Signer.Key.Scope, this)
-            ? this with
-            {
-                Action = action,
-            }
-            : throw S3Error.Denied($"the access key is limited to: {Signer.Key.Scope}");
+        FindCredentialDenial(action) is { } denial ? throw S3Error.Denied(denial) : this with { Action = action };
+
+    /// <summary>Returns why a policy of the key or session excludes an action, or null if none does.</summary>
+    public string? FindCredentialDenial(S3Action action)
+    {
+        if (!IsNarrowed)
+            return null;
+
+        var (bucket, request) = (RequestedBucket?.Name ?? Request.Bucket, action.ToCredentialRequest(this));
+        return Signer!
+            .Key.Policies.Select(limit => Authorization.FindCredentialDenial(limit, CredentialOwner, bucket, request))
+            .FirstOrDefault(denial => denial is not null);
+    }
+
+    /// <summary>Checks whether the policies of the key or session let this ListBuckets request show a bucket.</summary>
+    public bool ShowsBucket(string name) =>
+        !IsNarrowed
+        || Signer!.Key.Policies.All(limit =>
+            Authorization.ShowsBucket(limit, CredentialOwner, name, Action.ToCredentialRequest(this))
+        );
 
     /// <summary>Rejects the caller unless ownership, the bucket policy or the given grant allows access.</summary>
     public async Task RequireOwnerAsync(S3Right? right = null)

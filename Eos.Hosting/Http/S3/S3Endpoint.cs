@@ -9,9 +9,14 @@ using Microsoft.Extensions.Logging;
 namespace Eos.Host.Http;
 
 /// <summary>Serves the S3 ports: resolves the bucket, authenticates the caller and sends error responses.</summary>
-internal sealed class S3Endpoint(S3Dependencies dependencies, HttpMeter meter, ILogger log)
+internal sealed class S3Endpoint(
+    S3Dependencies dependencies,
+    WebIdentityVerifier identities,
+    HttpMeter meter,
+    ILogger log
+)
 {
-    private const string RequestId = "x-amz-request-id";
+    public const string RequestId = "x-amz-request-id";
 
     private readonly AccessKeys _keys = new(dependencies);
 
@@ -62,9 +67,9 @@ internal sealed class S3Endpoint(S3Dependencies dependencies, HttpMeter meter, I
             http.Request.Headers.Select(header => (header.Key, header.Value.ToString())),
             dependencies.Settings.Domains
         );
-        if (IsForOtherService(request))
+        if (StsRequest.IsOne(request))
         {
-            await RejectOtherServiceAsync(http);
+            await ServeStsAsync(http, request);
             return;
         }
 
@@ -108,40 +113,19 @@ internal sealed class S3Endpoint(S3Dependencies dependencies, HttpMeter meter, I
                 Key: "health/live" or "health/ready" or "health/cluster" or "health/cluster/read"
             };
 
-    /// <summary>Checks for a request to STS or IAM, which have the action in the query or in a form.</summary>
-    private static bool IsForOtherService(S3Request request) =>
-        request is { Bucket: "", Method: "GET" or "POST" }
-        && (
-            request.Has("Action")
-            || (
-                request.Method == "POST"
-                && request.Header("content-type")?.Split(';')[0] == "application/x-www-form-urlencoded"
-            )
-        );
-
-    /// <summary>Responds in the error format of STS and IAM, whose clients cannot read that of S3.</summary>
-    private static Task RejectOtherServiceAsync(HttpContext http)
+    /// <summary>Responds to errors in the format of STS and IAM, whose clients cannot read that of S3.</summary>
+    private async Task ServeStsAsync(HttpContext http, S3Request request)
     {
-        var error = new S3Error(
-            501,
-            "NotImplemented",
-            "Eos does not support STS or IAM; use an access key, and in OpenTofu or Terraform set "
-                + "skip_credentials_validation and skip_requesting_account_id"
-        );
-        SetErrorHeaders(http, error);
-        return S3Xml.AnswerAsync(
-            http.Response,
-            new XElement(
-                "ErrorResponse",
-                new XElement(
-                    "Error",
-                    new XElement("Type", "Sender"),
-                    new XElement("Code", error.Code),
-                    new XElement("Message", error.Message)
-                ),
-                new XElement("RequestId", http.Response.Headers[RequestId].ToString())
-            )
-        );
+        try
+        {
+            var call = new S3Call(http, request, dependencies, null, await dependencies.Names.ReadAsync());
+            await new StsActions(call, _keys, identities, log).RunAsync();
+        }
+        catch (Exception failure) when (ToS3Error(failure) is { } error)
+        {
+            SetErrorHeaders(http, error);
+            await StsXml.AnswerErrorAsync(http.Response, error);
+        }
     }
 
     /// <summary>Responds in JSON, the error format of MinIO's admin API.</summary>
@@ -177,7 +161,8 @@ internal sealed class S3Endpoint(S3Dependencies dependencies, HttpMeter meter, I
             return;
         }
 
-        var signer = await Signer.CheckAsync(request, call.Now, id => _keys.FindAsync(http, id));
+        var signer = await Signer.CheckAsync(request, call.Now, id => _keys.FindAsync(http, id, request.Headers));
+        dependencies.KeyUses.Add(signer);
         if (
             request.Header("x-amz-expected-bucket-owner") is { } owner
             && bucket is not null

@@ -14,6 +14,9 @@ internal sealed record S3Settings(int Port, int TlsPort, ImmutableArray<string> 
 
     public string Instance { get; init; } = "";
 
+    /// <summary>Returns the keys that all nodes share: the current one, and another during a rotation.</summary>
+    public Func<byte[][]> SharedKeys { get; init; } = () => throw new InvalidOperationException("no key is set");
+
     /// <summary>The directory that contains the buckets.</summary>
     public string Buckets => ObjectNames.BucketsOf(Instance);
 

@@ -65,13 +65,14 @@ internal static class S3Xml
         new(name, Date(DateTimeOffset.FromUnixTimeSeconds(time.Seconds)));
 
     /// <summary>Writes an XML response, without the declaration if keep-alive data was already sent.</summary>
-    public static async Task AnswerAsync(HttpResponse response, XElement root)
+    /// <param name="space">The XML namespace, which is that of S3 by default.</param>
+    public static async Task AnswerAsync(HttpResponse response, XElement root, string space = Namespace)
     {
         using var bytes = new MemoryStream();
         if (!response.HasStarted)
             bytes.Write(Declaration);
         using (var writer = XmlWriter.Create(bytes, Writing))
-            Write(writer, root, root.Name.LocalName is "Error" or "ErrorResponse" or "PostResponse" ? "" : Namespace);
+            Write(writer, root, root.Name.LocalName is "Error" or "PostResponse" ? "" : space);
         if (!response.HasStarted)
             (response.ContentType, response.ContentLength) = ("application/xml", bytes.Length);
         await response.Body.WriteAsync(

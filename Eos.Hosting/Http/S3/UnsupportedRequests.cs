@@ -5,8 +5,6 @@ namespace Eos.Host.Http;
 /// <summary>Rejects the requests of AWS's and MinIO's clients that would otherwise run as other requests.</summary>
 internal static partial class UnsupportedRequests
 {
-    private const string SessionToken = "x-amz-security-token";
-
     /// <summary>The prefixes of headers that request unsupported features.</summary>
     private static readonly string[] HeaderPrefixes =
     [
@@ -16,7 +14,6 @@ internal static partial class UnsupportedRequests
         "x-amz-object-lock-event-hold",
         "x-amz-if-match-initiated-time",
         "x-amz-rename-source",
-        SessionToken,
         "x-amz-mfa",
         "x-minio-source-",
     ];
@@ -52,8 +49,6 @@ internal static partial class UnsupportedRequests
     {
         foreach (var (name, value) in headers)
         {
-            if (name == SessionToken && value.Length == 0)
-                continue; // Clients send this when AWS_SESSION_TOKEN is set but empty.
             if (
                 (!offersEncryption && ServerSideEncryption.IsHeader(name))
                 || Array.Exists(HeaderPrefixes, start => name.StartsWith(start, StringComparison.Ordinal))

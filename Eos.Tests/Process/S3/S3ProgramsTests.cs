@@ -14,6 +14,27 @@ public sealed class S3ProgramsTests(S3Programs programs) : IClassFixture<S3Progr
     public Task Every_client_works_over_HTTPS() => programs.RunClientsAsync(useHttps: true);
 
     [S3Fact]
+    public async Task A_session_works_on_every_node_and_outlasts_the_rotation_of_the_signing_key()
+    {
+        var key = await StsUser.AddKeyAsync(programs.Nodes[0], "--user=2001");
+        var session = await StsUser.AssumeAsync(programs.Nodes[1].Status.S3, key);
+        await UseOnEveryNodeAsync();
+
+        (await programs.Nodes.CliAsync("key", "rotate")).MustBe(Kernel.Errno.None, "");
+
+        await UseOnEveryNodeAsync();
+
+        async Task UseOnEveryNodeAsync()
+        {
+            foreach (var node in programs.Nodes.All)
+            {
+                using var s3 = new S3User(node.Status.S3, session);
+                Assert.Equal("2001", (await s3.ListBucketsAsync()).Owner.Id);
+            }
+        }
+    }
+
+    [S3Fact]
     public Task The_client_of_MinIO_finds_metadata_follows_a_bucket_and_gets_clear_errors() =>
         programs.RunAsync(
             """

@@ -31,18 +31,19 @@ public sealed class S3ResponseTests(OneNode one) : S3Test(one)
     }
 
     [Fact]
-    public async Task A_request_to_STS_is_rejected_in_the_error_format_of_STS()
+    public async Task A_request_to_IAM_is_rejected_in_the_error_format_of_STS()
     {
-        using var form = new FormUrlEncodedContent([new("Action", "GetCallerIdentity")]);
+        using var form = new FormUrlEncodedContent([new("Action", "GetUser")]);
 
         using var response = await Http.PostAsync($"http://{Node.Status.S3}/", form);
 
+        XNamespace sts = "https://sts.amazonaws.com/doc/2011-06-15/";
         var error = XDocument
             .Parse(await response.Content.ReadAsStringAsync())
-            .Element("ErrorResponse")
-            ?.Element("Error");
-        Assert.Equal("NotImplemented", error?.Element("Code")?.Value);
-        Assert.Contains("skip_credentials_validation", error?.Element("Message")?.Value);
+            .Element(sts + "ErrorResponse")
+            ?.Element(sts + "Error");
+        Assert.Equal("NotImplemented", error?.Element(sts + "Code")?.Value);
+        Assert.Contains("GetCallerIdentity", error?.Element(sts + "Message")?.Value);
     }
 
     [Fact]

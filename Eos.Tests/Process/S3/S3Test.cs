@@ -24,11 +24,11 @@ public abstract class S3Test(OneNode one) : IAsyncLifetime
         await Ann.PutBucketAsync(B);
     }
 
-    public Task DisposeAsync()
+    public async Task DisposeAsync()
     {
+        await Node.CliAsync("s3", "key", "rm", Ann.Id); // A user can have fewer keys than there are tests.
         Ann.Dispose();
         Http.Dispose();
-        return Task.CompletedTask;
     }
 
     /// <summary>Returns the request's S3 error code, or an empty string if it succeeds.</summary>

@@ -18,6 +18,8 @@ internal sealed class S3User(string place, AWSCredentials key)
         }
     )
 {
+    private readonly AWSCredentials _key = key;
+
     public string Id { get; } = key is BasicAWSCredentials ? key.GetCredentials().AccessKey : "";
 
     public string Secret { get; } = key is BasicAWSCredentials ? key.GetCredentials().SecretKey : "";
@@ -49,6 +51,18 @@ internal sealed class S3User(string place, AWSCredentials key)
         };
         more?.Invoke(request);
         return PutObjectAsync(request);
+    }
+
+    /// <summary>Presigns a request for a bucket with parameters that the SDK does not offer.</summary>
+    /// <param name="query">Parameters that a version 2 signature does not cover.</param>
+    public string PresignBucket(string method, string bucket, string query)
+    {
+        var (signer, end) = (_key.GetCredentials(), DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeSeconds());
+        var token = signer.UseToken ? $"x-amz-security-token:{signer.Token}\n" : "";
+        var signature = Host.Http.SignatureV2.Sign(signer.SecretKey, $"{method}\n\n\n{end}\n{token}/{bucket}");
+        return $"{Config.ServiceURL.TrimEnd('/')}/{bucket}?{query}&AWSAccessKeyId={signer.AccessKey}&Expires={end}"
+            + $"&Signature={Uri.EscapeDataString(signature)}"
+            + (signer.UseToken ? $"&x-amz-security-token={signer.Token}" : "");
     }
 
     public Task BlockAsync(string bucket, PublicAccessBlockConfiguration flags) =>

@@ -46,6 +46,8 @@ public sealed class InstanceInMemory
         if (request is InstanceProtocol.WriteRows write)
         {
             Store(write.Rows);
+            if (write.Rows.Keys.Any(row => row.StartsWith(InstanceRows.Live, StringComparison.Ordinal)))
+                ReadChanges();
             return new InstanceProtocol.RowWritten();
         }
         var (error, rows) = InstanceRows.Plan(State, (InstanceProtocol.Change)request, now, 1000);
@@ -54,10 +56,15 @@ public sealed class InstanceInMemory
         if (!rows.IsEmpty)
         {
             Store(rows);
-            var changes = (SystemProtocol.ConfigurationRead)Configuration.Read(InstanceRows.ChangesAfter(State));
-            (State, LastEdits) = InstanceRows.Update(State, changes);
+            ReadChanges();
         }
         return new InstanceProtocol.Changed(State);
+    }
+
+    private void ReadChanges()
+    {
+        var changes = (SystemProtocol.ConfigurationRead)Configuration.Read(InstanceRows.ChangesAfter(State));
+        (State, LastEdits) = InstanceRows.Update(State, changes);
     }
 
     private ImmutableSortedDictionary<string, string> Read(string prefix) =>

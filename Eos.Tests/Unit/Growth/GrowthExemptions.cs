@@ -88,6 +88,7 @@ internal static class GrowthExemptions
         motd
         ns behaviour, mutex
         route ls
+        s3 trust
         share link
         snapshot check, compare
         webhook ls
@@ -104,7 +105,7 @@ internal static class GrowthExemptions
     /// <summary>These pages show one of the reports above, or only repeat a measured command.</summary>
     private const string ReportPages = """
         /backups /bans /busiest /disks /health /health/files /health/log /load/day /load/hour /mappings /members
-        /mirrors /services /services/status /session /session/clients /session/methods /spaces /upgrade
+        /mirrors /s3/trust /services /services/status /session /session/clients /session/methods /spaces /upgrade
         """;
 
     /// <summary>These pages read one entry or directory, or the tree that the caller names.</summary>

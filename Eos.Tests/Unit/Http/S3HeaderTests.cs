@@ -16,15 +16,6 @@ public sealed class S3HeaderTests
         Assert.Equal(sent, ObjectHeaders.Encode("content-disposition", stored));
 
     [Fact]
-    public void An_empty_session_token_is_ignored()
-    {
-        UnsupportedRequests.CheckHeaders(Token(""));
-        Assert.Throws<S3Error>(() => UnsupportedRequests.CheckHeaders(Token("token")));
-
-        static Dictionary<string, string> Token(string value) => new() { ["x-amz-security-token"] = value };
-    }
-
-    [Fact]
     public void Dates_in_listings_are_truncated_to_whole_seconds() =>
         Assert.Equal("1970-01-01T00:00:01.000Z", S3Xml.Date("LastModified", new Instant(1_999_000_000)).Value);
 }

@@ -47,7 +47,7 @@ public sealed class RightsTableTests
         ["recycle restore"] = "subject to the rules of the [recycle bin](quota-bin-versions.md)",
         ["route ls"] = "",
         ["s3 bucket"] = "lists their buckets, and creates those of their teams; not with a token",
-        ["s3 key"] = "authenticated users manage their own keys; root manages all",
+        ["s3 key"] = "authenticated users manage their own and their teams' keys; root manages all",
         ["share add"] = "for the entry's owner and its team, after a login; see [Shares](shares.md)",
         ["share leave"] = "for the shares that they have received, after a login",
         ["share close"] = "for their own entries, after a login",

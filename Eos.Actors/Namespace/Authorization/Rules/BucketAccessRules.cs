@@ -75,9 +75,19 @@ internal static class BucketAccessRules
             _ => null,
         };
 
-    /// <summary>Checks whether an S3 action changes nothing.</summary>
-    public static bool IsReading(string action) =>
-        action.StartsWith("Get", StringComparison.Ordinal) || action.StartsWith("List", StringComparison.Ordinal);
+    /// <summary>Returns the same request outside its snapshot, or null if it is not in one.</summary>
+    public static PolicyRequest? LiveRequestOf(PolicyRequest request)
+    {
+        const string prefixKey = "s3:prefix";
+        if (TreeSnapshotAccessRules.LiveKeyOf(request.Key) is { } key)
+            return request with { Key = key };
+        return TreeSnapshotAccessRules.LiveKeyOf(request.Context.GetValueOrDefault(prefixKey)) is { } prefix
+            ? request with
+            {
+                Context = request.Context.SetItem(prefixKey, prefix),
+            }
+            : null;
+    }
 
     /// <summary>Keeps a grantee within the grant, whatever the bucket's owner may do.</summary>
     public static Verdict? CheckGrant(in AccessRequest request) =>
@@ -146,21 +156,14 @@ internal static class BucketAccessRules
     }
 
     /// <summary>Evaluates a policy. A Deny for a key also applies to that key in snapshots.</summary>
-    private static PolicyEffect Evaluate(BucketPolicy policy, PolicyCaller caller, PolicyRequest request)
-    {
-        const string prefixKey = "s3:prefix";
-        var live =
-            TreeSnapshotAccessRules.LiveKeyOf(request.Key) is { } key ? request with { Key = key }
-            : TreeSnapshotAccessRules.LiveKeyOf(request.Context.GetValueOrDefault(prefixKey)) is { } prefix
-                ? request with
-                {
-                    Context = request.Context.SetItem(prefixKey, prefix),
-                }
-            : null;
-        return live is not null && policy.Evaluate(caller, live) == PolicyEffect.Deny
+    private static PolicyEffect Evaluate(BucketPolicy policy, PolicyCaller caller, PolicyRequest request) =>
+        LiveRequestOf(request) is { } live && policy.Evaluate(caller, live) == PolicyEffect.Deny
             ? PolicyEffect.Deny
             : policy.Evaluate(caller, request);
-    }
+
+    /// <summary>Checks whether an S3 action changes nothing.</summary>
+    private static bool IsReading(string action) =>
+        action.StartsWith("Get", StringComparison.Ordinal) || action.StartsWith("List", StringComparison.Ordinal);
 
     private static PolicyRequest? WithTags(PolicyRequest? request, FileRecord? file) =>
         request is null || file?.Attributes.GetValueOrDefault(ObjectAttributes.Tags) is not { } tags

@@ -78,27 +78,6 @@ internal static class ScopeRules
         }
     }
 
-    /// <summary>Checks an access key's scope. Bucket scopes cannot share; prefix scopes cannot edit settings.</summary>
-    public static bool IsWithin(KeyScope scope, string bucket, IReadOnlyList<string> actions, string? key)
-    {
-        var (action, isReading) = (actions[0], BucketAccessRules.IsReading(actions[0]));
-        if (scope.IsReadOnly && !isReading)
-            return false;
-        if (scope.Bucket.Length == 0 || action == "ListAllMyBuckets")
-            return true;
-        if (bucket != scope.Bucket || (!isReading && actions.Any(IsSharing)))
-            return false;
-        return key?.StartsWith(scope.Prefix, StringComparison.Ordinal)
-            ?? isReading
-                || action is "CreateBucket" or "DeleteObjects"
-                || (scope.Prefix.Length == 0 && action != "DeleteBucket");
-
-        static bool IsSharing(string name) =>
-            name.EndsWith("Acl", StringComparison.Ordinal)
-            || name.EndsWith("Policy", StringComparison.Ordinal)
-            || name == "PutBucketPublicAccessBlock";
-    }
-
     /// <summary>
     /// Expresses activities as the flags of a token issued by the user, which never exceeds the user's rights.
     /// Directories and data servers enforce the flags, as only they see overwrites and reads of an open file. The

@@ -90,18 +90,20 @@ export function ask(route, { title, about, given = {}, fields = {}, warning, kee
         run: async () => {
             const { message } = await askingAct()(route, values());
             if (keep) showToCopy(keep, extract?.(message) ?? message);
-            else
-                notify(
-                    message
-                        .split("\n")
-                        .at(-1)
-                        .replace(/^success: /, "") || `${title}: ${outcome}`,
-                );
+            else notifyOutcome(message, `${title}: ${outcome}`);
             done?.(values(), message);
             refreshPanels();
         },
     });
     dialog.oninput = () => update(command, commandOf(route, values()));
+}
+
+/** Shows the last line of a command's output. Its notes, which name the affected keys, get notices that stay longer. */
+function notifyOutcome(message, fallback) {
+    const lines = message.split("\n");
+    const notes = lines.filter((line) => /^note: .* keys /.test(line));
+    for (const note of notes) notify(note.replace(/^note: /, ""), { label: "OK", run() {} });
+    notify(lines.findLast((line) => !notes.includes(line))?.replace(/^success: /, "") || fallback);
 }
 
 /**

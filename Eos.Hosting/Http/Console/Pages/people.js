@@ -1,8 +1,8 @@
 import { session } from "./api.js";
 import { accounts } from "./accounts.js";
 import { action } from "./actions.js";
-import { KEY_CAPTION } from "./buckets.js";
 import { badge, bar, bytes, h, name, number, table } from "./dom.js";
+import { allKeys, trustRules } from "./keys.js";
 import { pagedPanel, panel } from "./panels.js";
 import { snapshots } from "./snapshots.js";
 
@@ -31,28 +31,11 @@ export function people(query) {
             draw: mappings,
         }),
         panel({ ...half, title: "Bans", route: "bans", tools: action("Ban", "bans/add"), draw: bans }),
-        pagedPanel({
-            ...half,
-            title: "S3 access keys",
-            route: "s3",
-            search: "Key or user",
-            tools: action("Create a key", "s3/add", { keep: KEY_CAPTION }),
-            draw: keys,
-        }),
+        allKeys(),
+        trustRules(),
         tokens(),
     ];
 }
-
-/** Lists the caller's S3 keys. Nodes of the previous release send an administrator those of all users. */
-export const ownKeys = () =>
-    panel({
-        title: "S3 access keys",
-        route: "s3",
-        values: { user: session.caller.user },
-        draw: (all) => keys(all.filter((key) => key.user === session.caller.user)),
-        pause: PAUSE_MS,
-        wide: false,
-    });
 
 const busiest = (rates) =>
     table(
@@ -147,22 +130,6 @@ const bans = (rules) =>
             .map(([key, value]) => ({ kind: key.split(".")[0], name: `${value}` })),
         "There are no bans.",
     );
-
-function keys(all) {
-    const rowActions = ({ id }) => {
-        const options = { about: id, given: { id } };
-        return [action("Show", "s3/show", { ...options, keep: KEY_CAPTION }), action("Remove", "s3/remove", options)];
-    };
-    return table(
-        [
-            ["Key", (key) => h("code", name(key.id)), "text"],
-            ["User", (key) => name(key.user)],
-            ["", rowActions, "actions"],
-        ],
-        all,
-        "There are no keys.",
-    );
-}
 
 export function tokens() {
     const now = () => Math.floor(Date.now() / 1000);

@@ -3,8 +3,9 @@ import { credentials } from "./accounts.js";
 import { action, copyButton, notify, show } from "./actions.js";
 import { act, quote, read, session } from "./api.js";
 import { h, name, properties, quiet } from "./dom.js";
+import { ownKeys } from "./keys.js";
 import { refreshPanels } from "./panels.js";
-import { ownKeys, tokens } from "./people.js";
+import { tokens } from "./people.js";
 import { places, startPath, usage } from "./places.js";
 
 /** @typedef {{ node: string, webdav: string, s3: string, proxied: boolean }} Addresses */

@@ -210,7 +210,7 @@ internal sealed class BucketListener(S3Call first, NotificationRule rule, Cancel
         // The signature in a header is valid for minutes only, whereas a presigned URL names its own end.
         var time = _call.Request.Header("authorization") is null ? Now : _start;
         var signer = await Signer.CheckAsync(_call.Request, time.ToDateTimeOffset(), id =>
-            _keys.FindAsync(_call.Http, id)
+            _keys.FindAsync(_call.Http, id, _call.Request.Headers)
         );
         var bucket = await Bucket.FindAsync(_call.Dependencies, _call.Bucket.Name, cancel);
         if (bucket?.Record.Id != _call.Bucket.Record.Id)

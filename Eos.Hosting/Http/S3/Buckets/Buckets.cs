@@ -23,6 +23,7 @@ internal static class Buckets
         var found = (await FindListedAsync(call))
             .Where(one => one.Name.StartsWith(prefix, StringComparison.Ordinal))
             .Where(one => NameOrder.Instance.Compare(one.Name, after) > 0)
+            .Where(one => call.ShowsBucket(one.Name))
             .ToList();
         var rows = found
             .Take(max)
@@ -79,6 +80,8 @@ internal static class Buckets
             throw S3Error.Denied("creating a bucket requires an access key");
         if (call.RequestedBucket is null && !BucketNames.IsValid(name))
             throw new S3Error(400, "InvalidBucketName", BucketNames.Rule);
+        if (call is { RequestedBucket: null, Team: { } team })
+            throw S3Error.Denied($"a team's key cannot create buckets; use 'eos s3 bucket add --team {team.Name}'");
         var wanted = await AttributesAsync(call, uid);
         if (
             call.RequestedBucket is null
@@ -96,7 +99,8 @@ internal static class Buckets
         else
         {
             var there = call.RequestedBucket ?? await Bucket.FindAsync(call.Dependencies, name, call.Cancel);
-            if (there is null || !there.Record.IsOwnedBy(uid, call.Users.GroupsOf(uid)))
+            var gids = call.Team is { } own ? [own.Gid] : call.Users.GroupsOf(uid);
+            if (there is null || !there.Record.IsOwnedBy(uid, gids))
                 throw new S3Error(409, "BucketAlreadyExists", "the bucket name belongs to another user");
             if (wanted.Any(one => there[one.Key] != one.Value))
                 throw new S3Error(409, "BucketAlreadyOwnedByYou", "the bucket already exists with different settings");

@@ -65,7 +65,7 @@ internal static class ListedMetadata
 
         // Only a policy can treat tags differently from the object.
         var tagged =
-            call.Bucket.HasPolicy && file.Attributes.ContainsKey(ObjectAttributes.Tags)
+            (call.Bucket.HasPolicy || call.IsNarrowed) && file.Attributes.ContainsKey(ObjectAttributes.Tags)
                 ? await FindAsync(call, reading with { Name = $"{reading.Name}Tagging" }, version)
                 : file;
         if (tagged?.Attributes.GetValueOrDefault(ObjectAttributes.Tags) is { } tags)

@@ -1,7 +1,6 @@
 using System.Xml.Linq;
 using Eos.Api;
 using Eos.Client;
-using Eos.Identity;
 using Eos.Kernel;
 
 namespace Eos.Host.Http;
@@ -52,12 +51,11 @@ internal static class ObjectRemovals
         if (call.Bucket is not { Versioning: BucketVersioning.Off } bucket)
             return [];
 
-        var scope = call.Signer?.Key.Scope ?? KeyScope.Unlimited;
         var keys = wanted
             .Where(HasOnlyKey)
             .Select(one => one.Text("Key")!)
             .Where(key => key.Length <= ObjectNames.MaxKeyLength)
-            .Where(key => S3Action.OnObject("Delete", key, "").IsWithin(scope, call))
+            .Where(key => call.FindCredentialDenial(S3Action.OnObject("Delete", key, "")) is null)
             .ToList();
         if (keys.Count == 0)
             return [];

@@ -6,20 +6,21 @@ using Eos.Kernel;
 namespace Eos.Host.Http;
 
 /// <summary>An AWS version 4 signature. Any region is accepted.</summary>
-/// <param name="Scope">The credential scope, <c>DAY/REGION/s3/aws4_request</c>.</param>
+/// <param name="Scope">The credential scope, <c>DAY/REGION/SERVICE/aws4_request</c>.</param>
 internal sealed record SignatureV4(string KeyId, string Scope, string Time, string Value)
 {
     public const string Algorithm = "AWS4-HMAC-SHA256",
         Unsigned = "UNSIGNED-PAYLOAD",
         DateForm = "yyyyMMdd'T'HHmmss'Z'";
 
+    public const string PayloadHeader = "x-amz-content-sha256";
+
     private const int MaxSeconds = 7 * 86_400;
-    private const string PayloadHeader = "x-amz-content-sha256";
 
     /// <summary>The names of the signed headers, separated by semicolons.</summary>
     private string SignedHeaders { get; init; } = "";
 
-    public static SignatureV4 OfHeader(S3Request request, string header, DateTimeOffset now)
+    public static SignatureV4 OfHeader(S3Request request, string header, DateTimeOffset now, string service = "s3")
     {
         var fields = header[Algorithm.Length..]
             .Split(',', StringSplitOptions.TrimEntries)
@@ -27,7 +28,7 @@ internal sealed record SignatureV4(string KeyId, string Scope, string Time, stri
             .ToList();
         if (request.Header(PayloadHeader) is null)
             throw S3Error.Request($"the header {PayloadHeader} is missing");
-        return Create(Field("Credential"), Signer.TimeOf(request, now), Field("Signature")) with
+        return Create(Field("Credential"), Signer.TimeOf(request, now), Field("Signature"), service) with
         {
             SignedHeaders = Field("SignedHeaders"),
         };
@@ -59,12 +60,17 @@ internal sealed record SignatureV4(string KeyId, string Scope, string Time, stri
             ?? throw new S3Error(400, "AuthorizationQueryParametersError", $"X-Amz-{name} is missing");
     }
 
-    public static SignatureV4 Create(string credential, DateTimeOffset time, string value)
+    public static SignatureV4 Create(string credential, DateTimeOffset time, string value, string service = "s3")
     {
         var text = time.UtcDateTime.ToString(DateForm, CultureInfo.InvariantCulture);
-        return credential.Split('/') is [var id, var day, _, "s3", "aws4_request"] && day == text[..8]
+        return
+            credential.Split('/') is [var id, var day, _, var named, "aws4_request"]
+            && named == service
+            && day == text[..8]
             ? new(id, credential[(id.Length + 1)..], text, value)
-            : throw Malformed("the credential must be KEY/DAY/REGION/s3/aws4_request, with the day of the request");
+            : throw Malformed(
+                $"the credential must be KEY/DAY/REGION/{service}/aws4_request, with the day of the request"
+            );
     }
 
     public static string Hash(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));

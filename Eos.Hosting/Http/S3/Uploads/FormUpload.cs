@@ -28,6 +28,7 @@ internal static class FormUpload
             throw S3Error.Argument("the form has no key");
         (fields["key"], fields["bucket"]) = (key, bucket.Name);
         var call = unsigned with { Signer = await CheckSignatureAsync(unsigned, fields, keys) };
+        call.Dependencies.KeyUses.Add(call.Signer);
         var (least, max) = call.Signer is null
             ? (0, long.MaxValue)
             : FormPolicy.Check(fields["policy"], fields, call.Now);
@@ -143,14 +144,14 @@ internal static class FormUpload
             )
                 throw S3Error.Argument("x-amz-algorithm or x-amz-date is not valid");
             var signature = SignatureV4.Create(credential, time, Field("x-amz-signature"));
-            var key = await keys.FindAsync(call.Http, signature.KeyId);
+            var key = await keys.FindAsync(call.Http, signature.KeyId, fields);
             return Checked(key, signature.Value, SignatureV4.Sign(signature.KeyOf(key.Secret), Field("policy")));
         }
 
         if (!fields.ContainsKey("policy") && !fields.ContainsKey("awsaccesskeyid"))
             return null;
         var (id, given, policy) = (Field("awsaccesskeyid"), Field("signature"), Field("policy"));
-        var older = await keys.FindAsync(call.Http, id);
+        var older = await keys.FindAsync(call.Http, id, fields);
         return Checked(older, given, SignatureV2.Sign(older.Secret, policy));
 
         string Field(string name) =>
