@@ -23,6 +23,7 @@ internal static class Guide
     public const string MoveFromEos = Folder + "move-from-eos.md";
     public const string MoveFromMinio = Folder + "move-from-minio.md";
     public const string PlanALargeSite = Folder + "plan-a-large-site.md";
+    public const string Programs = Folder + "programs.md";
     public const string Runbook = Folder + "runbook.md";
     public const string SetQuotas = Folder + "set-quotas.md";
     public const string SignOn = Folder + "sign-on.md";

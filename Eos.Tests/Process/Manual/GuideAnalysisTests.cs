@@ -11,7 +11,7 @@ public sealed class AnalysisFactAttribute : FactAttribute
 
     internal static string Python => Path.Combine(Cache, "eos/analysis/bin/python");
 
-    private static string Cache =>
+    internal static string Cache =>
         Environment.GetEnvironmentVariable("XDG_CACHE_HOME") is { Length: > 0 } folder
             ? folder
             : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".cache");
