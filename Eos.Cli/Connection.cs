@@ -52,7 +52,9 @@ internal static class Connection
     {
         try
         {
-            return new EosClient(CreateLink(options, notices), options.Claim, options.Timeout);
+            var link = GridLogins.ForGivenToken(options, notices)
+                ?? GridLogins.AddDiscovered(CreateLink(options, notices), options, notices);
+            return new EosClient(link, options.Claim, options.Timeout);
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {

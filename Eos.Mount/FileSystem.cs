@@ -1,3 +1,4 @@
+using Eos.Client;
 using Eos.Kernel;
 
 namespace Eos.Mount;
@@ -9,6 +10,7 @@ internal sealed class FileSystem
     private readonly OpenFiles _files;
     private readonly NodeEvictor _evictor;
     private readonly KilledCallers _killed;
+    private readonly RouteNotices _routes;
     private readonly TopFolderRequests? _top;
     private readonly Dictionary<Opcode, Func<FuseRequest, Task>> _handlers;
     private readonly HashSet<Task> _work = [];
@@ -23,6 +25,7 @@ internal sealed class FileSystem
         _top = parts.Top is { } top ? new TopFolderRequests(parts, top) : null;
         _files = new OpenFiles(parts);
         _killed = new KilledCallers(parts.PendingRequests);
+        _routes = new RouteNotices(parts.Log, BootClock.Instance);
         Waits = new LongWaits(parts, _files);
         var opens = new FileRequests(parts, _files);
         var lookups = new LookupRequests(parts);
@@ -199,6 +202,8 @@ internal sealed class FileSystem
             var text = failure is EosException ? failure.Message : $"{failure}";
             if (why == Errno.InputOutput || request.Opcode is Opcode.Flush or Opcode.Sync or Opcode.Write)
                 _mount.Log($"{request.Opcode} of process {request.Pid}: {text}");
+            if (failure is RoutedException routed)
+                _routes.Add(routed);
             if (why == Errno.Stale)
             {
                 await _mount.Names.DelayRetryAsync(request, _mount.Nodes.Find(request.Node));

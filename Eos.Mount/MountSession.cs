@@ -56,6 +56,7 @@ internal sealed partial class MountSession(
         MountContext Assemble(MountRow mount, FuseChannel channel, NodeTable nodes)
         {
             (nodes.Ids, channel.MapsDirectFiles) = (mount.Ids, mount.MapsDirectFiles);
+            logins?.Grid.OwnDevice = ProcessFiles.DeviceMountedOn(options.Folder);
             var callers = new Callers(client, options.AllowsOthers, mount.IsTrusted, logins, mount.Id);
             var spools = new Spools(options.Spool, supervisor, inherited);
             return new MountContext(mount.Id, options, client, callers, channel, nodes, journal, spools, log);

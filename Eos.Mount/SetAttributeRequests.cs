@@ -85,7 +85,7 @@ internal sealed class SetAttributeRequests(MountContext mount, OpenFiles files)
         if (wanted.Modified is { } modified && file.Changes is { HasData: true } changes)
         {
             // Set the owner's mtime as part of the commit, which helps `tar` and `cp -p`.
-            if (modified > Instant.Epoch && request.Uid == node.Stored.Attributes.Owner.Uid)
+            if (modified > Instant.Epoch && changes.Writer == client && request.Uid == node.Stored.Attributes.Owner.Uid)
             {
                 changes.SetModified(modified);
                 wanted = wanted with { Modified = null };

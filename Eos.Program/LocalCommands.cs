@@ -37,7 +37,8 @@ internal static class LocalCommands
               --my             mount your top folder: your home, your teams and what is shared with you
               --path PATH      Eos directory to mount (default: /eos)
               --allow-other    give all local users access under their own identities (Eos root and sudoers only)
-              --own-logins     authenticate each process with its own token, key or Kerberos; needs --mgm https://…
+              --own-logins     use each process's own token, key, Kerberos ticket or proxy; needs --mgm https://…
+              --grid-logins    with --own-logins, prefer a process's WLCG token or proxy to Kerberos and its uid
               --check-modes    also enforce the mode bits of files
               --read-only      mount read-only
               --noexec         do not run programs from the mount

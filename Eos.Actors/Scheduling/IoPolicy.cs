@@ -13,6 +13,19 @@ public sealed record IoPlan(uint Bandwidth, string Type)
 
     /// <summary>Whether each block is synced to stable storage before the next one is accepted.</summary>
     public bool SyncsEach => Type is "sync" or "dsync";
+
+    /// <summary>EOS's <c>iopriority</c>, or empty for the default.</summary>
+    internal string Priority { get; init; } = "";
+
+    /// <summary>The transfer's share of a busy disk, where the default <c>be:4</c> has 16. It is 0 for that.</summary>
+    internal uint DiskWeight =>
+        Priority.Split(':') switch
+        {
+            ["idle"] => 1,
+            ["be", [>= '0' and <= '7' and not '4' and var level]] => 4 * (uint)('8' - level),
+            ["rt", [>= '0' and <= '7' and var level]] => 32 + (16 * (uint)('8' - level)),
+            _ => 0,
+        };
 }
 
 /// <summary>The inputs for choosing an I/O policy.</summary>
@@ -58,12 +71,17 @@ public static class IoPolicy
         new(
             Digits.TryParse(q.Asked.Bandwidth is { } own ? own : ValueOf(q, "bandwidth"), out uint rate) ? rate : 0,
             q.Asked.IoType ?? ValueOf(q, "iotype") ?? ""
-        );
+        )
+        {
+            Priority = ValueOf(q, "iopriority") ?? "",
+        };
 
     /// <summary>Checks whether any of these space or directory keys can affect <see cref="Decide"/>.</summary>
     internal static bool HasPolicyKey(IEnumerable<string> keys) =>
         keys.Any(key =>
-            key.Contains("bandwidth", StringComparison.Ordinal) || key.Contains("iotype", StringComparison.Ordinal)
+            key.Contains("bandwidth", StringComparison.Ordinal)
+            || key.Contains("iotype", StringComparison.Ordinal)
+            || key.Contains("iopriority", StringComparison.Ordinal)
         );
 
     /// <summary>Returns EINVAL if a policy's value is invalid, or null. Unknown policies are not checked.</summary>

@@ -50,6 +50,7 @@ internal static class IneffectiveSettings
         "maxsize",
         "recycleid",
         "bandwidth*",
+        "iopriority*",
         "iotype*",
     ];
 
@@ -94,6 +95,7 @@ internal static class IneffectiveSettings
         "filearchivedgc",
         DisabledBranch.Key,
         "groupbalancer.blocklist",
+        "iopriority:*",
         "iotype:*",
         SpaceKeys.Lifecycle,
         "policy.altspaces",
@@ -102,6 +104,7 @@ internal static class IneffectiveSettings
         "policy.blocksize",
         "policy.checksum",
         "policy.conversion*",
+        "policy.iopriority*",
         "policy.iotype*",
         "policy.layout",
         "policy.nstripes",

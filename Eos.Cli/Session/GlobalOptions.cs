@@ -12,6 +12,18 @@ internal enum Form
     Json = 2,
 }
 
+/// <summary>Specifies when a discovered WLCG token or grid proxy is used.</summary>
+internal enum GridLoginUse
+{
+    Never,
+
+    /// <summary>It is used if the caller would otherwise be nobody.</summary>
+    Fallback,
+
+    /// <summary>It must be used, unless the user gives a token.</summary>
+    Preferred,
+}
+
 /// <summary>The global options, taken from the arguments before the command and from the environment.</summary>
 internal sealed record GlobalOptions
 {
@@ -37,6 +49,8 @@ internal sealed record GlobalOptions
 
     /// <summary>The PEM files of the user's certificate and private key, or null.</summary>
     public (string Certificate, string? Key)? CertificateFiles { get; init; }
+
+    public GridLoginUse GridLogin { get; init; }
 
     /// <summary>The timeout of each request, or null for no timeout.</summary>
     public TimeSpan? Timeout { get; init; }

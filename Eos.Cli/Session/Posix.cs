@@ -4,11 +4,13 @@ using Eos.Kernel;
 
 namespace Eos.Cli;
 
-/// <summary>POSIX information about this process. Without libc, the group is <c>nobody</c>.</summary>
+/// <summary>POSIX information about this process. Without libc, the user and group are <c>nobody</c>.</summary>
 internal static partial class Posix
 {
     private const uint Nobody = 99;
     private const string CommandLineFile = "/proc/self/cmdline";
+
+    public static uint Uid => OperatingSystem.IsWindows() ? Nobody : GetEuid();
 
     public static uint Gid => OperatingSystem.IsWindows() ? Nobody : GetEgid();
 
@@ -22,6 +24,9 @@ internal static partial class Posix
         && !Utf8.IsValid(File.ReadAllBytes(CommandLineFile))
             ? new EosException(Errno.Invalid, "a command-line argument is not valid UTF-8")
             : null;
+
+    [LibraryImport("libc", EntryPoint = "geteuid")]
+    private static partial uint GetEuid();
 
     [LibraryImport("libc", EntryPoint = "getegid")]
     private static partial uint GetEgid();

@@ -63,13 +63,14 @@ internal sealed record SavedLogin(string Login, IReadOnlyList<Uri> Nodes, string
     public GlobalOptions ApplyTo(GlobalOptions options)
     {
         var urls = options.Urls.Count > 0 ? options.Urls : Nodes;
+        var hasOtherLogin = options.Claim.Token.Length > 0 || options.GridLogin == GridLoginUse.Preferred;
         return options with
         {
             Login = this,
             Urls = urls,
             Endpoints = [.. urls.Select(url => $"{url.Host}:{url.Port}")],
             Sockets = [],
-            Claim = options.Claim.Token.Length > 0 ? options.Claim : options.Claim with { Token = Login },
+            Claim = hasOtherLogin ? options.Claim : options.Claim with { Token = Login },
         };
     }
 

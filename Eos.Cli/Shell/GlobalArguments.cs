@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Eos.Client;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -40,7 +41,9 @@ internal sealed class GlobalArguments
         Description =
             "The nodes to connect to, nearest first (EOS_MGM_URL; default: 127.0.0.1:2552). An "
             + "https://host[:port] or http://… endpoint needs no key; it accepts a token (EOSAUTHZ), "
-            + "Kerberos or a certificate (X509_USER_CERT, X509_USER_KEY).",
+            + "Kerberos or a certificate (X509_USER_CERT, X509_USER_KEY). Over TLS, a caller who would be nobody uses "
+            + "a WLCG token (BEARER_TOKEN, BEARER_TOKEN_FILE) or a grid proxy (X509_USER_PROXY); "
+            + "EOS_GRID_LOGIN=1 prefers those.",
         HelpName = "host:port[,host:port…]",
     };
     private readonly Option<string?> _timeout = new("--timeout")
@@ -119,6 +122,8 @@ internal sealed class GlobalArguments
         {
             Urls = urls,
             CertificateFiles = Variable("X509_USER_CERT") is { } file ? (file, Variable("X509_USER_KEY")) : null,
+            GridLogin =
+                Variable(GridCredential.PreferenceVariable) == "1" ? GridLoginUse.Preferred : GridLoginUse.Fallback,
             Endpoints = GlobalOptions.ParseEndpoints(mgm ?? GlobalOptions.DefaultEndpoint),
             Timeout = (parsed.GetValue(_timeout) ?? Variable("EOS_TIMEOUT")) is { } limit
                 ? GlobalOptions.ParseTimeout(limit)

@@ -11,17 +11,21 @@ internal sealed class Authentications
     private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(5);
 
     private readonly IReadOnlyList<IAuthentication> _all;
+    private readonly Func<AccountTable> _accounts;
 
     /// <param name="gsi">The GSI configuration, or null if the node has no certificate or trusted CAs.</param>
+    /// <param name="accounts">Returns the instance's own users, which take precedence over system accounts.</param>
     /// <param name="issuers">The verifier of external tokens, or null if they are not accepted.</param>
     public Authentications(
         AuthenticationSettings settings,
         GsiServer? gsi,
+        Func<AccountTable> accounts,
         IClock clock,
         ILogger log,
         IssuerTokens? issuers = null
     )
     {
+        _accounts = accounts;
         _all = [.. settings.Order.Select(Create)];
         Offer(isSecure: true); // Log missing prerequisites at startup.
 
@@ -64,11 +68,13 @@ internal sealed class Authentications
     public Task<ClientIdentity> CheckNegotiateAsync(string token) =>
         WithUserAsync(_all.OfType<KerberosAuthentication>().Single().CheckNegotiate(token));
 
-    private static async Task<ClientIdentity> WithUserAsync(ClientIdentity identity)
+    private async Task<ClientIdentity> WithUserAsync(ClientIdentity identity)
     {
         // Do not look up the user nobody, because its uid in EOS usually differs from the system's.
         if (identity is { Credentials: Proof.None or Proof.Proxy } or { Name: "nobody" })
             return identity;
+        if (_accounts().User(identity.Name) is { } account)
+            return identity with { User = (account.Uid, account.Gid) };
         try
         {
             return await SystemUsers.FindAsync(identity.Name, LookupTimeout) is { } user

@@ -47,6 +47,9 @@ internal sealed record ClientIdentity(Proof Credentials, string Name)
     /// <summary>The attributes that VOMS or a token issuer asserts for the client, or null.</summary>
     public Endorsement? Endorsement { get; init; }
 
+    /// <summary>The time in UTC at which an issuer's token expires, or null for other credentials.</summary>
+    public DateTime? ExpiresAt { get; init; }
+
     /// <summary>The certificate that must stay valid while the connection lasts, or null if there is none.</summary>
     public ClientCertificate? Certificate { get; init; }
 }

@@ -40,10 +40,6 @@ internal sealed class IssuerTokens : IDisposable
         );
     }
 
-    /// <summary>Checks whether text starts like a JSON Web Token, with <c>{"</c> in base64.</summary>
-    public static bool LooksLikeJwt(string text) =>
-        text.StartsWith("ey", StringComparison.Ordinal) && text.Contains('.');
-
     public void Dispose() => _http.Dispose();
 
     /// <summary>Checks whether a token names a configured issuer, without verifying the token.</summary>
@@ -79,7 +75,7 @@ internal sealed class IssuerTokens : IDisposable
         };
         return endorsement.HasScopeWithoutPath
             ? throw Denied("one of its storage scopes has no path")
-            : new ClientIdentity(Proof.Issuer, token.Subject) { Endorsement = endorsement };
+            : new ClientIdentity(Proof.Issuer, token.Subject) { Endorsement = endorsement, ExpiresAt = token.ValidTo };
     }
 
     private bool IsValidNow(DateTime? start, DateTime? end)

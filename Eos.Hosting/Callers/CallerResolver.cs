@@ -42,7 +42,11 @@ internal sealed class CallerResolver(TicketSigner? tickets, IssuerTokens? issuer
             RoleUid = credentials.RoleUid ?? own.RoleUid,
             RoleGid = credentials.RoleGid ?? own.RoleGid,
         };
-        if (issuers is not null && ClaimRules.UnwrapToken(claim.Token) is var token && IssuerTokens.LooksLikeJwt(token))
+        if (
+            issuers is not null
+            && ClaimRules.UnwrapToken(claim.Token) is var token
+            && GridCredential.LooksLikeJwt(token)
+        )
             return node.AsVerified(claim with { Token = "" }, async (next, cancel) =>
                 next with
                 {

@@ -173,7 +173,7 @@ public sealed class HttpDoors : IAsyncDisposable
         var files = new NamespaceEndpoint(client, callers, forHttp, contents, copies, report, _meter, server.Logger);
         var users = new ClientEndpoint(
             () => Clients,
-            forHttp,
+            logins,
             new DataTunnel(client, settings.PeerTimeout, server.Lifetime.ApplicationStopping),
             server.Logger,
             server.Lifetime.ApplicationStopping

@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Text;
 using Eos.Api;
+using Eos.Client;
 using Eos.Gateway;
 using Eos.Host.Authentication;
 using Eos.Host.Callers;
@@ -86,7 +87,7 @@ internal sealed class HttpLogins(Authentications? logins, OwnerNames names, ILog
 
     /// <summary>Returns the challenge of RFC 6750 for an invalid issuer token, or null for other errors.</summary>
     public static string? BearerChallengeFor(HttpContext http, EosException error) =>
-        error.RejectsCredentials && IssuerTokens.LooksLikeJwt(ClaimRules.UnwrapToken(HttpCaller.Read(http).Token))
+        error.RejectsCredentials && GridCredential.LooksLikeJwt(ClaimRules.UnwrapToken(HttpCaller.Read(http).Token))
             ? "Bearer error=\"invalid_token\""
             : null;
 

@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Configuration;
+using Eos.Client;
 using Eos.Host.Authentication;
 using Eos.Identity;
 using Eos.Kernel;

@@ -30,7 +30,14 @@ internal sealed class NodeLogins : IDisposable
                 Certificates is not null && certificate!.Authority is null && root.Authentication.Order.Contains("gsi")
                     ? new GsiServer(certificate.Context.TargetCertificate, Certificates)
                     : null;
-            ForXRootD = new Authentications(root.Authentication, gsi, clock, log, Issuers);
+            ForXRootD = new Authentications(
+                root.Authentication,
+                gsi,
+                () => settings.Names.Accounts,
+                clock,
+                log,
+                Issuers
+            );
         }
         ForHttp = new HttpLogins(ForXRootD, settings.Names, log);
     }

@@ -135,21 +135,6 @@ internal static unsafe partial class Libc
     public static SafeFileHandle OpenPathOnly(string path) =>
         new(Open(path, OnlyPath | OpenCloseOnExec, 0), ownsHandle: true);
 
-    /// <summary>Returns the owner's uid, or null if the file is not a regular file.</summary>
-    public static uint? OwnerOfRegularFile(SafeFileHandle file)
-    {
-        const int ofDescriptor = 0x1000,
-            typeAndOwner = 0x9,
-            uidAt = 5,
-            modeAt = 7;
-        var status = stackalloc uint[64];
-        return
-            Status(file, "", ofDescriptor, typeAndOwner, status) == 0
-            && (status[modeAt] & Modes.TypeBits) == Modes.FileType
-            ? status[uidAt]
-            : null;
-    }
-
     /// <summary>Sets the effective uid of this thread only. The libc wrapper would change all threads.</summary>
     public static bool TrySetThreadUid(uint uid) => SystemCall(IsArm ? 147 : 117, -1, (nint)uid, -1) == 0;
 
@@ -169,9 +154,6 @@ internal static unsafe partial class Libc
 
     [LibraryImport("libc", EntryPoint = "linkat", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Link(int fromDirectory, string from, int toDirectory, string to, int flags);
-
-    [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Status(SafeFileHandle file, string path, int flags, uint fields, uint* status);
 
     [LibraryImport("libc", EntryPoint = "memfd_create", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int MakeInMemory(string name, uint flags);

@@ -21,11 +21,23 @@ internal sealed record Login(uint Uid, uint Gid, ProcessLogin? ProcessCredential
             w.Text(5, v.ProcessCredentials?.Key ?? "");
             w.Text(6, v.ProcessCredentials?.CacheHash ?? "");
             w.Bytes(7, v.TicketCache);
+            w.Flag(240, v.ProcessCredentials?.Grid?.IsProxy ?? false);
+            w.Text(241, v.ProcessCredentials?.Grid?.Text ?? "");
+            w.Text(242, v.ProcessCredentials?.Grid?.Path ?? "");
+            w.Text(243, v.ProcessCredentials?.View ?? "");
         },
         r => new Login(
             r.UInt32(1),
             r.UInt32(2),
-            r.Flag(3) ? new ProcessLogin(r.UInt32(1), r.Text(4), r.Text(5), r.Text(6)) : null,
+            r.Flag(3)
+                ? new ProcessLogin(r.UInt32(1), r.Text(4), r.Text(5), r.Text(6))
+                {
+                    Grid = r.Text(241) is { Length: > 0 } text
+                        ? new GridCredential(r.Flag(240), text, r.Text(242))
+                        : null,
+                    View = r.Text(243),
+                }
+                : null,
             r.Bytes(7).ToArray()
         )
     );
@@ -54,8 +66,14 @@ internal sealed class Callers(
 
     public async ValueTask<EosClient> FindAsync(FuseRequest request)
     {
-        var found = logins is null ? null : await ProcessLoginClients.ReadAsync(request.Pid, request.Uid);
-        return ClientOf(new Login(request.Uid, request.Gid, found?.Login, found?.Cache ?? []));
+        if (logins is null)
+            return ClientOf(new Login(request.Uid, request.Gid, ProcessCredentials: null, []));
+
+        var (process, found, cache) = await logins.ReadAsync(request.Pid, request.Uid);
+        var regular = ClientOf(new Login(request.Uid, request.Gid, found, cache));
+        var isGiven = found is { CacheHash: "" }; // A token or key that the process was given always counts.
+        var discovered = isGiven ? null : await logins.Grid.FindAsync(process, request.Uid, regular);
+        return discovered is null ? regular : ClientOf(new Login(request.Uid, request.Gid, discovered, []));
     }
 
     public EosClient ClientOf(Login login)

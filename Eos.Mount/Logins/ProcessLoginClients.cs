@@ -5,24 +5,31 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Mount;
 
 /// <summary>Provides clients for processes with their own credentials. They never use the mount's connection.</summary>
-internal sealed class ProcessLoginClients(IReadOnlyList<Uri> nodes, string app, TimeSpan? timeout)
+internal sealed class ProcessLoginClients(
+    IReadOnlyList<Uri> nodes,
+    string app,
+    TimeSpan? timeout,
+    GridLoginClients grid
+)
 {
+    public static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(1);
+
     private const int MaxPerUser = 256;
 
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10),
-        IdleTimeout = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     private readonly Dictionary<ProcessLogin, Session> _sessions = [];
 
     public EosClient Nobody => field ??= Connect(_ => null);
 
-    /// <summary>Reads the credentials of a process, or returns null if it has none.</summary>
-    public static async Task<(ProcessLogin Login, byte[] Cache)?> ReadAsync(uint pid, uint uid)
+    public GridLoginClients Grid => grid;
+
+    /// <summary>Runs a blocking read of a process's credentials on another thread.</summary>
+    public static async Task<T> ReadAsync<T>(uint pid, Func<T> read)
     {
-        var reading = Task.Run(() => ProcessLogin.Read(pid, uid));
         try
         {
-            return await reading.WaitAsync(Timeout);
+            return await Task.Run(read).WaitAsync(Timeout);
         }
         catch (TimeoutException)
         {
@@ -30,9 +37,26 @@ internal sealed class ProcessLoginClients(IReadOnlyList<Uri> nodes, string app, 
         }
     }
 
+    /// <exception cref="EosException">EACCES: the user already has the max number of logins.</exception>
+    public static void RequireFreeLogin(IEnumerable<ProcessLogin> logins, uint uid)
+    {
+        if (logins.Count(other => other.Uid == uid) >= MaxPerUser)
+            throw new EosException(Errno.AccessDenied, $"uid {uid} has reached the limit of {MaxPerUser} logins");
+    }
+
+    /// <summary>Reads the environment of a process, and its credentials if it has any.</summary>
+    public Task<(ProcessEnvironment Process, ProcessLogin? Login, byte[] Cache)> ReadAsync(uint pid, uint uid) =>
+        ReadAsync(pid, () =>
+        {
+            var process = ProcessEnvironment.Read(pid);
+            var found = ProcessLogin.Read(process, new ProcessFiles($"{pid}", grid.OwnDevice), uid);
+            return (process, found?.Login, found?.Cache ?? Array.Empty<byte>());
+        });
+
     /// <summary>Closes the connections that no request or open file has used recently.</summary>
     public async Task CloseUnusedAsync()
     {
+        grid.RemoveUnused();
         var now = BootClock.Instance.Now;
         foreach (var (login, session) in _sessions.Where(one => now - one.Value.LastUsedAt > IdleTimeout).ToList())
         {
@@ -47,13 +71,12 @@ internal sealed class ProcessLoginClients(IReadOnlyList<Uri> nodes, string app, 
 
     public EosClient ClientOf(ProcessLogin login, byte[] cache)
     {
+        if (login.Grid is not null)
+            return grid.ClientOf(login);
+
         if (!_sessions.TryGetValue(login, out var session))
         {
-            if (_sessions.Keys.Count(other => other.Uid == login.Uid) >= MaxPerUser)
-                throw new EosException(
-                    Errno.AccessDenied,
-                    $"uid {login.Uid} has reached the limit of {MaxPerUser} logins"
-                );
+            RequireFreeLogin(_sessions.Keys, login.Uid);
             var connection = cache.Length > 0 ? Connect(host => Gssapi.TicketFor(host, cache)) : null;
             _sessions[login] = session = new Session(connection);
         }

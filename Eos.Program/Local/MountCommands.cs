@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using Eos.Cli;
 using Eos.Cli.Shell;
+using Eos.Client;
 using Eos.Kernel;
 using Eos.Mount;
 
@@ -37,6 +38,7 @@ internal static class MountCommands
                 "--spool=",
                 "--allow-other",
                 "--own-logins",
+                "--grid-logins",
                 "--check-modes",
                 "--read-only",
                 "--noexec",
@@ -66,6 +68,8 @@ internal static class MountCommands
             options = options with { Path = MountOptions.TopFolderPath };
         if (options.IsTopFolder && (given["--path"] ?? given["--allow-other"] ?? given["--own-logins"]) is not null)
             throw given.Invalid("--my cannot be combined with --path, --allow-other or --own-logins");
+        if (given["--grid-logins"] is not null && given["--own-logins"] is null)
+            throw given.Invalid("--grid-logins requires --own-logins");
 
         if (ofWorker is null)
             Encryption.RequireNoSecret();
@@ -126,13 +130,23 @@ internal static class MountCommands
             : throw given.Invalid($"--cache must be 0 to 3600 seconds, but is '{text}'");
     }
 
-    private static ProcessLoginClients? LoginsOf(LocalCommandOptions given, GlobalOptions connection)
+    private static ProcessLoginClients? LoginsOf(
+        LocalCommandOptions given,
+        GlobalOptions connection,
+        Action<string> log
+    )
     {
         if (given["--own-logins"] is null)
             return null;
-        return connection.Urls.Count > 0
-            ? new ProcessLoginClients(connection.Urls, connection.Claim.App, connection.Timeout)
-            : throw given.Invalid("--own-logins requires --mgm with addresses of the form https://host");
+        var nodes = connection.Urls;
+        if (nodes.Count == 0)
+            throw given.Invalid("--own-logins requires --mgm with addresses of the form https://host");
+        var prefersGrid = given["--grid-logins"] is not null;
+        if (prefersGrid && !nodes.Any(GridLink.UsesTls))
+            throw given.Invalid("--grid-logins requires --mgm with addresses of the form https://host");
+
+        var grid = new GridLoginClients(nodes, connection.Claim.App, connection.Timeout, prefersGrid, log);
+        return new ProcessLoginClients(nodes, connection.Claim.App, connection.Timeout, grid);
     }
 
     /// <summary>Parses connection options. Paths are made absolute, since the mount changes directory.</summary>
@@ -147,8 +161,12 @@ internal static class MountCommands
         var parsed = root.Parse([.. args]);
         var options = arguments.Read(parsed, new GlobalOptions(), inShell: false);
         options = arguments.WithRole(parsed, options, inShell: false, Names.Local);
+
+        // A credential that merely lies around must not become the identity of other processes.
+        var isShared = (given["--allow-other"] ?? given["--own-logins"]) is not null;
         return options with
         {
+            GridLogin = isShared && options.GridLogin == GridLoginUse.Fallback ? GridLoginUse.Never : options.GridLogin,
             Claim = options.Claim with { App = options.Claim.App.Length > 0 ? options.Claim.App : "fuse" },
             Sockets = [.. options.Sockets.Select(Path.GetFullPath)],
             KeyFile = options.KeyFile is { } key ? Path.GetFullPath(key) : null,
@@ -215,7 +233,7 @@ internal static class MountCommands
         var connection = ConnectionOf(given);
         var client = Connection.Open(connection, messages.Log);
         var link = SupervisorLink.Inherit(socket);
-        var session = new MountSession(options, client, LoginsOf(given, connection), link, messages.Log);
+        var session = new MountSession(options, client, LoginsOf(given, connection, messages.Log), link, messages.Log);
         using var terminated = On(PosixSignal.SIGTERM, session.Stop);
         using var interrupted = On(PosixSignal.SIGINT, session.Stop);
         using var hungUp = On(PosixSignal.SIGHUP, () => { });

@@ -10,7 +10,7 @@ namespace Eos.Client;
 
 /// <summary>A client's connection to a gateway over any transport. This class is thread-safe.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class GatewayLink : IGatewayLink, ITransportListener
+public sealed class GatewayLink : IGatewayLink, IRoutedLink, ITransportListener
 {
     /// <summary>The resolution of the retry timer.</summary>
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
@@ -61,7 +61,7 @@ public sealed class GatewayLink : IGatewayLink, ITransportListener
         }
     }
 
-    private bool IsAnswering
+    bool IRoutedLink.IsAnswering
     {
         get
         {
@@ -70,15 +70,14 @@ public sealed class GatewayLink : IGatewayLink, ITransportListener
         }
     }
 
-    /// <inheritdoc cref="IGatewayTransport.ConnectAsync"/>
-    internal ValueTask<Stream> ConnectAsync(DnsEndPoint dataPort, CancellationToken cancel) =>
+    ValueTask<Stream> IRoutedLink.ConnectAsync(DnsEndPoint dataPort, CancellationToken cancel) =>
         _transport.ConnectAsync(dataPort, cancel);
 
     public void Notify(string text) => Notices?.Invoke(text);
 
     /// <summary>Explains a timeout. A gateway that still answers pings is reachable, so it must be waiting.</summary>
     internal static string DescribeTimeout(IGatewayLink link) =>
-        link is GatewayLink { IsAnswering: false }
+        link is IRoutedLink { IsAnswering: false }
             ? "no gateway answered in time: check that the node is running, and that its address and port are correct"
             : "no gateway answered in time: the gateway is busy, or is waiting for another node or for an unresponsive mount that holds the file";
 

@@ -11,6 +11,9 @@ namespace Eos.Client;
 /// <summary>Opens a WebSocket to a node and authenticates the caller.</summary>
 internal sealed class HttpDialer : IDisposable
 {
+    /// <summary>The extension that marks a proxy certificate (RFC 3820).</summary>
+    private const string ProxyExtension = "1.3.6.1.5.5.7.1.14";
+
     private readonly HttpMessageInvoker _http;
     private readonly bool _hasCertificate;
 
@@ -19,16 +22,15 @@ internal sealed class HttpDialer : IDisposable
         var handler = DirectHttp.Handler(timeout).Trusting(authority);
         _hasCertificate = certificates.Count > 0;
         if (_hasCertificate)
-            handler.SslOptions.ClientCertificateContext = SslStreamCertificateContext.Create(
-                certificates[0],
-                certificates,
-                offline: true
-            );
+            handler.SslOptions.ClientCertificateContext = CreateContext(certificates);
         _http = new HttpMessageInvoker(handler);
     }
 
     /// <summary>A function that returns the Kerberos ticket for a host, or null if there is none.</summary>
     public Func<string, byte[]?> Tickets { get; init; } = KerberosTicketFor;
+
+    /// <summary>The token of an external issuer that authenticates the connection, or null.</summary>
+    public string? Token { get; init; }
 
     /// <returns>The connection, the protocol that the node reports, and whether a proxy is in between.</returns>
     /// <exception cref="EosException">One side rejected the other, so a retry will not help.</exception>
@@ -37,7 +39,9 @@ internal sealed class HttpDialer : IDisposable
     {
         var socket = new ClientWebSocket();
         socket.Options.CollectHttpResponseDetails = true;
-        if (!_hasCertificate && Tickets(node.IdnHost) is { } ticket)
+        if (Token is not null)
+            socket.Options.SetRequestHeader("Authorization", $"Bearer {Token}");
+        else if (!_hasCertificate && Tickets(node.IdnHost) is { } ticket)
             socket.Options.SetRequestHeader("Authorization", $"Negotiate {Convert.ToBase64String(ticket)}");
         try
         {
@@ -70,6 +74,14 @@ internal sealed class HttpDialer : IDisposable
     }
 
     public void Dispose() => _http.Dispose();
+
+    /// <summary>Builds the caller's chain. Proxies are allowed only here, not when the server is verified.</summary>
+    private static SslStreamCertificateContext CreateContext(X509Certificate2Collection certificates)
+    {
+        var isProxy = OperatingSystem.IsLinux() && certificates[0].Extensions[ProxyExtension] is not null;
+        using var proxies = isProxy ? ProxyHandshake.Begin() : null;
+        return SslStreamCertificateContext.Create(certificates[0], certificates, offline: true);
+    }
 
     private static Uri UrlOf(Uri node, string query) =>
         new UriBuilder(node)

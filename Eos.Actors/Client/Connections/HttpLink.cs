@@ -38,6 +38,16 @@ public static class HttpLink
     internal static GatewayLink WithTickets(IReadOnlyList<Uri> nodes, Func<string, byte[]?> tickets) =>
         To(nodes, timeout => new HttpDialer([], timeout) { Tickets = tickets }, null);
 
+    /// <summary>Creates a link that presents a proxy or an issuer's token, and never a Kerberos ticket.</summary>
+    internal static GatewayLink ForGrid(
+        IReadOnlyList<Uri> nodes,
+        X509Certificate2Collection proxy,
+        string? token,
+        X509Certificate2? authority,
+        Action<string>? notices
+    ) =>
+        To(nodes, timeout => new HttpDialer(proxy, timeout, authority) { Tickets = _ => null, Token = token }, notices);
+
     /// <summary>Creates a link that keeps retrying when all nodes reject it, and fails requests meanwhile.</summary>
     internal static GatewayLink ForApplication(
         IReadOnlyList<Uri> nodes,

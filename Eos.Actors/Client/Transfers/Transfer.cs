@@ -32,7 +32,7 @@ internal sealed class Transfer : IDisposable
     public Transfer(IGatewayLink link)
     {
         _timeout = link.Transfer.Patience;
-        _http = DirectHttp.Client(_timeout, link is GatewayLink routed ? routed.ConnectAsync : PinnedTls.DialAsync);
+        _http = DirectHttp.Client(_timeout, link is IRoutedLink routed ? routed.ConnectAsync : PinnedTls.DialAsync);
         _watchdog = new DataPortWatchdog(new LivenessSource(_http, () => link), _timeout, TimeProvider.System);
     }
 

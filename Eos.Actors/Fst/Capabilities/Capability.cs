@@ -349,6 +349,10 @@ public sealed partial record CapabilityContent(
 public sealed partial record CapabilityPace([Field(1)] ulong Bandwidth, [Field(2)] bool SyncsEach)
 {
     public static readonly CapabilityPace None = new(0, false);
+
+    /// <inheritdoc cref="DiskCaller.Weight"/>
+    [Field(240)]
+    internal uint DiskWeight { get; init; }
 }
 
 /// <summary>The user, group and expiry time of a capability.</summary>

@@ -49,7 +49,13 @@ internal sealed class DiskScheduler(DiskSchedulerSettings settings, IDiskThreads
 
     public DiskLane For(Capability capability) =>
         capability.IoClass == IoClass.Client
-            ? new(this, DiskCaller.ForUser(capability.Grant.Uid, capability.Client?.Host))
+            ? new(
+                this,
+                DiskCaller.ForUser(capability.Grant.Uid, capability.Client?.Host) with
+                {
+                    Weight = capability.Pace.DiskWeight,
+                }
+            )
             : For(capability.IoClass);
 
     /// <summary>

@@ -140,7 +140,7 @@ public abstract class OpenOperation(Head head, VirtualIdentity who, OperationFac
             ? new Refusal(Errno.Invalid, "the file's layout has no checksum")
         : null;
 
-    /// <summary>Returns the bandwidth and sync mode from the I/O policies of space, directory and client.</summary>
+    /// <summary>Returns the bandwidth, sync mode and priority that the I/O policies give a transfer.</summary>
     protected CapabilityPace Pace(
         string space,
         ImmutableSortedDictionary<string, string> attributes,
@@ -169,6 +169,6 @@ public abstract class OpenOperation(Head head, VirtualIdentity who, OperationFac
         );
         return plan == IoPlan.None
             ? CapabilityPace.None
-            : new CapabilityPace(plan.Bandwidth * Megabyte, writes && plan.SyncsEach);
+            : new CapabilityPace(plan.Bandwidth * Megabyte, writes && plan.SyncsEach) { DiskWeight = plan.DiskWeight };
     }
 }

@@ -13,14 +13,17 @@ internal static class AccountingCommand
 {
     public static Command Build(Session session)
     {
-        var report = new Command("report", "Print the capacity and usage of each quota node as JSON.")
+        var all = Symbols.Flag("--all", "Include the quota nodes without sys.accounting.vos, such as homes.");
+        var report = new Command("report", "Print the capacity and usage of each VO's quota nodes as JSON.")
         {
+            all,
             Symbols.Flag("-f", "Accepted for compatibility with CERN EOS; the report is never cached."),
         };
         report.SetAction(
-            async (_, cancel) =>
+            async (parsed, cancel) =>
             {
-                var page = new JsonObject { ["storageservice"] = await DescribeAsync(session, cancel) };
+                var service = await DescribeAsync(session, parsed.GetValue(all), cancel);
+                var page = new JsonObject { ["storageservice"] = service };
                 session.Out.WriteLine(page.ToJsonString(new JsonSerializerOptions { WriteIndented = true }));
                 return 0;
             }
@@ -28,7 +31,7 @@ internal static class AccountingCommand
         return new Command("accounting", "Generate storage accounting reports.") { report };
     }
 
-    private static async Task<JsonObject> DescribeAsync(Session session, CancellationToken cancel)
+    private static async Task<JsonObject> DescribeAsync(Session session, bool includesAll, CancellationToken cancel)
     {
         var now = SystemClock.Instance.Now.Seconds;
         var version = await session.Client.VersionAsync(cancel);
@@ -52,6 +55,9 @@ internal static class AccountingCommand
                 ["timestamp"] = now,
             };
             await AddAttributesAsync(session, share, node.Key, cancel);
+            if (share["vos"] is null && !includesAll)
+                continue; // The report is public, and a home is neither a VO's business nor part of its capacity.
+
             share["vos"] ??= new JsonArray();
             shares.Add(share);
         }

@@ -1,6 +1,6 @@
 using Eos.Api;
+using Eos.Client;
 using Eos.Gateway;
-using Eos.Host.Authentication;
 using Eos.Identity;
 
 namespace Eos.Host.XRootD;
@@ -29,5 +29,5 @@ internal static class TreeCopy
     }
 
     private static bool IsToken(string text) =>
-        SignedToken.IsToken(text) || Macaroon.IsMacaroon(text) || IssuerTokens.LooksLikeJwt(text);
+        SignedToken.IsToken(text) || Macaroon.IsMacaroon(text) || GridCredential.LooksLikeJwt(text);
 }

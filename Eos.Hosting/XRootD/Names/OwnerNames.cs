@@ -13,6 +13,8 @@ internal sealed class OwnerNames
 
     private volatile AccountTable _accounts = AccountTable.Empty;
 
+    public AccountTable Accounts => _accounts;
+
     public async ValueTask<UserBook> ReadAsync()
     {
         var (book, until) = _cache;

@@ -17,6 +17,9 @@ public sealed class ResourceReportTests(OneNode one) : IClassFixture<OneNode>
     {
         await MustAsync(
             "mkdir /eos/dev/vo",
+            "user add hidden",
+            "mkdir /eos/dev/own",
+            "quota set -g 99 -v 7G -p /eos/dev/own",
             "quota set -g 2000 -v 10G -p /eos/dev/vo",
             "attr set sys.accounting.vos=atlas /eos/dev/vo",
             "attr set sys.accounting.storageendpoints.0.name=davs /eos/dev/proc",
@@ -32,6 +35,11 @@ public sealed class ResourceReportTests(OneNode one) : IClassFixture<OneNode>
         var text = await http.GetStringAsync("/eos/dev/srr");
 
         AssertFollowsSchema(text);
+        Assert.DoesNotContain("hidden", text);
+        var service = JsonNode.Parse(text)!["storageservice"]!;
+        var share = Assert.Single(service["storageshares"]!.AsArray())!;
+        Assert.Equal((long)share["totalsize"]!, (long)service["storagecapacity"]!["online"]!["totalsize"]!);
+        (await one.Node.CliAsync("accounting", "report", "--all")).MustBe(Errno.None, "/eos/dev/own/");
         AssertFollowsSchema(await Tools.AskAsync("cat", "/eos/dev/srr"));
         foreach (var path in new[] { "/eos/dev/srr", "/api/v1/srr" })
         {

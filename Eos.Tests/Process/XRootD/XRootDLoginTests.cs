@@ -2,11 +2,12 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>A node with two <c>sss</c> keys: one for any user and one for the user <c>games</c>.</summary>
+/// <summary>A node with <c>sss</c> keys for any user, for the system account <c>games</c> and for <c>zoe</c>.</summary>
 public sealed class NodeWithKeys : IAsyncLifetime
 {
     private static readonly SssClient ForAll = new(1, new string('a', 64)),
         ForGames = new(2, new string('b', 64)),
+        ForZoe = new(3, new string('d', 64)),
         Other = new(1, new string('c', 64));
 
     internal TemporaryFolder Folder { get; } = new();
@@ -18,8 +19,10 @@ public sealed class NodeWithKeys : IAsyncLifetime
         SssClient.WriteKeytab(Folder.Of("all"), ForAll.Line("eos", "anybody"));
         SssClient.WriteKeytab(Folder.Of("games"), ForGames.Line("eos", "games"));
         SssClient.WriteKeytab(Folder.Of("other"), Other.Line("eos", "anybody"));
+        SssClient.WriteKeytab(Folder.Of("zoe"), ForZoe.Line("eos", "zoe"));
         var server = Folder.Of("server");
-        SssClient.WriteKeytab(server, ForAll.Line("eos", "anybody") + "\n" + ForGames.Line("eos", "games"));
+        string[] lines = [ForAll.Line("eos", "anybody"), ForGames.Line("eos", "games"), ForZoe.Line("eos", "zoe")];
+        SssClient.WriteKeytab(server, string.Join('\n', lines));
         await Node.StartAsync("--set", $"eos.root.authentication.sss-keytab={server}");
     }
 
@@ -39,6 +42,14 @@ public sealed class XRootDLoginTests(NodeWithKeys keys) : IClassFixture<NodeWith
         Assert.Equal("games", await UploadAsync("games"));
         // xrdcp sends no user name when the key allows any user.
         Assert.Equal("99", await UploadAsync("all"));
+    }
+
+    [XRootDFact]
+    public async Task A_key_can_name_a_user_of_the_instance()
+    {
+        Assert.Equal(0, (await keys.Node.CliAsync("user", "add", "zoe")).Code);
+
+        Assert.Equal("zoe", await UploadAsync("zoe"));
     }
 
     [XRootDFact]

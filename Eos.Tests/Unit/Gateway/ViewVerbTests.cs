@@ -197,6 +197,23 @@ public sealed class ViewVerbTests
         Assert.Contains(AttributesOf("/eos/dev/closed"), a => a is { Key: "sys.forced.layout", Value: "replica" });
     }
 
+    [Theory]
+    [InlineData("idle", 1u)]
+    [InlineData("be:7", 4u)]
+    [InlineData("be:4", 0u)]
+    [InlineData("be:0", 32u)]
+    [InlineData("rt:7", 48u)]
+    [InlineData("rt:0", 160u)]
+    public void The_IO_priority_sets_the_weight_of_a_transfer_on_the_disk(string priority, uint weight)
+    {
+        Lines($"space config default space.iopriority:r.user:7={priority}");
+        _eos.Put("/eos/dev/a");
+        var scheduler = new FilesystemMeter().Scheduler;
+
+        Assert.Equal(weight, scheduler.For(Signed(h => new OpenRead(h, "/eos/dev/a"), 7)).Caller.Weight);
+        Assert.Equal(0u, scheduler.For(Signed(h => new OpenRead(h, "/eos/dev/a"))).Caller.Weight);
+    }
+
     [Fact]
     public void IO_policies_are_passed_in_the_capability()
     {

@@ -86,6 +86,32 @@ public sealed class DiskQueueTests
         });
 
     [Fact]
+    public void Busy_users_get_turns_in_proportion_to_the_weights_of_their_priorities() => Seeds.ForAll(10, random =>
+        {
+            uint[] weights = random.GetItems<uint>([1, 4, 16, 32, 160], random.Next(2, 6));
+            Load[] loads =
+            [
+                .. weights.Select(
+                    (weight, uid) => new Load(DiskCaller.ForUser((uint)uid) with { Weight = weight }, 20, 10)
+                ),
+            ];
+            Run(new(), loads);
+            var all = weights.Sum(weight => (double)weight);
+            Assert.All(loads, load => Assert.Equal(load.Caller.Weight / all, load.Share, 0.02));
+            Assert.All(loads, load => Assert.NotEmpty(load.Latencies));
+        });
+
+    [Fact]
+    public void A_user_with_the_lowest_priority_gets_the_time_that_others_leave()
+    {
+        var idle = new Load(Bob with { Weight = 1 }, 20, 10);
+        var other = new Load(Ann, 1, 10, PauseMs: 1000);
+        Run(new(), idle, other);
+        Assert.InRange(idle.Share, 0.98, 1);
+        Assert.InRange(other.Latencies.Skip(2).Max(), 10, 30);
+    }
+
+    [Fact]
     public void A_full_queue_refuses_the_flood_first_and_then_everybody()
     {
         var queue = new DiskQueue(new(MaxRunning: 2, MaxQueued: 10));

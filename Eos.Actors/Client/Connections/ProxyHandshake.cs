@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Eos.Host.Authentication;
+namespace Eos.Client;
 
 /// <summary>
 /// Allows proxy certificates in one TLS handshake. .NET has OpenSSL verify each certificate before it calls the
