@@ -266,12 +266,13 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
         return await RecordOfAsync(state, directory, entry with { File = file });
     }
 
-    private Task<AdminRecord> ApplyFoundVersionAsync(DirectoryId directory, FileEntry entry, FileRecord found) =>
+    private Task<AdminRecord?> ApplyFoundVersionAsync(DirectoryId directory, FileEntry entry, FileRecord found) =>
         found.Open == entry.File.Open
             ? ChangeAsync("moved", directory, entry, entry.File.WithLocations(found.Content.Locations))
             : ChangeAsync("changed", directory, entry, found);
 
-    private async Task<AdminRecord> ChangeAsync(string state, DirectoryId directory, FileEntry entry, FileRecord next)
+    /// <summary>Returns null for the copy of a file that has just been evicted, and awaits its deletion.</summary>
+    private async Task<AdminRecord?> ChangeAsync(string state, DirectoryId directory, FileEntry entry, FileRecord next)
     {
         var record = await RecordOfAsync(state, directory, entry with { File = next });
         if (IsDryRun)
@@ -285,7 +286,8 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
         ));
         if (reply is DirectoryProtocol.Done)
             await ClearFaultsAsync(entry.File);
-        return WithOutcome(record, reply);
+        var isEvicted = entry.File.Content.Locations.IsEmpty && next.Open == entry.File.Open;
+        return isEvicted && reply is DirectoryProtocol.Refused { Why: Errno.Busy } ? null : WithOutcome(record, reply);
     }
 
     /// <summary>
