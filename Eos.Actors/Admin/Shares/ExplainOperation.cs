@@ -60,12 +60,13 @@ internal sealed class ExplainOperation(AdminFacts admin, OperationFacts facts) :
         var actions = (probe.File is null ? OfDirectory : OfFile).Where(action =>
             action.IsOnName ? !probe.Real.IsRoot : !isLink
         );
-        var obstacle = await probe.FindObstacleAsync(user);
+        var suspended = SuspensionRules.Check(user.Uid, Facts.Instance());
+        var obstacle = suspended is null ? await probe.FindObstacleAsync(user) : new(AccessRule.Account, suspended);
         var records = new List<AdminRecord>();
         foreach (var action in actions)
         {
             records.Add(RowOf(action.Name, obstacle ?? await ExplainAsync(probe, user, action)));
-            if (await probe.DecideForS3Async(user, action) is { } granted)
+            if (suspended is null && await probe.DecideForS3Async(user, action) is { } granted)
                 records.Add(RowOf($"s3-{action.Name}", granted));
         }
 

@@ -89,6 +89,18 @@ public sealed class SuspensionTests
     }
 
     [Fact]
+    public void An_explanation_names_the_suspension_and_she_stays_among_the_readers()
+    {
+        _lab.Denial(Person("ann", ""));
+
+        var actions = _lab.Admin($"permissions explain {Top}/file --user=ann")
+            .Records.Where(row => row["action"] is not null);
+        Assert.NotEmpty(actions);
+        Assert.All(actions, row => Assert.Contains("suspended", row["reason"]));
+        Assert.Contains(_lab.Admin($"permissions who {Top}/file").Records, row => row["name"] == "ann");
+    }
+
+    [Fact]
     public void The_console_warns_in_the_second_half_of_the_days_and_a_sign_on_restarts_them()
     {
         _lab.Pass(days: 4);
