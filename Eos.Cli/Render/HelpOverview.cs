@@ -34,7 +34,7 @@ internal static class HelpOverview
         ("Sharing and permissions", "share permissions chmod chown acl token"),
         ("Undoing changes", "recycle snapshot"),
         ("Your account", "login logout whoami member password s3 quota console"),
-        ("Managing users", "user team vid access who accounting"),
+        ("Managing users", "user team sso vid access who accounting"),
         ("Managing storage", "df fs node group space geosched convert fsck inspector tracker"),
         ("Managing the instance", "config service upgrade backup key encryption ns qdb map motd"),
         ("Monitoring", "health top io fusex version debug rtlog test"),

@@ -24,8 +24,10 @@ public sealed partial class ErrorDecisionTests
         "TrafficActor.cs failure.Message",
         // These are not errors at all.
         "DirectoryPages.cs Text",
+        "DiscoveringLink.cs .Credential.Text",
         "GrantList.cs Private(owner).Text",
         "GrantList.cs Text",
+        "GridLink.cs current.Text",
         "KeyPins.cs Text",
         "LogState.cs l.Text",
         "ManPage.cs command.Text",

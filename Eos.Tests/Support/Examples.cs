@@ -30,7 +30,7 @@ internal static partial class Examples
     {
         var isFenced = false;
         var isMeant = heading.Length == 0;
-        foreach (var line in File.ReadLines(RepositoryFile.Path(file)))
+        foreach (var line in Continuation().Replace(File.ReadAllText(RepositoryFile.Path(file)), "").Split('\n'))
         {
             if (line.StartsWith("```", StringComparison.Ordinal))
                 isFenced = !isFenced;
@@ -56,6 +56,9 @@ internal static partial class Examples
 
     [GeneratedRegex(@"`(eos [^`\n]+)`")]
     private static partial Regex InlineCall();
+
+    [GeneratedRegex(@"\\\n *")]
+    private static partial Regex Continuation();
 
     [GeneratedRegex(@"(^|\s)#")]
     private static partial Regex Comment();
