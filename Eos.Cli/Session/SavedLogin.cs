@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Eos.Client;
 using Eos.Kernel;
 
 namespace Eos.Cli;
@@ -57,6 +58,19 @@ internal sealed record SavedLogin(string Login, IReadOnlyList<Uri> Nodes, string
         {
             throw Damaged();
         }
+    }
+
+    /// <summary>
+    /// Checks whether a node belongs to the instance of this login. The saved list lacks aliases and newer nodes, which
+    /// are recognized by a certificate from the instance's own authority. This method may block.
+    /// </summary>
+    public bool IsFor(Uri node)
+    {
+        if (Nodes.Contains(node))
+            return true;
+
+        using var authority = node.Scheme == Uri.UriSchemeHttps ? ReadAuthority() : null;
+        return authority is not null && Blocking.Run(() => ProtocolProbe.IsCertifiedByAsync(node, authority, default));
     }
 
     /// <summary>Returns connection options that use this login. A token given by the user takes precedence.</summary>

@@ -139,13 +139,10 @@ internal sealed class GlobalArguments
             AllowsNetworkFallback = socket is null,
         };
 
-        // Send the saved credentials only to the nodes that they were issued for.
+        // Send the saved credentials only to the instance that they were issued for.
         var namesOther = (socket ?? key ?? Variable("EOS_SOCKET") ?? mgm) is not null && urls.Count == 0;
         return
-            !namesOther
-            && options.CertificateFiles is null
-            && SavedLogin.Read() is { } login
-            && urls.All(login.Nodes.Contains)
+            !namesOther && options.CertificateFiles is null && SavedLogin.Read() is { } login && urls.All(login.IsFor)
             ? login.ApplyTo(options)
             : options;
     }

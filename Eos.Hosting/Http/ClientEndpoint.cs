@@ -86,6 +86,8 @@ internal sealed class ClientEndpoint(
         var lease = http.Features.GetRequiredFeature<ConnectionBudget.Lease>();
         lease.MoveTo(caller.Identity);
         http.Response.Headers[SocketFrames.ProtocolHeader] = caller.Protocol;
+        if (caller.Identity.Credentials == Identity.Proof.Issuer)
+            http.Response.Headers[SocketFrames.TokenHeader] = "on";
         if (HttpCaller.IsRelayed(http))
             http.Response.Headers[SocketFrames.TunnelHeader] = "on";
         using var socket = await http.WebSockets.AcceptWebSocketAsync();

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Security.Cryptography.X509Certificates;
 using Eos.Client;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
@@ -10,8 +11,10 @@ namespace Eos.Mount;
 /// mount's caches answer only the client that has filled them, so no process gets more than its scopes allow.
 /// </summary>
 /// <param name="arePreferred">Whether a discovered credential counts even if the process has another identity.</param>
+/// <param name="authority">A certificate authority to trust in addition to the system's, or null.</param>
 internal sealed class GridLoginClients(
     IReadOnlyList<Uri> nodes,
+    X509Certificate2? authority,
     string app,
     TimeSpan? timeout,
     bool arePreferred,
@@ -104,7 +107,7 @@ internal sealed class GridLoginClients(
         {
             _sessions.Remove(login);
             ProcessLoginClients.RequireFreeLogin(_sessions.Keys, login.Uid);
-            var link = new GridLink(nodes, login.Grid!, path => ReadAgain(login, path));
+            var link = new GridLink(nodes, login.Grid!, path => ReadAgain(login, path)) { Authority = authority };
             var client = new EosClient(link, Claim.Nobody with { App = app }, timeout);
             _sessions[login] = session = new Session(login.Uid, link, client);
         }

@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using Eos.Client;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
@@ -5,8 +6,10 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Mount;
 
 /// <summary>Provides clients for processes with their own credentials. They never use the mount's connection.</summary>
+/// <param name="authority">A certificate authority to trust in addition to the system's, or null.</param>
 internal sealed class ProcessLoginClients(
     IReadOnlyList<Uri> nodes,
+    X509Certificate2? authority,
     string app,
     TimeSpan? timeout,
     GridLoginClients grid
@@ -67,7 +70,7 @@ internal sealed class ProcessLoginClients(
     }
 
     private EosClient Connect(Func<string, byte[]?> tickets) =>
-        new(HttpLink.WithTickets(nodes, tickets), Claim.Nobody with { App = app }, timeout);
+        new(HttpLink.WithTickets(nodes, authority, tickets), Claim.Nobody with { App = app }, timeout);
 
     public EosClient ClientOf(ProcessLogin login, byte[] cache)
     {

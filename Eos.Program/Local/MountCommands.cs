@@ -145,8 +145,9 @@ internal static class MountCommands
         if (prefersGrid && !nodes.Any(GridLink.UsesTls))
             throw given.Invalid("--grid-logins requires --mgm with addresses of the form https://host");
 
-        var grid = new GridLoginClients(nodes, connection.Claim.App, connection.Timeout, prefersGrid, log);
-        return new ProcessLoginClients(nodes, connection.Claim.App, connection.Timeout, grid);
+        var authority = connection.Login?.ReadAuthority();
+        var grid = new GridLoginClients(nodes, authority, connection.Claim.App, connection.Timeout, prefersGrid, log);
+        return new ProcessLoginClients(nodes, authority, connection.Claim.App, connection.Timeout, grid);
     }
 
     /// <summary>Parses connection options. Paths are made absolute, since the mount changes directory.</summary>

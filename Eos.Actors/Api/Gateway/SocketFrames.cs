@@ -29,6 +29,9 @@ public static class SocketFrames
     /// <summary>The handshake header with the URL-escaped reason for rejecting the caller's credentials.</summary>
     internal const string RefusalHeader = "X-Eos-Refusal";
 
+    /// <summary>The handshake header that confirms an issuer's token. Earlier releases ignore the token.</summary>
+    internal const string TokenHeader = "X-Eos-Token-Accepted";
+
     /// <summary>The header that directs a client behind a reverse proxy to tunnel data through this node.</summary>
     internal const string TunnelHeader = "X-Eos-Tunnel";
 

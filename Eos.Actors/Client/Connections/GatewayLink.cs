@@ -22,6 +22,7 @@ public sealed class GatewayLink : IGatewayLink, IRoutedLink, ITransportListener
     private readonly ITimer _timer;
     private bool _isTicking;
     private volatile bool _isDisposed;
+    private volatile bool _isClosed;
 
     internal GatewayLink(IGatewayTransport transport, ClientSettings settings)
     {
@@ -40,6 +41,9 @@ public sealed class GatewayLink : IGatewayLink, IRoutedLink, ITransportListener
 
     /// <summary>A function that puts the application's current token into each claim, or null.</summary>
     internal Func<Claim, CancellationToken, Task<Claim>>? AddToken { get; set; }
+
+    /// <summary>Whether the connection has ended for good.</summary>
+    internal bool IsClosed => _isClosed;
 
     /// <summary>Whether any request is waiting for a response.</summary>
     internal bool HasPendingRequests
@@ -72,6 +76,9 @@ public sealed class GatewayLink : IGatewayLink, IRoutedLink, ITransportListener
 
     ValueTask<Stream> IRoutedLink.ConnectAsync(DnsEndPoint dataPort, CancellationToken cancel) =>
         _transport.ConnectAsync(dataPort, cancel);
+
+    /// <summary>Cancels a tree walk that another link has started, so that this link can start it again.</summary>
+    internal void CancelWalk(OpId op) => _transport.Send(new Abandon(op));
 
     public void Notify(string text) => Notices?.Invoke(text);
 
@@ -146,6 +153,7 @@ public sealed class GatewayLink : IGatewayLink, IRoutedLink, ITransportListener
 
     void ITransportListener.HandleClosed()
     {
+        _isClosed = true;
         lock (_gate)
         {
             _pending.Close();

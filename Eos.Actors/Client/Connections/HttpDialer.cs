@@ -1,6 +1,8 @@
+using System.Collections.ObjectModel;
 using System.Net;
 using System.Net.Security;
 using System.Net.WebSockets;
+using System.Runtime.CompilerServices;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Eos.Api;
@@ -46,6 +48,7 @@ internal sealed class HttpDialer : IDisposable
         try
         {
             await socket.ConnectAsync(UrlOf(node, ""), _http, cancel).ConfigureAwait(false);
+            RequireAcceptedToken(socket, node);
             return (
                 socket,
                 HeaderOf(socket, SocketFrames.ProtocolHeader) ?? node.Scheme,
@@ -78,10 +81,28 @@ internal sealed class HttpDialer : IDisposable
     /// <summary>Builds the caller's chain. Proxies are allowed only here, not when the server is verified.</summary>
     private static SslStreamCertificateContext CreateContext(X509Certificate2Collection certificates)
     {
-        var isProxy = OperatingSystem.IsLinux() && certificates[0].Extensions[ProxyExtension] is not null;
-        using var proxies = isProxy ? ProxyHandshake.Begin() : null;
-        return SslStreamCertificateContext.Create(certificates[0], certificates, offline: true);
+        if (!OperatingSystem.IsLinux() || !IsProxy(certificates[0]))
+            return SslStreamCertificateContext.Create(certificates[0], certificates, offline: true);
+
+        Sha1Proxies.AllowFor(certificates);
+        using var proxies = ProxyHandshake.Begin();
+        var context = SslStreamCertificateContext.Create(certificates[0], certificates, offline: true);
+
+        // xrdgsiproxy 5.5 copies the user's authority key id, so OpenSSL does not find the user's certificate.
+        return context.IntermediateCertificates.All(IsProxy)
+            ? CreateContext(certificates[0], new([.. certificates.Skip(1)]), null)
+            : context;
     }
+
+    /// <summary>Creates a context that sends exactly the given issuers.</summary>
+    [UnsafeAccessor(UnsafeAccessorKind.Constructor)]
+    private static extern SslStreamCertificateContext CreateContext(
+        X509Certificate2 own,
+        ReadOnlyCollection<X509Certificate2> issuers,
+        SslCertificateTrust? trust
+    );
+
+    private static bool IsProxy(X509Certificate2 certificate) => certificate.Extensions[ProxyExtension] is not null;
 
     private static Uri UrlOf(Uri node, string query) =>
         new UriBuilder(node)
@@ -125,6 +146,19 @@ internal sealed class HttpDialer : IDisposable
         return status is NegotiateAuthenticationStatusCode.Completed or NegotiateAuthenticationStatusCode.ContinueNeeded
             ? token
             : null;
+    }
+
+    /// <summary>Leaves a node that would serve a token's bearer as nobody, and thus without its scopes.</summary>
+    private void RequireAcceptedToken(ClientWebSocket socket, Uri node)
+    {
+        if (Token is null || HeaderOf(socket, SocketFrames.TokenHeader) is not null)
+            return;
+
+        socket.Dispose();
+        throw new EosException(
+            Errno.NotSupported,
+            $"{node.GetLeftPart(UriPartial.Authority)}: the node must be upgraded to accept the token from this client"
+        );
     }
 
     /// <summary>Returns the permanent error behind a failed handshake, or null if it may be transient.</summary>

@@ -35,8 +35,11 @@ public static class HttpLink
     ) => To(nodes, timeout => new HttpDialer([], timeout, authority) { Tickets = _ => null }, notices);
 
     /// <summary>Creates a link that uses the supplied Kerberos tickets instead of the process's own.</summary>
-    internal static GatewayLink WithTickets(IReadOnlyList<Uri> nodes, Func<string, byte[]?> tickets) =>
-        To(nodes, timeout => new HttpDialer([], timeout) { Tickets = tickets }, null);
+    internal static GatewayLink WithTickets(
+        IReadOnlyList<Uri> nodes,
+        X509Certificate2? authority,
+        Func<string, byte[]?> tickets
+    ) => To(nodes, timeout => new HttpDialer([], timeout, authority) { Tickets = tickets }, null);
 
     /// <summary>Creates a link that presents a proxy or an issuer's token, and never a Kerberos ticket.</summary>
     internal static GatewayLink ForGrid(
@@ -46,7 +49,12 @@ public static class HttpLink
         X509Certificate2? authority,
         Action<string>? notices
     ) =>
-        To(nodes, timeout => new HttpDialer(proxy, timeout, authority) { Tickets = _ => null, Token = token }, notices);
+        To(
+            nodes,
+            timeout => new HttpDialer(proxy, timeout, authority) { Tickets = _ => null, Token = token },
+            notices,
+            endsAtDenial: true
+        );
 
     /// <summary>Creates a link that keeps retrying when all nodes reject it, and fails requests meanwhile.</summary>
     internal static GatewayLink ForApplication(
@@ -69,7 +77,8 @@ public static class HttpLink
         IReadOnlyList<Uri> nodes,
         Func<TimeSpan, HttpDialer> dial,
         Action<string>? notices,
-        bool outlivesRefusals = false
+        bool outlivesRefusals = false,
+        bool endsAtDenial = false
     )
     {
         ArgumentOutOfRangeException.ThrowIfZero(nodes.Count);
@@ -78,6 +87,7 @@ public static class HttpLink
         var transport = new HttpTransport(nodes, dialer, settings.Silence, notices)
         {
             RetriesAfterRejection = outlivesRefusals,
+            EndsAtDenial = endsAtDenial,
         };
         return new GatewayLink(transport, settings) { Notices = notices };
     }

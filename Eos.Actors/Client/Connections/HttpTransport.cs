@@ -39,6 +39,12 @@ internal sealed class HttpTransport(
     /// <summary>Whether the transport keeps retrying after all nodes have rejected the caller.</summary>
     public bool RetriesAfterRejection { get; init; }
 
+    /// <summary>
+    /// Whether one node's denial is final while the others are unreachable. An expired credential is then renewed
+    /// without waiting for those.
+    /// </summary>
+    public bool EndsAtDenial { get; init; }
+
     public void Start(ITransportListener user) => _ = Task.Run(() => RunAsync(user));
 
     public void Send(object message) => _outbox?.TryWrite(SocketFrames.Encode(message));
@@ -81,9 +87,10 @@ internal sealed class HttpTransport(
                 continue;
 
             var text = string.Join("; ", problems.Select(problem => problem.Message));
-            if (problems.TrueForAll(problem => problem is EosException))
+            var isDenied = EndsAtDenial && problems.Exists(one => one is EosException { Why: Errno.AccessDenied });
+            if (isDenied || problems.TrueForAll(problem => problem is EosException))
             {
-                var why = ((EosException)problems[0]).Why;
+                var why = isDenied ? Errno.AccessDenied : ((EosException)problems[0]).Why;
                 var error = new EosException(why, text) { RejectsCredentials = why == Errno.AccessDenied };
                 _credentials.TrySetException(error);
                 if (!RetriesAfterRejection)

@@ -1,17 +1,19 @@
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
 using Eos.Kernel;
 
 namespace Eos.Client;
 
 /// <summary>
-/// Identifies the protocol of a port that closes connections without a response. A stopping node does that too, so only
-/// a positive result shows that the port is the wrong one.
+/// Identifies what serves a port, such as one that closes connections without a response. A stopping node does that
+/// too, so only a positive result proves anything.
 /// </summary>
 internal static class ProtocolProbe
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2),
+        VerificationTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>The XRootD client handshake, which is five integers: 0, 0, 0, 4 and 2012.</summary>
     private static readonly byte[] XRootDHandshake = [.. new byte[15], 4, 0, 0, 0x07, 0xdc];
@@ -29,6 +31,7 @@ internal static class ProtocolProbe
                 await stream.ReadExactlyAsync(response, timeout).ConfigureAwait(false);
                 return response.SequenceEqual(XRootDResponse);
             },
+            Timeout,
             cancel
         );
 
@@ -57,17 +60,44 @@ internal static class ProtocolProbe
                 }
                 return hasCertificate;
             },
+            Timeout,
+            cancel
+        );
+
+    /// <summary>Checks whether an endpoint has a certificate for its name from one particular authority.</summary>
+    public static Task<bool> IsCertifiedByAsync(Uri endpoint, X509Certificate2 authority, CancellationToken cancel) =>
+        ProbeAsync(
+            endpoint,
+            async (stream, timeout) =>
+            {
+                await using var tls = new SslStream(stream);
+                var options = new SslClientAuthenticationOptions
+                {
+                    TargetHost = endpoint.IdnHost,
+                    CertificateChainPolicy = new()
+                    {
+                        TrustMode = X509ChainTrustMode.CustomRootTrust,
+                        CustomTrustStore = { authority },
+                        RevocationMode = X509RevocationMode.NoCheck,
+                        DisableCertificateDownloads = true,
+                    },
+                };
+                await tls.AuthenticateAsClientAsync(options, timeout).ConfigureAwait(false);
+                return true;
+            },
+            VerificationTimeout,
             cancel
         );
 
     private static async Task<bool> ProbeAsync(
         Uri endpoint,
         Func<Stream, CancellationToken, Task<bool>> handshake,
+        TimeSpan limit,
         CancellationToken cancel
     )
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        timeout.CancelAfter(Timeout);
+        timeout.CancelAfter(limit);
         try
         {
             using var socket = await HostSockets
@@ -76,7 +106,8 @@ internal static class ProtocolProbe
             using var stream = new NetworkStream(socket);
             return await handshake(stream, timeout.Token).ConfigureAwait(false);
         }
-        catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
+        catch (Exception e)
+            when (e is SocketException or IOException or AuthenticationException or OperationCanceledException)
         {
             return false;
         }

@@ -9,7 +9,8 @@ namespace Eos.Client;
 /// </summary>
 internal sealed partial class ProxyHandshake : IDisposable
 {
-    private const string Library = "libcrypto.so.3";
+    public const string Library = "libcrypto.so.3";
+
     private const int StoreContextClassIndex = 5; // CRYPTO_EX_INDEX_X509_STORE_CTX
     private const uint AllowProxies = 0x40; // X509_V_FLAG_ALLOW_PROXY_CERTS
 
@@ -28,17 +29,23 @@ internal sealed partial class ProxyHandshake : IDisposable
 
     public void Dispose() => _isDisposed = true;
 
-    private static unsafe bool Hook()
+    /// <summary>Has OpenSSL call a function for each new object of a class. Returns false without OpenSSL 3.</summary>
+    public static unsafe bool TryHook(
+        int classIndex,
+        delegate* unmanaged<nint, nint, nint, int, CLong, nint, void> hook
+    )
     {
         try
         {
-            return AddHook(StoreContextClassIndex, default, 0, &Prepare, 0, 0) >= 0;
+            return AddHook(classIndex, default, 0, hook, 0, 0) >= 0;
         }
         catch (DllNotFoundException)
         {
             return false;
         }
     }
+
+    private static unsafe bool Hook() => TryHook(StoreContextClassIndex, &Prepare);
 
     /// <summary>Sets the proxy flag. OpenSSL calls this hook on the thread that starts a verification.</summary>
     [UnmanagedCallersOnly]

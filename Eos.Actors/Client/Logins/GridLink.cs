@@ -44,7 +44,8 @@ internal sealed class GridLink(IReadOnlyList<Uri> nodes, GridCredential credenti
     /// <summary>The credential that is presented now.</summary>
     public GridCredential Credential => Volatile.Read(ref _credential);
 
-    public bool IsConnected => Volatile.Read(ref _connection) is not null;
+    /// <summary>Whether the link is in use, and no node has rejected its credential.</summary>
+    public bool IsConnected => Volatile.Read(ref _connection) is { IsClosed: false };
 
     public bool IsAnswering => Volatile.Read(ref _connection) is IRoutedLink { IsAnswering: true };
 
@@ -71,14 +72,18 @@ internal sealed class GridLink(IReadOnlyList<Uri> nodes, GridCredential credenti
     /// <summary>Sends a request, and sends it again if the credential is renewed before the response.</summary>
     public async IAsyncEnumerable<IReply> AskAsync(IRequest request, [EnumeratorCancellation] CancellationToken cancel)
     {
-        var isAnswered = false;
+        var (isAnswered, hasParts) = (false, false);
         while (!isAnswered && await CanConnectAsync(request.Head.Claim, cancel))
         {
             var connection = BeginCall();
             try
             {
+                // The gateway would continue the walk in the middle, but a new connection needs its first part.
+                if (hasParts)
+                    connection.CancelWalk(request.Head.Op);
                 await foreach (var reply in connection.AskAsync(request, cancel))
                 {
+                    hasParts |= reply is TreePart;
                     isAnswered = reply is IFinal or Stalled;
                     yield return reply;
                 }

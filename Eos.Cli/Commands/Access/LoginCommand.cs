@@ -50,7 +50,7 @@ internal static class LoginCommand
                 );
                 var authority =
                     fingerprint is not null ? await LoginClient.FetchAuthorityAsync(node, fingerprint, cancel)
-                    : SavedLogin.Read() is { } earlier && earlier.Nodes.Contains(node) ? earlier.Authority
+                    : SavedLogin.Read() is { } earlier && earlier.IsFor(node) ? earlier.Authority
                     : "";
                 var saved = new SavedLogin("", [node], authority);
                 using var client = new LoginClient(node, saved.ReadAuthority());

@@ -116,7 +116,9 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
         return life is { Ticks: > 0 } && isGood && isCovered && OwnChanges.IsReflected(directory, asked) ? life : null;
     }
 
-    public bool IsTooOld(RequestStamp asked) => clock.Now - asked.SentAt >= MaxResponseAge;
+    /// <summary>Checks whether a response has outlived its max age, or the token or proxy of its request.</summary>
+    public bool IsTooOld(RequestStamp asked) =>
+        clock.Now - asked.SentAt >= MaxResponseAge || asked.Caller is { Link: GridLink { IsConnected: false } };
 
     /// <summary>Checks whether a response about a directory's entries reflects all acknowledged changes.</summary>
     /// <param name="isOfNames">True if no file access is granted, so a later request may confirm the path.</param>

@@ -1,4 +1,9 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using Eos.Tests.Support;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace Eos.Tests.Processes;
 
@@ -8,12 +13,14 @@ public sealed class GridMountTests(GridSites grid)
 {
     /// <summary>
     /// <c>attach</c> mounts the instance on <c>m</c>, where <c>$A</c> is the VO's directory. <c>as UID</c> runs a
-    /// command as a local user, and <c>give UID FILE TEXT</c> replaces one of that user's files.
+    /// command as a local user, and <c>give UID FILE TEXT</c> replaces one of that user's files. <c>short</c> prints
+    /// a token that expires in 20 seconds.
     /// </summary>
     private const string Functions = """
         chmod 755 .; mkdir m; A=m/atlas; PROXY=$X509_USER_PROXY; unset X509_USER_PROXY XDG_RUNTIME_DIR
         export EOS_MGM_URL=${HERE%%/eos/*} SSL_CERT_DIR=$X509_CERT_DIR KRB5CCNAME=/none; top=$PWD
-        trap 'set +e; cd $top; cat log >&2; fusermount3 -uz m; rm -f $SSL_CERT_DIR/list.r0; kill $(jobs -p)' EXIT
+        trap 'set +e; cd $top; cat log >&2; fusermount3 -quz m; fusermount3 -quz own
+          rm -f $SSL_CERT_DIR/list.r0; kill $(jobs -p)' EXIT
         eos() { dotnet $PROGRAM "$@"; }
         root() { eos --socket $SOCKET "$@"; }
         soon() { waited_ms=0; until "$@"; do [ $waited_ms -lt 60000 ]; backoff; done; }
@@ -21,7 +28,28 @@ public sealed class GridMountTests(GridSites grid)
         as() { setpriv --reuid $1 --regid $1 --clear-groups env "${@:2}"; }
         give() { printf '%s\n' "$3" > next; chown $1 next; chmod 600 next; mv next $2; }
         refused() { if "${@:2}" 2> error; then return 1; fi; cat error >&2; grep -q -- "$1" error; }
+        short() { curl -fsS $WEB/short; }
         denied() { refused 'Permission denied' "$@"; }
+        """;
+
+    /// <summary>Opens two files, and uses them after the token has expired and again after its renewal.</summary>
+    private const string ProgramWithOpenFiles = """
+        import os, sys, time
+        def is_denied(call):
+            try: call()
+            except PermissionError: return True
+        def pause(state, event): open(f'state/{state}', 'w').close(); open(event).read()
+        source = os.open(f'{sys.argv[1]}/large', os.O_RDONLY)
+        target = os.open(f'{sys.argv[1]}/written', os.O_WRONLY | os.O_CREAT)
+        os.write(target, b'one\n')
+        def read(): return os.pread(source, 8, os.fstat(source).st_size - 8)
+        def write(): os.pwrite(target, b'two\n', 4); os.fsync(target)
+        pause('opened', 'expired')
+        assert is_denied(write) and is_denied(read)
+        pause('denied', 'renewed')
+        while is_denied(write): time.sleep(0.1)
+        assert read() == b'2000000\n'
+        os.close(target)
         """;
 
     [FuseFact("gfal-copy", "voms-proxy-fake", "xrdcp", "rclone", KerberosRealm.Server)]
@@ -99,24 +127,32 @@ public sealed class GridMountTests(GridSites grid)
         );
 
     [FuseFact("gfal-copy", "voms-proxy-fake", "voms-proxy-init", "xrdgsiproxy", "rclone", KerberosRealm.Server)]
-    public async Task Open_files_continue_with_a_renewed_token_or_proxy_also_after_an_upgrade_of_the_mount()
+    public Task Open_files_continue_with_a_renewed_token_or_proxy_also_after_an_upgrade_of_the_mount()
     {
         var revoked = grid.Files.Authority.Sign("Rita");
         grid.Files.Write("revoked", revoked);
-        grid.Files.Write("rita", grid.Files.Authority.Sign("Rita"));
-        var running = RunAsync(
+
+        // As in real certificates. xrdgsiproxy copies it into the proxy, where it names the wrong issuer.
+        var keyId = X509AuthorityKeyIdentifierExtension.CreateFromCertificate(
+            grid.Files.Authority.Own.Certificate,
+            includeKeyIdentifier: true,
+            includeIssuerAndSerial: false
+        );
+        grid.Files.Write("rita", grid.Files.Authority.Sign("Rita", keyId));
+        return RunAsync(
             """
             root vid set map -https /DC=org/DC=example/CN=Rita vuid:2001 vgid:2000
             attach --allow-other --own-logins
             voms-proxy-init -rfc -valid 0:30 -cert $FILES/revoked.pem -key $FILES/revoked.key -out first >&2
             xrdgsiproxy init -valid 0:30 -cert $FILES/rita.pem -key $FILES/rita.key -out second
+            X509_USER_PROXY=second eos whoami | grep 'uid=2001 '
             give 4001 proxy "$(cat first)"; mkfifo -m 666 go-proxy go-token; mkdir -m 777 state
             write() {
               as 4001 $2=$PWD/$1 sh -ec "exec 3> $A/by-$1; echo one >&3; touch state/$1; read _ < go-$1; echo two >&3
                 exec 3>&-; cat $A/by-$1 > state/$1"
             }
             write proxy X509_USER_PROXY & by_proxy=$!; soon test -e state/proxy
-            touch $FILES/wanted; soon test -s $FILES/short; SHORT=$(cat $FILES/short); give 4001 token $SHORT
+            SHORT=$(short); give 4001 token $SHORT
             write token BEARER_TOKEN_FILE & by_token=$!; soon test -e state/token
 
             give 4001 proxy "$(cat second)"; give 4001 token $TOKEN; echo "$LIST" > $SSL_CERT_DIR/list.r0
@@ -129,17 +165,34 @@ public sealed class GridMountTests(GridSites grid)
             """,
             ("LIST", grid.Files.Authority.Revoke(revoked))
         );
-
-        await Eventually.Is(
-            () => Task.FromResult(running.IsCompleted || File.Exists(grid.Files.Of("wanted"))),
-            isWanted => isWanted,
-            "the script asks for a short-lived token",
-            TimeSpan.FromMinutes(3)
-        );
-        var end = DateTimeOffset.UtcNow.AddSeconds(20).ToUnixTimeSeconds();
-        await File.WriteAllTextAsync(grid.Files.Of("short"), grid.Issuer.Sign("storage.modify:/ read:/", ("exp", end)));
-        await running;
     }
+
+    [FuseFact("gfal-copy", "voms-proxy-fake", "xrdcp", "rclone", KerberosRealm.Server)]
+    public Task An_expired_token_denies_access_until_it_is_renewed_also_while_a_node_is_down() =>
+        RunAsync(
+            """
+            EOS_MGM_URL=$DOWN,$EOS_MGM_URL; E=$A/expiry; deep=$E/walk$(printf '/%0200d' {1..15})
+            attach --allow-other --own-logins; mkdir -m 777 state own; mkfifo -m 666 expired renewed find
+            as 4001 BEARER_TOKEN=$TOKEN bash -ec "mkdir -p $deep; touch $deep/{1..300}; seq 2000000 > $E/large"
+
+            # A private mount, a paused search and a program with open files all begin with the same token.
+            short > mine; give 4001 token $(cat mine)
+            BEARER_TOKEN_FILE=mine dotnet $PROGRAM mount own --path /eos/dev/atlas/expiry --foreground &
+            BEARER_TOKEN_FILE=mine eos find -f /eos/dev/atlas/expiry/walk | { read _ < find; cat > found; } & search=$!
+            as 4001 BEARER_TOKEN_FILE=$PWD/token python3 -c "$PROGRAM_WITH_OPEN_FILES" $E & program=$!
+            soon test -e state/opened; soon mountpoint -q own; echo before > own/private
+
+            soon denied touch own/late; soon denied as 4001 BEARER_TOKEN_FILE=$PWD/token touch $E/late
+            echo > expired; soon test -e state/denied
+            echo $TOKEN > mine; give 4001 token $TOKEN; echo > renewed; echo > find
+            wait $program; wait $search; soon cp own/private own/copy; fusermount3 -u own
+
+            [ $(wc -l < found) = 300 ]; [ $(sort -u found | wc -l) = 300 ]
+            [ "$(as 4001 BEARER_TOKEN=$TOKEN cat $E/written $E/copy | xargs)" = 'one two before' ]
+            """,
+            ("DOWN", $"https://127.0.0.1:{FreePort.Take(1)[0]}"),
+            ("PROGRAM_WITH_OPEN_FILES", ProgramWithOpenFiles)
+        );
 
     [FuseFact("gfal-copy", "voms-proxy-fake", "xrdcp", "rclone", KerberosRealm.Server)]
     public Task On_a_trusted_mount_a_discovered_credential_counts_only_if_it_is_preferred()
@@ -202,8 +255,36 @@ public sealed class GridMountTests(GridSites grid)
         );
     }
 
-    private Task<string> RunAsync(string script, params (string, string?)[] more) =>
-        grid.RunAsync(
+    [GridFact]
+    public Task A_token_is_not_used_at_a_node_that_ignores_it()
+    {
+        // A node of an earlier release accepts the connection, and takes the caller for nobody.
+        grid.SecureWeb.Pages["/client"] = async http =>
+        {
+            var key = $"{http.Request.Headers.SecWebSocketKey}258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
+            var hash = CryptographicOperations.HashData(HashAlgorithmName.SHA1, Encoding.ASCII.GetBytes(key));
+            http.Response.Headers.SecWebSocketAccept = Convert.ToBase64String(hash);
+            http.Response.Headers.Upgrade = "websocket";
+            await using var connection = await http.Features.GetRequiredFeature<IHttpUpgradeFeature>().UpgradeAsync();
+            await connection.CopyToAsync(Stream.Null);
+        };
+        return RunAsync(
+            """
+            export EOSAUTHZ=$TOKEN
+            refused 'must be upgraded' eos --mgm $SECURE_WEB whoami
+            eos --mgm $SECURE_WEB,$EOS_MGM_URL whoami | grep 'uid=2001 '
+            """
+        );
+    }
+
+    private Task<string> RunAsync(string script, params (string, string?)[] more)
+    {
+        grid.Web.Pages["/short"] = http =>
+        {
+            var end = DateTimeOffset.UtcNow.AddSeconds(20).ToUnixTimeSeconds();
+            return http.Response.WriteAsync(grid.Issuer.Sign("storage.read:/ storage.modify:/", ("exp", end)));
+        };
+        return grid.RunAsync(
             $"{Functions}\n{script}",
             [
                 ("PROGRAM", Child.PathOf("eos.dll")),
@@ -212,4 +293,5 @@ public sealed class GridMountTests(GridSites grid)
                 .. more,
             ]
         );
+    }
 }

@@ -100,6 +100,24 @@ public sealed class GuideTests(GuideNode node) : IClassFixture<GuideNode>
         await AssertAnnOwnsNotesAsync("/eos/dev/home/ann/mounted.txt");
     }
 
+    [FuseFact]
+    public async Task A_login_counts_under_another_name_of_a_node_and_lends_its_authority_to_own_logins()
+    {
+        var output = await node.RunAsync(
+            """
+            node=host1:8443; other=https://localhost:${node#*:}
+            if grep -F $other .config/eos/login; then exit 1; fi
+            eos --mgm $other cp notes.txt /eos/dev/home/ann/aliased.txt
+            token=$(eos token --path /eos/dev/home/ann/ --tree --permission rx --expires 1h)
+            mkdir -p eos; eos mount eos --own-logins --path /eos/dev/home/ann --mgm $other
+            EOSAUTHZ=$token cat eos/aliased.txt; eos umount eos; unset node other token
+            """
+        );
+
+        Assert.EndsWith(GuideNode.Notes, output);
+        await AssertAnnOwnsNotesAsync("/eos/dev/home/ann/aliased.txt");
+    }
+
     [AwsFact]
     public async Task A_user_connects_over_S3()
     {

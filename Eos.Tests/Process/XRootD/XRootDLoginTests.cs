@@ -49,7 +49,7 @@ public sealed class XRootDLoginTests(NodeWithKeys keys) : IClassFixture<NodeWith
     {
         Assert.Equal(0, (await keys.Node.CliAsync("user", "add", "zoe")).Code);
 
-        Assert.Equal("zoe", await UploadAsync("zoe"));
+        Assert.Equal($"{Eos.Identity.AccountTable.FirstId}", await UploadAsync("zoe"));
     }
 
     [XRootDFact]

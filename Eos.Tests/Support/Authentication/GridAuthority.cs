@@ -27,7 +27,7 @@ internal sealed class GridAuthority
     public GridCertificate Own => _own;
 
     /// <summary>Issues a certificate that is valid for a user or for a server on localhost.</summary>
-    public GridCertificate Sign(string commonName)
+    public GridCertificate Sign(string commonName, params X509Extension[] more)
     {
         var names = new SubjectAlternativeNameBuilder();
         names.AddDnsName("localhost");
@@ -35,7 +35,7 @@ internal sealed class GridAuthority
         return Create(
             new X500DistinguishedName($"CN={commonName}, DC=example, DC=org"),
             _own,
-            [names.Build(), new X509BasicConstraintsExtension(false, false, 0, true)]
+            [names.Build(), new X509BasicConstraintsExtension(false, false, 0, true), .. more]
         );
     }
 
