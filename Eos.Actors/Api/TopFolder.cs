@@ -8,6 +8,9 @@ namespace Eos.Api;
 /// <param name="Path">Its path in the namespace.</param>
 internal sealed record TopFolderItem(string Name, string Path, bool IsFile)
 {
+    /// <summary>The <see cref="SyncState.Tag"/> of the entry, or empty if it was not requested.</summary>
+    public string Tag { get; init; } = "";
+
     /// <summary>Returns the name of a path at or below this item, or null for any other path.</summary>
     public string? NameOf(string path) => TopFolder.IsWithin(path, Path) ? Name + path[Path.Length..] : null;
 }
@@ -24,9 +27,12 @@ internal sealed class TopFolder(IReadOnlyList<TopFolderItem> items)
 
     private static readonly uint ReadOnlyMode = Modes.Parse("555");
 
+    /// <summary>The name of the history of the instance's data, which only sync clients get. Otherwise null.</summary>
+    public string? Epoch { get; private init; }
+
     /// <summary>Parses the response to <c>share top</c>.</summary>
     public static TopFolder Of(Report report) =>
-        new([.. report.Records.Select(row => new TopFolderItem(row["name"]!, row["path"]!, row["type"] == "file"))]);
+        new([.. report.Records.Select(ItemOf)]) { Epoch = report.Lines.FirstOrDefault() };
 
     public static bool IsWithin(string path, string top) =>
         path.StartsWith(top, StringComparison.Ordinal) && (path.Length == top.Length || path[top.Length] == '/');
@@ -45,6 +51,13 @@ internal sealed class TopFolder(IReadOnlyList<TopFolderItem> items)
     /// <summary>Checks for a folder that only groups items.</summary>
     public bool IsFolder(string name) => name is Teams or Shared || ChildrenOf(name).Any();
 
+    /// <summary>Returns the tag of a folder that only groups items, which is made from theirs.</summary>
+    public string TagOf(string folder)
+    {
+        var members = items.Where(item => IsWithin(item.Name, folder)).Select(item => $"{item.Name}\0{item.Tag}");
+        return MirrorKeys.Digest(string.Join('\0', members.Order(StringComparer.Ordinal).Prepend(Epoch)));
+    }
+
     public IEnumerable<string> ChildrenOf(string folder) =>
         items
             .Select(item => item.Name)
@@ -53,4 +66,7 @@ internal sealed class TopFolder(IReadOnlyList<TopFolderItem> items)
             .Select(name => name[folder.Length..].Split('/')[1])
             .Distinct()
             .Order(StringComparer.Ordinal);
+
+    private static TopFolderItem ItemOf(AdminRecord row) =>
+        new(row["name"]!, row["path"]!, row["type"] == "file") { Tag = row["tag"] ?? "" };
 }

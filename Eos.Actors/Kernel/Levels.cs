@@ -66,6 +66,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format with policies and last uses of S3 keys, keys of teams, and trust rules.</summary>
     public const int KeyPoliciesFormat = 9;
 
+    /// <summary>The first format in which directories count their changes, which sync clients need.</summary>
+    public const int SyncClientsFormat = 9;
+
     /// <summary>
     /// Each range runs from the highest level of the previous release to this build's own. An instance with an older
     /// format is converted to the lowest one before it serves.

@@ -23,6 +23,9 @@ public sealed record Facts(Instant Now, DirectorySettings Settings)
 
     /// <summary>The version of the instance's configuration that this node has.</summary>
     internal ulong ConfigurationVersion { get; init; }
+
+    /// <summary>Whether the instance's format allows <see cref="ChangeCountRules"/> to start counting.</summary>
+    internal bool CountsChanges { get; init; }
 }
 
 /// <summary>A side effect that runs after a decision's events are persisted.</summary>

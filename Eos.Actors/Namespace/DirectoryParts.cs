@@ -49,6 +49,9 @@ public sealed record DirectoryParts(
     /// <inheritdoc cref="Facts.ConfigurationVersion"/>
     internal Func<ulong> ConfigurationVersion { get; init; } = () => 0;
 
+    /// <inheritdoc cref="Facts.CountsChanges"/>
+    internal Func<bool> CountsChanges { get; init; } = () => false;
+
     /// <summary>The gateways that lease the names of subdirectories, or null if no leases are granted.</summary>
     internal LeaseHolders? Holders { get; init; }
 
@@ -65,6 +68,7 @@ public sealed record DirectoryParts(
             DeletionPause = deletion.PauseAt(now),
             Uptime = Uptime(),
             ConfigurationVersion = ConfigurationVersion(),
+            CountsChanges = CountsChanges(),
         };
     }
 }

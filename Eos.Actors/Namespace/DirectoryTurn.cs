@@ -24,11 +24,15 @@ internal static class DirectoryTurn
         decision = TreeRules.Guard(before, message, decision, context.View, facts);
         decision = TreeSnapshotGuard.Check(before, message, decision, context.View, facts);
 
+        decision = ChangeCountRules.StartInNew(before, decision, facts);
+
         // Apply the events. Only the resulting state shows which files must not be deleted yet.
         var stored = new List<object>(decision.Events.Length);
         var own = OwnChange.Of(message, context.Opens.Authors);
         var after = ApplyNewEvents(before, decision, stored, context, own);
         decision = InlineCommitRules.WithStoredFile(decision, after);
+        decision = ChangeCountRules.StartInOld(before, decision, after, facts);
+        after = ApplyNewEvents(after, decision, stored, context);
         reports = FirstReportRules.NoteBeginning(reports, before, message);
         if (!FirstReportRules.NeedsNoMark(reports, before, decision))
             decision = TotalsRules.WithDueMark(before, decision, after, facts.Now);

@@ -40,9 +40,23 @@ public sealed class ListOperation(List request, VirtualIdentity who, OperationFa
         if (await RepeatIfFlushedAsync(page.Directory, entries.Select(one => one.Entry)) is { } again)
             return again;
 
-        var known = request.Long ? await QuerySubdirectoriesAsync(page) : [];
+        var replies = request.Long ? await QuerySubdirectoriesAsync(page) : [];
+        if (
+            request.Head.Claim.IsSyncClient
+            && replies.OfType<DirectoryProtocol.Refused>().FirstOrDefault() is { } failed
+        )
+            return Refuse(failed, path); // The seed of that subdirectory would give it an old tag and old rights.
+
+        var known = replies.OfType<DirectoryProtocol.Found>().ToDictionary(found => found.Directory);
         var rows = entries.Select(one => Row(one.Entry, page.Self, known).WithHome(one.Home, []));
-        return new Listing(Op, [.. rows], page.More);
+        var listing = new Listing(Op, [.. rows], page.More);
+        return await new SyncStates(Session).AddAsync(
+            listing,
+            place,
+            page.Self,
+            entries.Select(one => one.Entry),
+            known
+        );
     }
 
     /// <returns>The page after mounts have committed their buffered writes, or null if there are none.</returns>
@@ -92,13 +106,8 @@ public sealed class ListOperation(List request, VirtualIdentity who, OperationFa
     }
 
     /// <summary>Queries each subdirectory on the page for its current record and totals.</summary>
-    private async Task<Dictionary<DirectoryId, DirectoryProtocol.Found>> QuerySubdirectoriesAsync(
-        DirectoryProtocol.Page page
-    )
-    {
-        var replies = await AskAllAsync(page.Entries.OfType<ChildEntry>().Select(child => Lookup(child.Id, "")));
-        return replies.OfType<DirectoryProtocol.Found>().ToDictionary(found => found.Directory);
-    }
+    private Task<IReadOnlyList<DirectoryProtocol.IReply?>> QuerySubdirectoriesAsync(DirectoryProtocol.Page page) =>
+        AskAllAsync(page.Entries.OfType<ChildEntry>().Select(child => Lookup(child.Id, "")));
 
     private Entry Row(
         DirectoryEntry entry,
@@ -154,7 +163,8 @@ public sealed class StatOperation(Stat request, VirtualIdentity who, OperationFa
         var entry = found is FoundFile file
             ? EntryListing.ToEntry(file.Entry.Name, file.ShownTo(Caller))
             : EntryListing.ToEntry(path.Name, ((FoundDirectory)found).Record, ((FoundDirectory)found).Tree.Bytes);
-        return new Status(Op, path.ToString(), entry) { RealPath = request.IsOfStored ? $"{found.Path}" : "" };
+        var status = new Status(Op, path.ToString(), entry) { RealPath = request.IsOfStored ? $"{found.Path}" : "" };
+        return await new SyncStates(Session).AddAsync(status, found);
     }
 }
 

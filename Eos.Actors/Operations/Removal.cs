@@ -56,7 +56,11 @@ internal abstract record Removal
     /// <summary>An upload over an existing file, by any protocol.</summary>
     /// <param name="Directory">The directory, with its effective attributes.</param>
     /// <param name="MaxVersions">The number of versions that the client asks for, or null for the directory's.</param>
-    public sealed record ByUpload(DirectoryRecord Directory, int? MaxVersions = null) : Removal;
+    public sealed record ByUpload(DirectoryRecord Directory, int? MaxVersions = null) : Removal
+    {
+        /// <summary>The file's path if a sync client overwrites it, or else null.</summary>
+        public EosPath? SyncedPath { get; init; }
+    }
 }
 
 /// <summary>What becomes of a removed or replaced entry.</summary>

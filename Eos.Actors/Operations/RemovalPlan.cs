@@ -45,6 +45,9 @@ internal static class RemovalPlan
             Removal.ByRename { Overwrites: false } rename => Versioning(rename.Directory) ?? Unlink,
             Removal.ByRename rename => Versioning(rename.Directory) ?? Bin(rename.Path, rename.Directory) ?? Unlink,
 
+            Removal.ByUpload { SyncedPath: { } path } synced => Versioning(synced.Directory, synced.MaxVersions)
+                ?? Bin(path, synced.Directory)
+                ?? Unlink,
             Removal.ByUpload upload => Versioning(upload.Directory, upload.MaxVersions) ?? Unlink,
             _ => throw new UnreachableException(),
         };

@@ -120,8 +120,9 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         return new Inspection(removal, found.Self);
     }
 
-    /// <summary>Unlike a mount, a WebDAV client does not say which files are temporary.</summary>
-    private bool MayBeTemporary(EosPath path) => Caller.HasNoModes && TemporaryNames.IsAuxiliary(path.Name);
+    /// <summary>A WebDAV client does not say which files are temporary. A sync client uploads no such files.</summary>
+    private bool MayBeTemporary(EosPath path) =>
+        Caller.HasNoModes && !request.Head.Claim.IsSyncClient && TemporaryNames.IsAuxiliary(path.Name);
 
     /// <summary>
     /// Finds the file that an editor has saved under the <see cref="FormerName"/> of its backup. Returns null unless

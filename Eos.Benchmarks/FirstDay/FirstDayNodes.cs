@@ -56,6 +56,9 @@ internal sealed class FirstDayNodes(string folder) : IAsyncDisposable
 
     public IEnumerable<int> DavPorts => _ports.Select(ports => ports["eos.dav.ssl-port"]);
 
+    /// <summary>The CPU time that all nodes have used so far.</summary>
+    public TimeSpan CpuTime => _nodes.Aggregate(TimeSpan.Zero, (sum, node) => sum + node.CpuTime);
+
     public string RootUrl => $"roots://127.0.0.1:{_ports[0]["eos.root.port"]}/{Home}";
 
     public string AuthorityFile => $"{folder}/user/eos/ca.pem";

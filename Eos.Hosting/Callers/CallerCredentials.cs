@@ -24,6 +24,9 @@ internal sealed record CallerCredentials(string Protocol, string Host, ClientIde
     /// <summary>Whether the protocol cannot give a file a mode.</summary>
     public bool HasNoModes { get; init; }
 
+    /// <inheritdoc cref="Gateway.GatewayProtocol.Claim.IsSyncClient"/>
+    public bool IsSyncClient { get; init; }
+
     /// <summary>The application name for statistics and limits, or empty for the node's default.</summary>
     public string App { get; init; } = "";
 

@@ -38,6 +38,7 @@ internal sealed class CallerResolver(TicketSigner? tickets, IssuerTokens? issuer
             Login = credentials.Login,
             LockIds = credentials.LockIds,
             HasNoModes = credentials.HasNoModes,
+            IsSyncClient = credentials.IsSyncClient,
             Grant = credentials.Grant,
             RoleUid = credentials.RoleUid ?? own.RoleUid,
             RoleGid = credentials.RoleGid ?? own.RoleGid,

@@ -108,6 +108,7 @@ public sealed class HttpDoors : IAsyncDisposable
                     settings,
                     client,
                     tickets,
+                    new SyncLogins(ticketKey),
                     health,
                     log,
                     root,
@@ -152,6 +153,7 @@ public sealed class HttpDoors : IAsyncDisposable
         HttpSettings settings,
         Func<EosClient> client,
         TicketSigner? tickets,
+        SyncLogins syncLogins,
         Func<Health> health,
         ILoggerProvider? log,
         RootSettings? root,
@@ -198,7 +200,14 @@ public sealed class HttpDoors : IAsyncDisposable
         var login = new LoginEndpoint(accounts, Certificate?.Authority);
         var console = commands is null
             ? null
-            : new ConsoleEndpoint(new(settings, ports, client, callers, forHttp, contents, commands, accounts), _meter);
+            : new ConsoleEndpoint(
+                new(settings, ports, client, callers, forHttp, contents, commands, accounts)
+                {
+                    SyncLogins = syncLogins,
+                },
+                _meter
+            );
+        var sync = new SyncEndpoint(client, callers, forHttp, syncLogins, ports, settings.Names);
         server.UseWebSockets();
         server.Run(http =>
             RequestPath.Read(http) switch
@@ -219,6 +228,8 @@ public sealed class HttpDoors : IAsyncDisposable
                 LoginEndpoint.AuthorityPath => login.SendAuthorityAsync(http),
                 SocketFrames.HttpPath => users.RunAsync(http),
                 ResourceReportEndpoint.Path => new ResourceReportEndpoint(report).RunAsync(http),
+                var path when SyncEndpoint.Serves(path) => sync.RunAsync(http, path),
+                var path when SyncRequests.Serves(path) => files.RunAsync(http, path, isDav: true),
                 var path when TapeEndpoint.Serves(path) => tape.RunAsync(http, path),
                 "/" when console is not null && StartPage.IsOpenedByBrowser(http.Request) =>
                     StartPage.RedirectToConsoleAsync(http),

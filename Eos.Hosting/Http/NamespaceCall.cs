@@ -31,6 +31,12 @@ internal sealed record NamespaceCall(HttpContext Http, EosClient Client, string 
     /// <summary>The path of the caller's home if the URL names the top folder itself, otherwise null.</summary>
     public string? Home { get; init; }
 
+    /// <summary>The items of the top folder that concern the URL, or null if it is not in the top folder.</summary>
+    public TopFolder? Top { get; init; }
+
+    /// <summary>Whether the URL is one of those that sync clients use.</summary>
+    public bool IsSync => Client.Claim.IsSyncClient;
+
     /// <summary>Whether this port relays file contents because the client cannot be redirected.</summary>
     public bool IsRelayed => IsDav || IsBrowsing || HttpCaller.IsRelayed(Http) || MayBeRucioUpload;
 
@@ -95,7 +101,15 @@ internal sealed record NamespaceCall(HttpContext Http, EosClient Client, string 
         {
             return await FindAsync(path);
         }
-        catch (EosException refusal) when (HttpFailure.StatusOf(refusal.Why) != StatusCodes.Status503ServiceUnavailable)
+        catch (EosException refusal)
+            when (refusal.Why
+                    is Errno.AccessDenied
+                        or Errno.NotPermitted
+                        or Errno.Loop
+                        or Errno.NameTooLong
+                        or Errno.Invalid
+                        or Errno.Stale
+            )
         {
             return null;
         }

@@ -36,7 +36,10 @@ internal sealed class NamespaceEndpoint(
         using var measured = meter.Begin("mgm", http);
         try
         {
-            await DispatchAsync(await ReadCallAsync(http, path, isDav));
+            var call = await ReadCallAsync(http, path, isDav);
+            await DispatchAsync(call);
+            if (call.IsSync)
+                await SyncRequests.FinishAsync(call);
         }
         catch (RoutedException routed) when (Redirects.FindUrl(http, routed.To) is { } url)
         {
@@ -87,8 +90,15 @@ internal sealed class NamespaceEndpoint(
 
         CheckQuery(http.Request);
         var conditions = IfHeader.Parse(http.Request.Headers["If"].ToString());
-        var credentials = await logins.ReadAsync(http) with { LockIds = conditions.LockIds, HasNoModes = true };
         var meant = http.Request.Query[LogicalName].ToString();
+        var credentials = await logins.ReadAsync(http) with
+        {
+            LockIds = conditions.LockIds,
+            HasNoModes = true,
+            IsSyncClient = meant.Length == 0 && SyncRequests.Serves(path),
+        };
+        if (credentials.IsSyncClient)
+            SyncRequests.Prepare(http);
         var call = new NamespaceCall(
             http,
             callers.ClientFor(client(), credentials),
@@ -215,7 +225,7 @@ internal sealed class NamespaceEndpoint(
     private static async Task DeleteAsync(NamespaceCall call)
     {
         var (client, path) = (call.Client, call.Path);
-        var seen = await Preconditions.CheckAsync(call);
+        var seen = await Preconditions.CheckAsync(call) ?? await SyncRequests.CheckDeletionAsync(call);
         try
         {
             if (seen is { } file)
@@ -250,6 +260,7 @@ internal sealed class NamespaceEndpoint(
         }
         catch (EosException there) when (there.Why == Errno.Exists && !isForNew)
         {
+            await SyncRequests.RequireDirectoryAsync(call);
             throw new HttpStatusException(StatusCodes.Status405MethodNotAllowed, there.Why, there.Message);
         }
 

@@ -98,7 +98,9 @@ internal sealed class NodeStore
         var store = await _rows.ReadAsync(StoreId.Row);
         if (!labels.Exists(label => label.Store == (store ?? label.Store) && label.Position.IsAfter(now)))
             return false;
-        await new GroupRows(KvGroup.Get(_system).Client).SetAsync(DeletionRows.RolledBack, $"{now.Version}");
+        var rows = new GroupRows(KvGroup.Get(_system).Client);
+        await rows.SetAsync(Operations.SyncEpoch.Row, "");
+        await rows.SetAsync(DeletionRows.RolledBack, $"{now.Version}");
         return true;
     }
 

@@ -77,7 +77,7 @@ internal static class PasswordVerbs
 
     private static AdminVerdict List(AdminFacts f) =>
         Rows(
-            from one in RowsOf(f.Instance, f.Who.IsRoot ? null : f.Who.Uid)
+            from one in f.Has("id") ? FindRow(f, f.Option("id")) : RowsOf(f.Instance, f.Who.IsRoot ? null : f.Who.Uid)
             let made = Instant.Epoch + TimeSpan.FromSeconds(one.Row.Made)
             select AdminRecord
                 .Empty.Add("id", one.Id)
@@ -85,6 +85,12 @@ internal static class PasswordVerbs
                 .Add("made", InstanceRows.Date(made, "yyyy-MM-dd"))
                 .Add("label", one.Row.Label)
         );
+
+    private static IEnumerable<(string Id, PasswordRow Row)> FindRow(AdminFacts f, string id) =>
+        PasswordRow.Parse(f.Instance[PasswordRow.Section, id] ?? "") is { } row
+        && (f.Who.IsRoot || f.Who.Uid == row.Uid)
+            ? [(id, row)]
+            : [];
 
     private static AdminVerdict Remove(AdminFacts f) =>
         Change(

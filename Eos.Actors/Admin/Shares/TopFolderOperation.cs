@@ -9,16 +9,27 @@ namespace Eos.Admin;
 
 /// <summary>
 /// Implements <c>share top [NAME]</c>, which returns the items of the caller's <see cref="TopFolder"/> at, above or
-/// below a name. WebDAV sends it for each request, so it resolves no others.
+/// below a name. WebDAV sends it for each request, so it resolves no others. A sync client also gets the
+/// <see cref="SyncEpoch"/> as a line, and the tags of the items below the name.
 /// </summary>
 internal sealed class TopFolderOperation(AdminFacts admin, OperationFacts facts) : ShareOperation(admin, facts)
 {
+    private bool IsForSync => Admin.Request.Head.Claim.IsSyncClient;
+
     protected override async Task<IFinal> RunAsync()
     {
         if (Caller.Token is not null)
             return Refuse(Errno.NotPermitted, "a token has no top folder; use the full path");
 
-        var items = await FindOwnAsync();
+        if (IsForSync && Who.Uid == VirtualIdentity.NobodyId)
+            return Refuse(Errno.AccessDenied, "a sync client must log in");
+
+        var (epoch, end) = IsForSync ? await SyncEpoch.ReadAsync(Session) : default;
+        if (end is not null)
+            return end;
+        (var items, end) = await FindOwnAsync();
+        if (end is not null)
+            return end;
         var shares = IsWanted(TopFolder.Shared) ? ShareTable.Of(Facts.Instance()).With(Who, Facts.Now) : [];
         foreach (var ofOwner in shares.GroupBy(share => share.Owner).OrderBy(group => group.Key))
         {
@@ -27,24 +38,60 @@ internal sealed class TopFolderOperation(AdminFacts admin, OperationFacts facts)
                 items.AddRange(await FindSharedAsync(folder, ofOwner));
         }
 
-        var records = items
-            .Where(item => IsWanted(item.Name))
-            .DistinctBy(item => item.Name)
-            .Select(item =>
-                AdminRecord
-                    .Empty.Add("name", item.Name)
-                    .Add("path", item.Path)
-                    .Add("type", item.IsFile ? "file" : "directory")
-            );
-        return AdminOperation.Part(Admin, Facts, [.. records], []);
+        var records = new List<AdminRecord>();
+        foreach (var item in items.Where(item => IsWanted(item.Name)).DistinctBy(item => item.Name))
+        {
+            var record = AdminRecord
+                .Empty.Add("name", item.Name)
+                .Add("path", item.Path)
+                .Add("type", item.IsFile ? "file" : "directory");
+            if (!IsForSync || TopFolder.IsWithin(Admin.Word(0), item.Name))
+            {
+                records.Add(record);
+                continue;
+            }
+
+            (var tag, end) = await ReadTagAsync(item);
+            if (end is null)
+                records.Add(record.Add("tag", tag));
+            else if (end is Refused { Why: Errno.NoEntry })
+                return new Unknown(Op, $"{item.Path}: was moved during the request");
+            else if (!MayOmit(item.Name, end))
+                return end;
+        }
+
+        return AdminOperation.Part(Admin, Facts, [.. records], IsForSync ? [epoch] : []);
     }
+
+    private async Task<Result<string>> ReadTagAsync(TopFolderItem item)
+    {
+        var stat = new Stat(Admin.Request.Head, item.Path) { IsOfStored = true };
+        return await new StatOperation(stat, Who, Facts).RunAsync(Context) switch
+        {
+            Status { Entry.Sync: { } state } when state.Rights.HasFlag(SyncRights.Read) => state.Tag,
+            Status => Refuse(Errno.AccessDenied, $"{item.Path}: no permission to read"),
+            var failure => new Result<string>(failure),
+        };
+    }
+
+    /// <summary>
+    /// Checks whether an error proves that the caller has no such item. A sync client deletes its copy of an omitted
+    /// item, so it never loses the home that way.
+    /// </summary>
+    private bool MayOmit(string name, IFinal error) =>
+        !(IsForSync && name == TopFolder.Home)
+        && error
+            is Refused
+            {
+                Why: Errno.NoEntry or Errno.NotADirectory or Errno.Loop or Errno.AccessDenied or Errno.NotPermitted
+            };
 
     private static string StemOf(string name) => name.LastIndexOf('.') is > 0 and var dot ? name[..dot] : name;
 
     private bool IsWanted(string name) =>
         TopFolder.IsWithin(name, Admin.Word(0)) || TopFolder.IsWithin(Admin.Word(0), name);
 
-    private async Task<List<TopFolderItem>> FindOwnAsync()
+    private async Task<Result<List<TopFolderItem>>> FindOwnAsync()
     {
         var accounts = Facts.Users().Accounts;
         var directories = Who
@@ -61,6 +108,8 @@ internal sealed class TopFolderOperation(AdminFacts admin, OperationFacts facts)
             var (place, end) = await ResolveDirectoryIdAsync(EosPath.ParseUnchecked(path));
             if (end is null)
                 items.Add(new(name, $"{place.Path}", IsFile: false));
+            else if (!MayOmit(name, end))
+                return new(end);
         }
 
         return items;

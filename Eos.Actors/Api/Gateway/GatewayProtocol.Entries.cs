@@ -156,6 +156,10 @@ public static partial class GatewayProtocol
         [Field(70)]
         internal bool IsReport { get; init; }
 
+        /// <summary>Null unless a sync client has requested the entry.</summary>
+        [Field(300)]
+        internal SyncState? Sync { get; init; }
+
         /// <inheritdoc cref="Api.Holes"/>
         [Field(42)]
         internal string Holes { get; init; } = "";

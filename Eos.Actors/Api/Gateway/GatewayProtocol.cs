@@ -86,6 +86,10 @@ public static partial class GatewayProtocol
         [Field(22)]
         internal bool HasNoModes { get; init; }
 
+        /// <summary>Whether entries get a <see cref="Api.SyncState"/>, and overwritten files go to the bin.</summary>
+        [Field(300)]
+        internal bool IsSyncClient { get; init; }
+
         /// <summary>A <c>user:password</c> pair that overrides all other credentials, or empty.</summary>
         [Field(30)]
         internal string Login { get; init; } = "";

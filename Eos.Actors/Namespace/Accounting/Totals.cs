@@ -34,12 +34,15 @@ public sealed record ChildTotals(ulong Version, bool IsQuotaNode, TreeTotals Tot
 
     /// <summary>Whether the child may have changed without a due mark. Its first report ends that.</summary>
     internal bool IsAwaited { get; init; }
+
+    /// <inheritdoc cref="Namespace.Totals.Changes"/>
+    internal ulong Changes { get; init; }
 }
 
 /// <summary>A child directory and its reported totals.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 [Wire("child-report")]
-public sealed partial record ChildReport([Field(1)] DirectoryId Child, [Field(2, 3, 4, 5)] ChildTotals Row);
+public sealed partial record ChildReport([Field(1)] DirectoryId Child, [Field(2, 3, 4, 5, 300)] ChildTotals Row);
 
 /// <summary>
 /// Holds a directory's accounting state: the usage of its own files, its children's latest reports, and whether its
@@ -63,6 +66,9 @@ public sealed record Totals
 
     /// <summary>The report version, which increases with each event that changes the report to the parent.</summary>
     public ulong Version { get; init; }
+
+    /// <summary>A number that increases with each change in the tree, or 0 if changes are not counted yet.</summary>
+    internal ulong Changes { get; init; }
 
     /// <summary>
     /// Whether the parent may lack the latest version. If so, an index row ensures that this directory is woken when it

@@ -6,7 +6,7 @@ namespace Eos.Namespace;
 /// <summary>Encodes the totals in a directory's snapshot.</summary>
 internal static class TotalsCodec
 {
-    /// <summary>Writes fields 30 to 34 of a directory's snapshot.</summary>
+    /// <summary>Writes fields 30 to 34 and 300 of a directory's snapshot.</summary>
     public static void Write(Totals totals, FieldWriter w)
     {
         w.Parts(30, OwnerUsage.Codec, totals.Own);
@@ -14,6 +14,7 @@ internal static class TotalsCodec
         w.UInt(32, totals.Version);
         w.Flag(33, totals.IsDue);
         w.At(34, totals.Below.Modified);
+        w.UInt(300, totals.Changes);
     }
 
     public static Totals Read(FieldReader r)
@@ -29,6 +30,7 @@ internal static class TotalsCodec
             Below = Totals.SumOf([.. rows.Select(row => row.Row)], r.At(34)),
             Version = r.UInt(32),
             IsDue = r.Flag(33),
+            Changes = r.UInt(300),
         };
     }
 }

@@ -66,6 +66,15 @@ public static partial class TotalsProtocol
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Self;
     }
 
+    /// <summary>Records that a directory from an earlier format counts its changes from now on.</summary>
+    [Message("dir.e.counting-started")]
+    internal sealed partial record CountingStarted(Stamp Stamp) : IUnasked
+    {
+        DirectoryState IEvent.ApplyTo(DirectoryState directory) => ChangeCountRules.Increment(directory);
+
+        Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
+    }
+
     /// <summary>Records that the parent is up to date.</summary>
     [Message("dir.e.totals-settled")]
     public sealed partial record TotalsSettled(Stamp Stamp) : IUnasked

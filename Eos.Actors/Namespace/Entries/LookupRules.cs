@@ -21,6 +21,7 @@ public static class LookupRules
         )
         {
             Tree = s.TreeCounts,
+            Changes = s.Totals.Changes,
             Writer = q.Writer,
             IsBeingWritten = WriterRules.IsBeingWritten(s, q.Name),
             Private = q.Saver is { } uid ? SaveRules.FindPrivate(s, q.Name, uid, q.SavesAt) : null,

@@ -204,9 +204,12 @@ public static class OpenRules
         )
             return KeyHistory.Keep(s, open.Name, decision, bucket);
 
-        if (open.Plan.Versions is { } plan)
+        var old = RewriteRules.AsVersion(replaced, open);
+        var leaves = open.Plan.Versions is { } plan
+            ? HandoverRules.ToVersions(s, old, plan, c.Op, c.File, facts)
+            : HandoverRules.ToBin(s, old, open.Plan.Bin, c.Op, c.File, facts);
+        if (leaves is not null)
         {
-            var leaves = HandoverRules.ToVersions(s, RewriteRules.AsVersion(replaced, open), plan, c.Op, c.File, facts);
             decision = Decision.Accept(committed with { Leaves = leaves }, answer, HandoverRules.Order(s, leaves)) with
             {
                 Until = leaves.Number,

@@ -13,8 +13,8 @@ namespace Eos.Namespace;
 internal static class RewriteRules
 {
     /// <summary>
-    /// Disables versioning for the first write to an empty file, and for a file with hard links, whose hidden name may
-    /// no longer exist at commit.
+    /// Disables versioning and the bin for the first write to an empty file, and for a file with hard links, whose
+    /// hidden name may no longer exist at commit.
     /// </summary>
     public static OpenPlan Adapt(OpenPlan plan, DirectoryEntry? entry) =>
         entry switch
@@ -22,9 +22,10 @@ internal static class RewriteRules
             FileEntry shared when HardLinkRules.IsShared(shared) => plan with
             {
                 Versions = null,
+                Bin = null,
                 Replaces = plan.Replaces ?? shared.File.Id,
             },
-            FileEntry { File.Content.Size: 0 } when plan.Continues => plan with { Versions = null },
+            FileEntry { File.Content.Size: 0 } when plan.Continues => plan with { Versions = null, Bin = null },
             _ => plan,
         };
 

@@ -118,13 +118,24 @@ public static class HandoverRules
     {
         if (plan?.Versions is { } versions && !replaced.File.IsLink && AgainstVersions(s, replaced.Name) is null)
             return ToVersions(s, replaced, versions, op, successor, facts);
-        return plan?.Bin is { To: { } to } bin && bin.File == replaced.File.Id && !replaced.File.IsHardLink
-            ? CreateHandover(s, replaced with { File = replaced.File.Unshared() }, op, to, bin.Changes, facts) with
+        return ToBin(s, replaced, plan?.Bin, op, successor, facts);
+    }
+
+    /// <summary>Returns the handover of a replaced file to the bin, or null unless the plan is for it.</summary>
+    internal static Handover? ToBin(
+        DirectoryState s,
+        FileEntry replaced,
+        BinPlan? plan,
+        OpId op,
+        FileId successor,
+        Facts facts
+    ) =>
+        plan is { To: { } to } && plan.File == replaced.File.Id && !replaced.File.IsHardLink
+            ? CreateHandover(s, replaced with { File = replaced.File.Unshared() }, op, to, plan.Changes, facts) with
             {
                 Successor = successor,
             }
             : null;
-    }
 
     /// <summary>Moves a file into the outbox. Runs in the source directory.</summary>
     public static Decision HandOverFile(DirectoryState s, HandOverFile c, Facts facts)

@@ -147,7 +147,16 @@ public static partial class DirectoryProtocol
     [Message("dir.e.begun")]
     public sealed partial record Begun(Stamp Stamp, [Field(2)] DirectoryRecord Self) : IRepeatableEvent
     {
-        DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory with { Life = Life.Live, Self = Self };
+        /// <summary>Whether the directory counts its changes; see <see cref="ChangeCountRules"/>.</summary>
+        [Field(300)]
+        internal bool CountsChanges { get; init; }
+
+        DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
+            (CountsChanges ? ChangeCountRules.Increment(directory) : directory) with
+            {
+                Life = Life.Live,
+                Self = Self,
+            };
 
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
     }

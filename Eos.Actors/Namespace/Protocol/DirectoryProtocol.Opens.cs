@@ -183,6 +183,10 @@ public static partial class DirectoryProtocol
         [Field(120)]
         internal ulong FirstEpoch { get; init; }
 
+        /// <summary>How the replaced file moves to the recycle bin, or null if it does not.</summary>
+        [Field(300)]
+        internal BinPlan? Bin { get; init; }
+
         /// <summary>Returns the content of the new file that this plan stores.</summary>
         internal Content ContentOf(FileCommitted commit) =>
             new(commit.Size, commit.Checksum, Layout, commit.Locations) { Lineage = Lineage, FirstEpoch = FirstEpoch };

@@ -267,6 +267,10 @@ public static partial class DirectoryProtocol
         [Field(7)]
         public TreeCounts Tree { get; init; }
 
+        /// <inheritdoc cref="Totals.Changes"/>
+        [Field(300)]
+        internal ulong Changes { get; init; }
+
         /// <summary>The filesystem on which open writers recently had uncommitted data for the file, or null.</summary>
         [Field(8)]
         internal FsId? Writer { get; init; }

@@ -57,6 +57,9 @@ public sealed partial record DirectoryState
                     Self.IsQuotaNode,
                     Self.IsQuotaNode ? tree with { Usage = UsageTable.Empty } : tree
                 )
+                {
+                    Changes = Totals.Changes,
+                }
             );
         }
     }
@@ -79,7 +82,7 @@ public sealed partial record DirectoryState
 
     private bool HasReportChangedSince(DirectoryState before)
     {
-        if (Counts != before.Counts || Totals.Own != before.Totals.Own)
+        if (Counts != before.Counts || Totals.Own != before.Totals.Own || Totals.Changes != before.Totals.Changes)
             return true;
         if (!ReferenceEquals(Totals.Below, before.Totals.Below))
             return true;

@@ -80,7 +80,7 @@ public sealed partial record DirectoryState
     /// </summary>
     public DirectoryState Apply(IEvent e)
     {
-        var next = e.ApplyTo(this).WithNextVersion(before: this);
+        var next = ChangeCountRules.Count(this, e, e.ApplyTo(this)).WithNextVersion(before: this);
         if (e is TotalsProtocol.IUnasked)
             return next;
         var answer = e.ReplyOf(Self?.Id ?? default);

@@ -97,7 +97,14 @@ public class DirectoryClient
         DirectoryRecord Record,
         DirectoryCounts Counts,
         TreeCounts Tree
-    ) : FoundEntry(Path);
+    ) : FoundEntry(Path)
+    {
+        /// <inheritdoc cref="Totals.Changes"/>
+        internal ulong Changes { get; init; }
+
+        /// <summary>The lookup of the directory in its parent, or null for the root directory.</summary>
+        internal DirectoryProtocol.Found? InParent { get; init; }
+    }
 
     /// <summary>A request to move an entry.</summary>
     /// <param name="Path">The path to show in errors.</param>

@@ -30,6 +30,7 @@ internal sealed class EntryFinder(DirectorySession session, PathWalker walker)
 
     private async Task<Result<FoundEntry>> FindAnyAsync(EosPath path, bool follow, bool wakes)
     {
+        var inParent = default(DirectoryProtocol.Found);
         if (!path.IsRoot)
         {
             var ((real, there), missing) = await walker.LookUpInParentAsync(
@@ -42,6 +43,7 @@ internal sealed class EntryFinder(DirectorySession session, PathWalker walker)
                 return session.Refuse(denied, path);
             if (there.Entry is null)
                 return walker.NotFoundError(path);
+            inParent = there;
             if (there.Entry is ChildEntry child)
                 session.Learn(there.Directory, child);
             else if (there.Entry is FileEntry file && !real.IsRoot)
@@ -59,7 +61,11 @@ internal sealed class EntryFinder(DirectorySession session, PathWalker walker)
         if (end is not null)
             return new(end);
         if (reply is DirectoryProtocol.Found self)
-            return new FoundDirectory(place.Path, self.Self, self.Counts, self.Tree);
+            return new FoundDirectory(place.Path, self.Self, self.Counts, self.Tree)
+            {
+                Changes = self.Changes,
+                InParent = inParent,
+            };
         if (reply is DirectoryProtocol.Page page)
             return new FoundDirectory(place.Path, page.Self, page.Counts, page.Tree);
         return session.Refuse(reply, path);

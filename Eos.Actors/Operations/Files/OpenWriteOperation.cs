@@ -163,7 +163,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             upload.At.Path.Parent,
             parent => new DirectoryProtocol.OpenFile(parent, Call, upload.At.Path.Name, Overwrites, plan)
             {
-                IsSmall = upload.Plan.HasReceipt && plan.Restored is null,
+                IsSmall = upload.Plan.HasReceipt && plan is { Restored: null, Bin: null },
                 IsConcurrent = request.Earlier.IsConcurrent,
                 MustExist = upload.At.MustExist,
                 Inline = commit,
@@ -284,7 +284,11 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
 
         var booking = Math.Max(request.Size ?? options.TargetSize ?? 0, choice.Booking);
         var maxVersions = Authorization.IsRecipient(Caller, directory.Record) ? null : options.Versions;
-        var fate = PlanRemoval(new Removal.ByUpload(directory.Record, maxVersions));
+        var isSynced = request is { Head.Claim.IsSyncClient: true, Metadata.Continues: true, Replaces: not null };
+        var real = directory.Path.Child(name);
+        var fate = PlanRemoval(
+            new Removal.ByUpload(directory.Record, maxVersions) { SyncedPath = isSynced ? real : null }
+        );
         var keepsVersion = fate is EntryFate.Version;
         var isStaged =
             request.Publication.Supersedes.Length > 0 && directory.Path.Child(name).Role == EntryRole.StagedUpload;
@@ -327,6 +331,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
                 : left is { } volume ? Math.Max(unchanged, choice.Layout.LogicalOf(volume))
                 : null,
         };
+        if (isSynced)
+            return await new RecycleOverwrittenOperation(request.Head, real, Who, Facts).PlanAsync(plan, fate, Context);
         if (request.Options.TryGetValue(CopyOptions.Restores, out var source))
             return await new RestorePlanner(request.Head, Who, Facts, Context).PlanFileAsync(
                 plan,

@@ -23,5 +23,7 @@ internal sealed record ConsoleDependencies(
 
     public LinkUploads LinkUploads { get; } = new();
 
+    public SyncLogins SyncLogins { get; init; } = new(sharedKey: null);
+
     public OwnerNames Names => Settings.Names;
 }

@@ -54,6 +54,7 @@ internal static class ConsoleParameters
         ["readers"] = new("New readers", "What to do if more users could read the entry.", "warn", "refuse"),
         ["recipient"] = new("User or team", "The name."),
         ["replacement"] = new("New password", "At least 8 characters."),
+        ["request"] = new("Request", "The value after request= in the link that a sync client opens."),
         ["rule"] = new("Rule", "u:ann=rx sets an entry, and u:ann= removes it. g:, egroup: and z also work."),
         ["service"] = new("Service"),
         ["share"] = new("Share", "The id as shown in the listing."),

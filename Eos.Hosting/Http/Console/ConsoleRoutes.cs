@@ -16,6 +16,7 @@ internal static class ConsoleRoutes
     [
         .. Session(),
         .. ConsoleAccountRoutes.All,
+        .. ConsoleDeviceRoutes.All,
         .. Overview(),
         .. Disks(),
         .. Services(),

@@ -19,6 +19,10 @@ internal static partial class ChunkedUploads
     public const string Header = "OC-Chunked";
     public const int MaxParts = UploadNames.MaxParts;
 
+    /// <summary>Returns the path of the file that a request is about, also if it sends only a part of it.</summary>
+    public static string FileOf(NamespaceCall call) =>
+        call.Request.Method == "PUT" && call.Request.Headers.ContainsKey(Header) ? Parse(call.Path).Path : call.Name;
+
     /// <summary>Stores one part. <c>query</c> holds the EOS options for the whole file.</summary>
     public static async Task PutAsync(NamespaceCall call, ImmutableSortedDictionary<string, string> query)
     {
@@ -40,9 +44,19 @@ internal static partial class ChunkedUploads
 
         try
         {
-            await JoinAsync(call with { Path = path }, upload, parts, query, sums);
+            await JoinAsync(
+                call with
+                {
+                    Path = await UnicodeNames.ResolveAsync(call, path),
+                },
+                upload,
+                parts,
+                query,
+                sums
+            );
         }
-        catch (EosException wrong) when (wrong.Why == Errno.Invalid)
+        catch (EosException wrong)
+            when (wrong.Why == Errno.Invalid || (call.IsSync && wrong.Why is Errno.Stale or Errno.Exists))
         {
             await upload.DropAsync(); // After any other failure, the client retries only the last part.
             throw;
@@ -63,20 +77,26 @@ internal static partial class ChunkedUploads
         if (call.Request.Headers["OC-Total-Length"] is [var said] && said != $"{total}")
             throw new EosException(Errno.Invalid, $"OC-Total-Length is {said}, but the parts have {total} bytes");
 
-        var whole = new PutOptions(Overwrite: call.Request.Headers.IfNoneMatch != "*")
-        {
-            Query = query,
-            Replaces = await Preconditions.CheckAsync(call),
-        };
         if (sums.Count > 0)
             await BytePipe.PassAsync(
                 (to, cancel) => FileJoin.CopyAsync(parts, to, cancel),
                 bytes => VerifyAsync(bytes, sums, call.Cancel),
                 call.Cancel
             );
-        await upload.JoinAsync(call.Path, parts, whole, call.Cancel);
-        var file = await call.Client.StatStoredAsync(call.Path, call.Cancel);
-        FileHeaders.Write(call.Response, new FileId(file.Id), file.Checksum, file.Attributes.Times.Modified);
+
+        // The verification takes time, so the conditions are checked after it.
+        var whole = new PutOptions(Overwrite: call.Request.Headers.IfNoneMatch != "*")
+        {
+            Query = query,
+            Replaces = await Preconditions.CheckAsync(call),
+        };
+        whole = await SyncRequests.KeepReplacedAsync(call, whole);
+        var stored = await upload.JoinAsync(call.Path, parts, whole, call.Cancel);
+
+        // The ETag must be that of this upload, even if another one has followed it.
+        var modified = stored.Modified
+            ?? (await call.Client.StatStoredAsync(call.Path, call.Cancel)).Attributes.Times.Modified;
+        FileHeaders.Write(call.Response, stored.File, stored.Checksum, modified);
         UploadHeaders.Acknowledge(call.Response);
     }
 
@@ -97,6 +117,8 @@ internal static partial class ChunkedUploads
     private static async Task<(PartsFolder Upload, uint Owner)> BeginAsync(NamespaceCall call, string path, string id)
     {
         var (parent, name) = (NamespaceCall.ParentOf(path), path[(path.LastIndexOf('/') + 1)..]);
+        if (call.Alias is { IsFile: true }) // Nothing can be created beside a file that is shared on its own.
+            parent = await DavTopFolder.FindHomeAsync(call) ?? parent;
         var above = await call.Client.StatStoredAsync(parent, call.Cancel);
         var at = new KeyAddress(parent, new DirectoryId(above.Id), name) { Upload = id, UploadOf = name };
         var upload =

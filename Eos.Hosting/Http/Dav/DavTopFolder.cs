@@ -1,24 +1,35 @@
 using Eos.Api;
+using Eos.Client;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
-/// <summary>Serves the caller's <see cref="TopFolder"/> at <c>/my</c>, by translating URLs to real paths.</summary>
+/// <summary>
+/// Serves the caller's <see cref="TopFolder"/> at <c>/my</c> and at the URLs of <see cref="SyncRequests"/>, by
+/// translating URLs to real paths.
+/// </summary>
 internal static class DavTopFolder
 {
     private const string Prefix = "/my";
 
-    public static bool Serves(string path) => NamespaceCall.IsWithin(path, Prefix);
+    public static bool Serves(string path) => NamespaceCall.IsWithin(path, Prefix) || SyncRequests.Serves(path);
+
+    /// <summary>Returns the name in the top folder of a URL path that <see cref="Serves"/> accepts.</summary>
+    public static string NameOf(string url) => url[PrefixOf(url).Length..];
+
+    /// <summary>Returns the path of the caller's home, or null if there is none.</summary>
+    public static async Task<string?> FindHomeAsync(NamespaceCall call) =>
+        (await ReadAsync(call, TopFolder.Home)).Find(TopFolder.Home)?.Path;
 
     /// <summary>Returns the call with its real path, or with the listing of a folder that only groups items.</summary>
     public static async Task<NamespaceCall> ResolveAsync(NamespaceCall call)
     {
         var method = call.Request.Method;
-        var (top, item) = await FindAsync(call, call.Name);
+        var (top, item) = await FindAsync(call, ChunkedUploads.FileOf(call));
         var isItem = item?.Name == call.Name;
-        var isFolder = item is null && top.IsFolder(call.Name[Prefix.Length..]);
+        var isFolder = item is null && top.IsFolder(NameOf(call.Name));
         if (method == "MKCOL" && (isItem || isFolder))
             throw new HttpStatusException(StatusCodes.Status405MethodNotAllowed, Errno.Exists, $"{call.Name} exists");
 
@@ -26,7 +37,7 @@ internal static class DavTopFolder
         if (isItem && method is "DELETE" or "MOVE")
             throw Unchangeable(call.Name);
         if (item is not null)
-            return call with { Path = item.Path + call.Path[item.Name.Length..], Alias = item };
+            return call with { Path = item.Path + call.Path[item.Name.Length..], Alias = item, Top = top };
         if (method is not ("GET" or "HEAD" or "PROPFIND"))
             throw Unchangeable(call.Name);
         if (!isFolder)
@@ -34,7 +45,8 @@ internal static class DavTopFolder
         return call with
         {
             TopEntries = ListAsync(call, top),
-            Home = call.Name == Prefix ? top.Find(TopFolder.Home)?.Path : null,
+            Top = top,
+            Home = NameOf(call.Name).Length == 0 ? top.Find(TopFolder.Home)?.Path : null,
         };
     }
 
@@ -59,11 +71,27 @@ internal static class DavTopFolder
     public static Task ServeFolderAsync(NamespaceCall call)
     {
         if (call.Request.Method == "PROPFIND")
-            return PropertyReport.FindAsync(call, TopFolder.DescribeFolder("", SystemClock.Instance.Now));
+            return PropertyReport.FindAsync(call, DescribeFolder(call.Top!, NameOf(call.Name)));
         if (DirectoryPages.TryRedirect(call))
             return Task.CompletedTask;
         call.Response.ContentType = DirectoryPages.TypeOf(call);
         return call.Request.Method == "GET" ? DirectoryPages.ListAsync(call) : Task.CompletedTask;
+    }
+
+    private static string PrefixOf(string url) => SyncRequests.PrefixOf(url) ?? Prefix;
+
+    private static Entry DescribeFolder(TopFolder top, string name) =>
+        TopFolder.DescribeFolder(name[(name.LastIndexOf('/') + 1)..], SystemClock.Instance.Now) with
+        {
+            Sync = top.Epoch is null ? null : new(top.TagOf(name), SyncRights.Read),
+        };
+
+    private static async Task<TopFolder> ReadAsync(NamespaceCall call, string name)
+    {
+        var top = TopFolder.Of(await call.Client.AdministerAsync("share", "top", [name], cancel: call.Cancel));
+        return call.IsSync && top.Epoch is null
+            ? throw new EosException(Errno.NotSupported, "sync clients need an upgrade of all nodes")
+            : top;
     }
 
     private static EosException Unchangeable(string path) =>
@@ -73,13 +101,13 @@ internal static class DavTopFolder
     private static async Task<(TopFolder Top, TopFolderItem? Item)> FindAsync(NamespaceCall call, string url)
     {
         var top = new TopFolder([]);
-        foreach (var name in UnicodeNames.FormsOf(url[Prefix.Length..]))
+        foreach (var name in UnicodeNames.FormsOf(NameOf(url)))
         {
-            var wanted = name.Length == 0 ? TopFolder.Home : name; // The other two folders always exist.
-            top = TopFolder.Of(await call.Client.AdministerAsync("share", "top", [wanted], cancel: call.Cancel));
+            // The other two folders always exist, so only their tags depend on the items.
+            top = await ReadAsync(call, name.Length == 0 && !call.IsSync ? TopFolder.Home : name);
             if (top.Find(name) is { } item)
             {
-                var spelled = url.Split('/').Take($"{Prefix}{item.Name}".Split('/').Length);
+                var spelled = url.Split('/').Take($"{PrefixOf(url)}{item.Name}".Split('/').Length);
                 return (top, item with { Name = string.Join('/', spelled) });
             }
             if (top.IsFolder(name))
@@ -91,11 +119,16 @@ internal static class DavTopFolder
 
     private static async IAsyncEnumerable<Entry> ListAsync(NamespaceCall call, TopFolder top)
     {
-        var folder = call.Name[Prefix.Length..];
+        var folder = NameOf(call.Name);
         foreach (var name in top.ChildrenOf(folder))
         {
             if (top.Find($"{folder}/{name}") is not { } item)
-                yield return TopFolder.DescribeFolder(name, SystemClock.Instance.Now);
+                yield return DescribeFolder(top, $"{folder}/{name}");
+            else if (call.IsSync) // The gateway has left out what is inaccessible, so any error fails the listing.
+                yield return await call.Client.StatStoredAsync(item.Path, call.Cancel) with
+                {
+                    Name = name,
+                };
             else if (await call.FindAccessibleAsync(item.Path) is { } entry)
                 yield return entry with
                 {

@@ -71,7 +71,8 @@ internal static class DavTrees
             else
                 await MoveOverAsync(call, to);
         }
-        catch (EosException boundary) when (boundary.Reason == ErrorReason.ShareBoundary)
+        catch (EosException boundary)
+            when (boundary.Reason == ErrorReason.ShareBoundary || (call.IsSync && boundary.Why == Errno.CrossDevice))
         {
             await MoveOutOfShareAsync(call, source, to, target);
             return;

@@ -20,8 +20,6 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? r
 
     private IReadOnlyList<WriteLock> _deepLocks = [];
 
-    private static XNamespace OwnCloud => "http://owncloud.org/ns";
-
     private static XName LockDiscovery => Dav + "lockdiscovery";
 
     private static XName QuotaAvailableBytes => Dav + "quota-available-bytes";
@@ -31,9 +29,11 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? r
     /// <summary>Whether attributes must be read, which costs a request for each entry that has any.</summary>
     private bool NeedsAttributes =>
         requested is null
-        || requested.Any(name =>
-            name == LockDiscovery || name.Namespace != Dav || name.LocalName is "displayname" or "getcontenttype"
-        );
+        || requested
+            .Where(name => !(call.IsSync && SyncProperties.IsLive(name)))
+            .Any(name =>
+                name == LockDiscovery || name.Namespace != Dav || name.LocalName is "displayname" or "getcontenttype"
+            );
 
     public static async Task FindAsync(NamespaceCall call, Entry entry)
     {
@@ -76,6 +76,8 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? r
 
         await foreach (var listed in call.ListAsync(detailed: true))
         {
+            if (call.IsSync && !SyncProperties.IsSynced(listed))
+                continue;
             var path = NamespaceCall.Join(call.Name, listed.Name);
             var entry = listed.Kind == EntryKind.Link ? await call.FindAccessibleAsync(path) : listed;
             if (entry is not null && EntryRoles.OfName(listed.Name).IsListed())
@@ -90,7 +92,10 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? r
         var locks = DavLocks.ActiveLocksIn(attributes).UnionBy(_deepLocks, held => held.Id);
         var url = call.UrlOf(path);
         var live = LivePropertiesOf(url, entry, ContentTypes.Find(path, attributes), locks);
-        var all = DeadProperties.FromAttributes(attributes).UnionBy(live, property => property.Name);
+        var all = SyncProperties
+            .Of(call, url, entry)
+            .UnionBy(DeadProperties.FromAttributes(attributes), property => property.Name)
+            .UnionBy(live, property => property.Name);
         var href = entry.Kind == EntryKind.Directory ? NamespaceCall.Join(url, "") : url;
         if (requested is null)
             return Response(
@@ -138,8 +143,8 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? r
     private static IEnumerable<XElement> ExplicitOnlyProperties(Entry entry)
     {
         var isDirectory = entry.Kind == EntryKind.Directory;
-        yield return new(OwnCloud + "id", isDirectory ? entry.Id : new FileId(entry.Id).Inode);
-        yield return new(OwnCloud + "size", entry.Size);
+        yield return new(SyncProperties.OwnCloud + "id", isDirectory ? entry.Id : new FileId(entry.Id).Inode);
+        yield return new(SyncProperties.OwnCloud + "size", entry.Size);
     }
 
     /// <summary>
@@ -152,6 +157,9 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? r
             return [];
 
         var isTop = path == call.Name;
+        if (call.IsSync && !isTop && call.TopEntries is null)
+            return []; // Sync clients ask in every listing, which would cost a request for each subdirectory.
+
         var needsQuota =
             requested?.Any(name => name == QuotaAvailableBytes || (isTop && name == QuotaUsedBytes)) == true;
         var quota = needsQuota ? await FindQuotaAsync(isTop ? call.Home ?? path : path) : null;

@@ -81,6 +81,7 @@ internal sealed class ContentsRequests(
             Query = ContentTypes.AddToOptions(query, call),
             Replaces = isAllSaid ? null : await Preconditions.CheckAsync(call),
         };
+        options = await SyncRequests.KeepReplacedAsync(call, options);
         if (!call.IsRelayed)
         {
             await TransferAsync(call, excluded =>

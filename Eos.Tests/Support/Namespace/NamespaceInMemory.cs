@@ -244,6 +244,7 @@ public sealed partial class NamespaceInMemory : IClock
             DeletionPause = DeletionGate.PauseAt(Now),
             Uptime = Uptime,
             ConfigurationVersion = Instance.State.Version,
+            CountsChanges = HasRoster,
         };
         var decision = Activate(id).Tell(message, facts, gateway);
         foreach (var effect in decision.Effects)

@@ -1,7 +1,7 @@
 // node browse.js STEP…: drives Chromium through its pipe, which works from any network namespace.
-// Steps: open:URL, see:TEXT, type:FIELD=TEXT, click:LABEL and run:COMMAND.
+// Steps: open:URL, see:TEXT, type:FIELD=TEXT, click:LABEL, run:COMMAND and shoot:NAME.
 const { spawn, execSync } = require("node:child_process");
-const { mkdtempSync } = require("node:fs");
+const { existsSync, mkdtempSync, writeFileSync } = require("node:fs");
 const { setTimeout: pause } = require("node:timers/promises");
 
 const flags = "headless no-sandbox disable-gpu no-proxy-server ignore-certificate-errors remote-debugging-pipe".split(" ");
@@ -50,9 +50,21 @@ const IN_PAGE = {
     },
 };
 
+/** Saves a wide and a narrow picture of the page if the repository has the folder artifacts/screenshots. */
+async function shoot(name) {
+    const folder = "/mnt/repository/artifacts/screenshots";
+    if (!existsSync(folder)) return;
+    for (const [width, suffix] of [[375, "-narrow"], [800, ""]]) {
+        await call("Emulation.setDeviceMetricsOverride", { width, height: 520, deviceScaleFactor: 1, mobile: false });
+        const { data } = await call("Page.captureScreenshot");
+        writeFileSync(`${folder}/${name}${suffix}.png`, data, "base64");
+    }
+}
+
 async function perform(step) {
     const [verb, argument] = step.split(/:(.*)/s);
     if (verb === "open") return call("Page.navigate", { url: argument });
+    if (verb === "shoot") return shoot(argument);
     if (verb === "run") return execSync(argument);
     for (const end = Date.now() + 120_000; !(await evaluate(IN_PAGE[verb].toString().replace(/^(\w+)\(/, "function ("), argument)); await pause(100))
         if (Date.now() > end) {

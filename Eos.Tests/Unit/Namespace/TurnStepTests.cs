@@ -293,6 +293,19 @@ public sealed class TurnStepTests
         Assert.Equal(new(_id, "f"), Assert.Single(_eos.Feed).At);
     }
 
+    [Fact, Trait(Step, "ChangeCountRules.StartInNew")]
+    [Trait(Step, "ChangeCountRules.StartInOld")]
+    public void A_new_directory_counts_from_its_beginning_and_an_older_one_from_its_first_change()
+    {
+        _eos.HasRoster = true;
+        Assert.Equal(0ul, State.Totals.Changes);
+
+        _eos.Must(h => new MakeDirectory(h, F, false, 0x1ff));
+        var child = new DirectoryId(Assert.IsType<Status>(_eos.Do(h => new Stat(h, F))).Entry.Id);
+
+        Assert.Equal((1ul, 1ul), (State.Totals.Changes, _eos.State(child).Totals.Changes));
+    }
+
     [Fact, Trait(Step, "IndexRules.Changes")]
     public void A_new_file_can_be_found_by_its_id()
     {

@@ -5,6 +5,7 @@ import { h, hashOf, link, name, quiet, update } from "./dom.js";
 import { closePanels } from "./panels.js";
 import { bin } from "./bin.js";
 import { buckets } from "./buckets.js";
+import { device, rememberDevice, takeWaitingDevice } from "./device.js";
 import { disks } from "./disks.js";
 import { entry, files } from "./files.js";
 import { moveBetweenRows, skipToList } from "./keyboard.js";
@@ -43,6 +44,7 @@ const PAGES = {
     buckets: { title: "Buckets", draw: buckets, needs: hasAccount },
     people: { title: "People", draw: people, needs: isAdministrator },
     account: { title: "Account", draw: profile, needs: hasAccount },
+    device: { title: "Sync client", draw: device, below: "account", needs: hasAccount },
     login: { title: "Log in", draw: () => login(loginProblem, isServed(), enter), below: "login" },
     invitation: { title: "Invitation", draw: invitationPage, below: "login" },
 };
@@ -62,7 +64,15 @@ function invitationPage() {
     return invited(code, isLoggedIn() && session.caller.user, enter);
 }
 
+/** Keeps a sync client's request until the user has logged in, and then returns to it. */
+function followDevice() {
+    if (!hasAccount() && location.hash.startsWith("#device?")) rememberDevice(location.hash);
+    const waiting = hasAccount() && takeWaitingDevice();
+    if (waiting) history.replaceState(null, "", location.pathname + waiting);
+}
+
 function show() {
+    followDevice();
     const [wanted, query] = location.hash.slice(1).split(/[?=](.*)/s);
     const home = !isLoggedIn() ? "login" : may("health") ? "overview" : "files";
     const isShown =

@@ -1,0 +1,66 @@
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+public sealed class NextcloudRecoveryTests(NextcloudSite site) : IClassFixture<NextcloudSite>
+{
+    [NextcloudFact]
+    public Task A_directory_on_an_offline_disk_is_listed_completely() =>
+        site.RunAsync(
+            """
+            enroll cem; synced cem-1; mkdir cem-1/home/d
+            for number in $(seq 300); do echo $number >cem-1/home/d/$number; done; synced cem-1
+            admin fs config 1 configstatus=off; soon refused 503 dav cem /my/home/d/1
+            as cem eos mv /eos/dev/home/cem/d/{1,first}; soon eval 'try_sync cem-1; test -e cem-1/home/d/first'
+            is 300 "$(ls cem-1/home/d | wc -l)"
+            admin fs config 1 configstatus=rw; soon dav cem /my/home/d/first
+            """
+        );
+
+    [NextcloudFact]
+    public Task After_each_restore_of_the_metadata_a_laptop_keeps_its_newer_files() =>
+        site.RunAsync(
+            """
+            enroll ann; synced ann-1; save ann-1/home/d/old first; synced ann-1
+            backup=$(admin backup --folder /var/lib/eos/saved | grep -oP 'success: \K\S+')
+            save ann-1/home/d/new newer; save ann-1/home/d/old second; synced ann-1
+            property ann '' oc:data-fingerprint >fingerprints
+
+            for attempt in 1 2; do
+              on host1 systemctl stop eos; on host1 rm -r /var/lib/eos/qdb
+              on host1 sudo -u eos eos restore $backup --data /var/lib/eos --cluster dev-2
+              on host1 systemctl start eos; soon property ann '' getetag
+              property ann '' oc:data-fingerprint >>fingerprints
+              fails 404 dav ann /my/home/d/new
+              soon eval 'try_sync ann-1; dav ann /my/home/d/new'
+              is newer "$(cat ann-1/home/d/new)"
+              has second "$(cat ann-1/home/d/old*)"
+            done
+            is 3 "$(sort -u fingerprints | wc -l)"
+            """
+        );
+
+    [NextcloudFact]
+    public Task After_a_switch_to_the_mirror_a_laptop_keeps_its_newer_files() =>
+        site.RunAsync(
+            """
+            enroll bob; echo '10.9.0.1 storage' >>/etc/hosts; SERVER=https://storage:8444
+            synced bob-1; save bob-1/home/d/old first; synced bob-1
+            on box install -d -o eos /srv/eos
+            on box sudo -u eos eos server --init --host box --disk /srv/eos --tls --posix; on box systemctl start eos
+            admin token --path /eos/dev/ --tree --owner root --expires 1d >/mnt/source.token
+            admin tree add /eos/dev --feed
+            soon on box eos mirror add /eos/dev --from https://host1:8443 /eos/dev --accounts \
+              --token-file /mnt/source.token --authority /mnt/ca.pem
+            soon on box eos stat /eos/dev/home/bob/d/old
+            on box eos mirror pause /eos/dev
+            save bob-1/home/d/new newer; synced bob-1
+
+            on box eos mirror promote /eos/dev --force
+            on box eos password new laptop --user bob >/mnt/home/bob/webdav.txt
+            hosts=$(sed 's/.* storage/10.9.0.4 storage/' /etc/hosts); echo "$hosts" >/etc/hosts
+            soon eval 'try_sync bob-1; on box eos stat /eos/dev/home/bob/d/new'
+            is 'newer first' "$(cat bob-1/home/d/{new,old} | xargs)"
+            """
+        );
+}

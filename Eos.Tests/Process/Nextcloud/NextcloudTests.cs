@@ -1,0 +1,169 @@
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>Runs the real <c>nextcloudcmd</c>. Each test has its own users.</summary>
+public sealed class NextcloudTests(NextcloudSite site) : IClassFixture<NextcloudSite>
+{
+    [NextcloudFact("chromium", "node", "jq")]
+    public Task A_client_logs_in_through_the_browser_and_gets_a_listed_password() =>
+        site.RunAsync(
+            """
+            enroll lia
+            is true "$(web $DAV/status.php | jq .installed)"
+            fails 401 web -X PROPFIND $DAV/remote.php/dav/files/lia/
+            fails 401 web $DAV/ocs/v2.php/cloud/user
+            fails 403 web -X POST http://host1:8002/index.php/login/v2
+            web -X POST -A 'Mozilla/5.0 (Linux) mirall/35.0.0 (Nextcloud)' $DAV/index.php/login/v2 >login.json
+            link=$(jq -r .login login.json)
+            poll() { web -d "token=${1:-$(jq -r .poll.token login.json)}" "$(jq -r .poll.endpoint login.json)"; }
+            fails 404 poll
+
+            browse "open:$link" type:user=lia "type:password=lia's password" 'click:Log in with password' \
+              'see:Nextcloud 35.0.0 on Linux' see:10.9.0.254 shoot:sync-login 'click:Grant access' 'see:has access'
+            fails 404 poll "${link#*request=}"
+            is "$DAV lia" "$(poll | jq -r '.server + " " + .loginName')"
+            poll | jq -r .appPassword >/mnt/home/lia/webdav.txt
+            has 'Nextcloud 35.0.0 on Linux' "$(as lia eos password ls)"
+            synced lia-1
+            is 'home shared teams' "$(echo $(ls lia-1))"
+
+            dav lia /ocs/v2.php/core/apppassword -X DELETE
+            soon refused 401 dav lia /remote.php/webdav/ -X PROPFIND -H 'Depth: 0'
+            """
+        );
+
+    [NextcloudFact]
+    public Task Saves_and_renames_keep_times_checksums_ids_shares_and_privacy() =>
+        site.RunAsync(
+            """
+            enroll ann; enroll bob; H=/eos/dev/home/ann
+            synced ann-1
+            save 'ann-1/home/a/b/100% ü #1.txt' odd; save ann-1/home/a/paper first 1000000000
+            save ann-1/home/a/diary first; : >ann-1/home/empty
+            synced ann-1; soon gets ann-2 'home/a/b/100% ü #1.txt' odd
+            diff -r ann-1/home ann-2/home
+            is 1000000000 "$(stat -c %Y ann-2/home/a/paper)"
+            is Adler32:$(printf %x 0x$(field ann a/paper xs)) "$(property ann home/a/paper oc:checksums)"
+            fails 400 dav ann /remote.php/webdav/home/wrong -T excluded -H 'OC-Checksum: Adler32:2'
+
+            as ann eos share add $H/a/paper --with bob; as ann eos share close $H/a/diary
+            id=$(property ann home/a/paper oc:id) mode=$(field ann a/diary mode)
+            save ann-1/home/a/paper second; save ann-1/home/a/diary second; synced ann-1
+            is "$id $mode" "$(property ann home/a/paper oc:id) $(field ann a/diary mode)"
+            soon gets bob-1 shared/ann/paper second
+            is 'diary paper' "$(binned ann)"
+
+            soon gets ann-2 home/a/paper second
+            before="$(field ann a/paper fid) $(stat -c %i ann-2/home/a/paper)"
+            mv ann-1/home/a/paper ann-1/home/a/b/final; synced ann-1
+            mv ann-1/home/a ann-1/home/z; synced ann-1; soon gets ann-2 home/z/b/final second
+            is "$before" "$(field ann z/b/final fid) $(stat -c %i ann-2/home/z/b/final)"
+
+            rm -r ann-1/home/z/b; synced ann-1; soon loses ann-2 home/z/b
+            is 'b diary paper' "$(binned ann)"
+            """
+        );
+
+    [NextcloudFact]
+    public Task Two_laptops_that_change_one_file_end_with_a_conflict_copy() =>
+        site.RunAsync(
+            """
+            enroll cem; synced cem-1; save cem-1/home/d/f first; synced cem-1; soon gets cem-2 home/d/f first
+            save cem-1/home/d/f 'from 1' 1800000000; save cem-2/home/d/f 'from 2' 1800000000
+            save cem-1/home/d/new 'new 1'; save cem-2/home/d/new 'new 2'
+            try_sync cem-1 & try_sync cem-2 || true; wait
+            merged() {
+              try_sync cem-1; try_sync cem-2
+              diff -r cem-1/home cem-2/home && [ "$(cat cem-1/home/d/* | sort | xargs)" = 'from 1 from 2 new 1 new 2' ]
+            }
+            soon merged
+            has 'conflicted copy' "$(ls cem-1/home/d)"
+
+            as_client() { dav cem /remote.php/webdav/home/d/$1 -A mirall/35.0.0 "${@:2}"; }
+            fails 412 as_client f -T excluded
+            fails 412 as_client f -X MOVE -H 'Destination: /remote.php/webdav/home/d/new'
+
+            rm cem-1/home/d/new; save cem-2/home/d/new unseen; synced cem-2
+            soon gets cem-1 home/d/new unseen
+            rm cem-1/home/d/new; soon eval 'try_sync cem-1; loses cem-2 home/d/new'
+            is 'new new' "$(binned cem | grep -o 'new.*')"
+            """
+        );
+
+    [NextcloudFact("aws", "xrdcp", "fusermount3")]
+    public Task Changes_by_other_protocols_arrive_and_an_idle_client_lists_only_the_top() =>
+        site.RunAsync(
+            """
+            enroll dan; H=/eos/dev/home/dan; D=home/1/2/3/4
+            as dan mkdir m; as dan eos mount m --path $H
+            as dan sh -ec 'mkdir -p m/1/2/3/4 m/still/x; echo one >m/1/2/3/4/f; ln -s 1 m/link'
+            soon gets dan-1 $D/f one
+            test ! -e dan-1/home/link
+            fails 409 dav dan /remote.php/webdav/home/link -X MKCOL
+
+            as dan sh -ec 'echo two | dd of=m/1/2/3/4/f conv=notrunc'; soon gets dan-1 $D/f two
+            as dan mv m/1/2/3/4/f m/1/2/3/4/g; soon gets dan-1 $D/g two
+            echo root >text; token=$(as dan eos token --path $H/ --tree --permission rwx --expires 1d)
+            install -D /mnt/ca.pem authorities/ca.pem; openssl rehash authorities
+            X509_CERT_DIR=authorities xrdcp -s text "roots://host1/$H/1/2/3/4/by-root?authz=$token"
+            soon gets dan-1 $D/by-root root
+            admin mkdir -p /eos/dev/s3; admin ln /eos/dev/s3/papers $H/1/2
+            echo s3 >text; soon s3 dan s3 cp text s3://papers/3/4/by-s3; soon gets dan-1 $D/by-s3 s3
+            soon as dan fusermount3 -u m
+
+            idle() { synced dan-1; [ "$(requests dan-1 | grep -c PROPFIND)" = 1 ]; }
+            soon idle
+            is "$(property dan '' getetag)" "$(property dan '' getetag)"
+            """
+        );
+
+    [NextcloudFact]
+    public Task Teams_shares_and_permissions_reach_the_laptop_and_a_disabled_user_loses_no_file() =>
+        site.RunAsync(
+            """
+            enroll eva; enroll fay; H=/eos/dev/home/eva
+            synced eva-1 fay-1; save eva-1/home/p/q/open text; save eva-1/home/p/q/closed text; synced eva-1
+            as eva eos share add $H/p --with fay; soon gets fay-1 shared/eva/p/q/closed text
+            is SG "$(property fay shared/eva/p/q/open oc:permissions)"
+            as eva eos share close $H/p/q/closed; soon loses fay-1 shared/eva/p/q/closed
+
+            as eva eos share add $H/p --with fay --write
+            writable() { synced fay-1; [[ $(stat -c %A fay-1/shared/eva/p/q/open) = -rw* ]]; }
+            soon writable; save fay-1/shared/eva/p/q/open edited; synced fay-1; soon gets eva-1 home/p/q/open edited
+
+            admin team add lab eva fay; soon eval 'synced eva-1; test -d eva-1/teams/lab'
+            mv eva-1/home/p/q/open eva-1/teams/lab; synced eva-1; soon gets fay-1 teams/lab/open edited
+            admin team leave lab fay; soon loses fay-1 teams/lab
+
+            admin user disable eva; soon refused 40 property eva '' getetag
+            ! try_sync eva-1 || exit 1
+            is 'text edited' "$(cat eva-1/home/p/q/closed eva-1/teams/lab/open | xargs)"
+            """
+        );
+
+    [NextcloudFact]
+    public Task A_large_file_is_sent_in_chunks_and_its_upload_resumes() =>
+        site.RunAsync(
+            """
+            enroll gil; enroll hal; H=/eos/dev/home/gil
+            export OWNCLOUD_{,MIN_,MAX_}CHUNK_SIZE=1000000 OWNCLOUD_PARALLEL_CHUNK=false
+            synced gil-1; head -c 20000000 /dev/urandom >gil-1/home/large; touch -d @1000000000 gil-1/home/large
+            try_sync gil-1 --uplimit 1000 &
+            soon grep 'chunking-[0-9]*-20-2' gil-1.log; kill -9 $(pgrep -P $!); wait
+            fails 404 dav gil /my/home/large -I
+
+            synced gil-1
+            chunks=" $(requests gil-1 | grep -oP 'chunking-\d+-20-\K\d+' | xargs)"
+            has ' 18 19' "$chunks"; [[ $chunks != *' 0 '* ]]
+            dav gil /my/home/large | cmp - gil-1/home/large
+            has 1000000000 "$(field gil large mtime)"
+
+            as gil eos share add $H/large --with hal --write
+            soon eval 'synced hal-1; cmp hal-1/shared/gil/large gil-1/home/large'
+            head -c 3000000 /dev/urandom >hal-1/shared/gil/large; synced hal-1
+            soon eval 'synced gil-1; cmp hal-1/shared/gil/large gil-1/home/large'
+            is large "$(binned gil)"
+            """
+        );
+}

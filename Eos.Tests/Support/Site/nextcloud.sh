@@ -1,0 +1,35 @@
+# shellcheck shell=bash
+# Laptops with Nextcloud's client, for a script of site.sh. A laptop's folder is /mnt/laptops/USER-NUMBER.
+export DAV=https://host1:8444 S3=https://host1:8445
+mkdir -p /mnt/laptops && cd /mnt/laptops && : >excluded
+
+# try_sync LAPTOP [OPTION...]: syncs once, and writes the client's log to LAPTOP.log.
+try_sync() {
+  local user=${1%-*}
+  mkdir -p "$1" "$1.home"
+  HOME=$PWD/$1.home OWNCLOUD_BLACKLIST_TIME_MIN=1 OWNCLOUD_BLACKLIST_TIME_MAX=1 QT_FORCE_STDERR_LOGGING=1 \
+    ${LIMIT:+timeout -s KILL "$LIMIT"} "$NEXTCLOUDCMD" --non-interactive --trust --exclude excluded -u "$user" \
+    -p "$(cat "/mnt/home/$user/webdav.txt")" "${@:2}" "$1" "${SERVER:-$DAV}" >"$1.log" 2>&1
+}
+synced() { for laptop; do try_sync "$laptop" || { grep -iE 'warning|error' "$laptop.log" | tail -20 >&2; return 1; }; done; }
+
+# requests LAPTOP: prints the requests of the last sync.
+requests() { grep 'has X-Request-ID' "$1.log"; }
+
+# gets LAPTOP PATH TEXT: syncs, and checks a file. For `soon`, as a change needs a second for each directory above it.
+gets() { try_sync "$1" && [ "$(cat "$1/$2")" = "$3" ]; }
+loses() { try_sync "$1" && [ ! -e "$1/$2" ]; }
+
+# save PATH TEXT [TIME]: writes a file with a time that differs from that of earlier saves.
+save() { mkdir -p "${1%/*}"; echo "$2" >"$1"; touch -d "@${3:-$((1700000000 + ++saves))}" "$1"; }
+saves=0
+
+# property USER PATH NAME: prints a property of an entry, with the request that a client polls with.
+property() {
+  local body="<propfind xmlns='DAV:' xmlns:oc='http://owncloud.org/ns'><prop><$3/></prop></propfind>"
+  dav "$1" "/remote.php/dav/files/$1/$2" -X PROPFIND -H 'Depth: 0' -d "$body" | grep -oP "${3#*:}[^>]*>(<checksum>)?\K[^<]+" | head -1
+}
+
+# field USER PATH KEY: prints a value from `eos fileinfo`.
+field() { admin fileinfo -m "/eos/dev/home/$1/$2" | grep -oP " $3=\K\S+" | head -1; }
+binned() { as "$1" eos recycle ls -m | sed -n 's,.*restore-path=\S*/\(\S*\).*,\1,p' | sort | xargs; }
