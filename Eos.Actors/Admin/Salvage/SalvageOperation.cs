@@ -37,6 +37,8 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
 
     private bool IsDryRun => admin.Has("dry-run");
 
+    private bool IsAfterRestore => Facts.DeletionPause.Check(DeletionKind.Cleanup) == PauseCause.Restore;
+
     private TreeSnapshotCheck SnapshotCheck => field ??= new(Facts, Context);
 
     private PreservedFileSalvage Snapshots => field ??= new(Facts, Context);
@@ -65,7 +67,7 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
                 {
                     Limit = limit,
                     // A power cut can leave an acknowledged update pending. During this pause, no sweep drops it.
-                    ListsPending = Facts.DeletionPause.Check(DeletionKind.Cleanup) == PauseCause.Restore,
+                    ListsPending = IsAfterRestore,
                 }),
             ],
             Timeout
@@ -222,6 +224,9 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
                 : null;
 
         var other = SalvageRules.FindVersion(found, Facts.Now);
+        if (other?.Open == file.Open && !IsAfterRestore && await IsEvictedAsync(directory, entry))
+            return null; // The copy is being deleted, and may be gone since the listing.
+
         var isUsable = other?.Content.Generation >= file.Content.Generation;
         if ((!isUsable && file.Content.Locations.Any(_offline.Contains)) || await HasNewBytesAsync(directory, entry))
             return null;
@@ -229,6 +234,12 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
             ? await ApplyFoundVersionAsync(directory, entry, other!)
             : await ExplainMissingAsync(directory, entry);
     }
+
+    /// <summary>Looks the file up again, since the entries of a page lack their attributes.</summary>
+    private async Task<bool> IsEvictedAsync(DirectoryId directory, FileEntry entry) =>
+        entry.File.Content.Locations.IsEmpty
+        && await AskAsync(Lookup(directory, entry.Name)) is DirectoryProtocol.Found { Entry: FileEntry current }
+        && current.File.IsOffline();
 
     /// <summary>Checks the disks directly, because a file committed just now is missing from their listings.</summary>
     private async Task<bool> HasNewBytesAsync(DirectoryId directory, FileEntry entry)
@@ -266,13 +277,12 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
         return await RecordOfAsync(state, directory, entry with { File = file });
     }
 
-    private Task<AdminRecord?> ApplyFoundVersionAsync(DirectoryId directory, FileEntry entry, FileRecord found) =>
+    private Task<AdminRecord> ApplyFoundVersionAsync(DirectoryId directory, FileEntry entry, FileRecord found) =>
         found.Open == entry.File.Open
             ? ChangeAsync("moved", directory, entry, entry.File.WithLocations(found.Content.Locations))
             : ChangeAsync("changed", directory, entry, found);
 
-    /// <summary>Returns null for the copy of a file that has just been evicted, and awaits its deletion.</summary>
-    private async Task<AdminRecord?> ChangeAsync(string state, DirectoryId directory, FileEntry entry, FileRecord next)
+    private async Task<AdminRecord> ChangeAsync(string state, DirectoryId directory, FileEntry entry, FileRecord next)
     {
         var record = await RecordOfAsync(state, directory, entry with { File = next });
         if (IsDryRun)
@@ -286,8 +296,7 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
         ));
         if (reply is DirectoryProtocol.Done)
             await ClearFaultsAsync(entry.File);
-        var isEvicted = entry.File.Content.Locations.IsEmpty && next.Open == entry.File.Open;
-        return isEvicted && reply is DirectoryProtocol.Refused { Why: Errno.Busy } ? null : WithOutcome(record, reply);
+        return WithOutcome(record, reply);
     }
 
     /// <summary>

@@ -93,7 +93,11 @@ public sealed class SalvageTests(ServiceInstance instance) : ServiceTest(instanc
         var files = await space.PutManyAsync(3);
         foreach (var n in (int[])[0, 1])
             await MustAsync($"file workflow {space.PathOf($"f{n}")} default archived {TapeCopy.VersionOf(files[n])}");
+        var evicted = PathsOf(space, files[0]).ToDictionary(path => path, File.ReadAllBytes);
         await MustAsync($"evict {space.PathOf("f0")}");
+        await Eventually.Is(() => Task.FromResult(evicted.Keys.Any(File.Exists)), exists => !exists, "it is evicted");
+        foreach (var (path, bytes) in evicted)
+            await File.WriteAllBytesAsync(path, bytes); // A listing from before the deletion still has the copy.
         await MustAsync($"attr set sys.workflow.closew.default=proto {space.Directory}");
         foreach (var evictedLater in files[1..])
             PathsOf(space, evictedLater).ForEach(File.Delete);
@@ -101,6 +105,7 @@ public sealed class SalvageTests(ServiceInstance instance) : ServiceTest(instanc
         Assert.Equal([$"evicted {files[1].Id}", $"ask-tape {files[2].Id}"], await SalvageAsync(space));
         Assert.True((await space.RecordAsync("f1")).IsOffline());
         Assert.Equal([$"ask-tape {files[2].Id}"], await SalvageAsync(space));
+        PathsOf(space, files[0]).ForEach(File.Delete);
     }
 
     [Fact]
