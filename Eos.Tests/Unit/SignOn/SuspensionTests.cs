@@ -97,7 +97,7 @@ public sealed class SuspensionTests
             .Records.Where(row => row["action"] is not null);
         Assert.NotEmpty(actions);
         Assert.All(actions, row => Assert.Contains("suspended", row["reason"]));
-        Assert.Contains(_lab.Admin($"permissions who {Top}/file").Records, row => row["name"] == "ann");
+        Assert.Contains(_lab.Admin($"permissions who {Top}/file").Records, row => row["with"] == "ann");
     }
 
     [Fact]
