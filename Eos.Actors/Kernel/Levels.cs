@@ -42,6 +42,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format with imported S3 version ids, which <c>eos sync --all</c> needs.</summary>
     public const int ImportsFormat = 8;
 
+    /// <summary>The first format in which an import marks the entries that it writes.</summary>
+    public const int ImportMarksFormat = 9;
+
     /// <summary>The first format with an index of a tree's undo rows, and a queue of its preserved files.</summary>
     public const int WorkIndexesFormat = 8;
 

@@ -22,9 +22,9 @@ internal sealed class Omissions
     private readonly ConcurrentDictionary<string, long> _counts = [];
     private readonly ConcurrentDictionary<string, string> _reasons = [];
 
-    /// <summary>Whether versions or locks are missing, or may be.</summary>
-    public bool HasLosses =>
-        All.Any(one => one.Kind is Versions or DeleteMarkers or Retentions or LegalHolds or ObjectLocks);
+    /// <summary>The versions and locks, which fail the check of an ordinary sync, and <c>--accept-loss</c> accepts.</summary>
+    public static IReadOnlyList<string> Losses { get; } =
+    [Versions, DeleteMarkers, Retentions, LegalHolds, ObjectLocks];
 
     /// <summary>The counts, and then the kinds that the source did not reveal, each with the first reason.</summary>
     public IEnumerable<(string Kind, long Count, string? Reason)> All =>

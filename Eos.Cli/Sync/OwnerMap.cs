@@ -8,32 +8,50 @@ internal sealed class OwnerMap
 {
     private const string Any = "*";
 
-    /// <summary>The ids by the first two fields of their line. A null id stands for the source's own.</summary>
+    /// <summary>The ids by the first two fields of their line. It is null for a team, and for <c>* *</c>.</summary>
     private readonly Dictionary<(string Kind, string From), uint?> _ids = [];
     private readonly Dictionary<string, Owner> _buckets = [];
 
+    /// <summary>The principals that are mapped to teams, with the names of those.</summary>
+    private readonly Dictionary<string, string> _teams = [];
+
+    private OwnerMap(MapAccounts accounts) => Accounts = accounts;
+
+    public MapAccounts Accounts { get; }
+
+    /// <summary>The buckets that have a line.</summary>
+    public IEnumerable<string> Buckets => _buckets.Keys;
+
     /// <param name="lines">The lines <c>KIND FROM TO</c>; # starts a comment.</param>
-    public static OwnerMap Parse(IEnumerable<string> lines)
+    /// <param name="accounts">The users and teams that <c>TO</c> can name, or null for none.</param>
+    public static OwnerMap Parse(IEnumerable<string> lines, MapAccounts? accounts = null)
     {
-        var map = new OwnerMap();
+        var map = new OwnerMap(accounts ?? MapAccounts.None);
         foreach (var (index, line) in lines.Index())
         {
-            if (!map.TryAdd(line.Split('#')[0].Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)))
-                throw new EosException(
-                    Errno.Invalid,
-                    $"--map, line {index + 1}: expected 'user FROM TO' or 'group FROM TO' with numbers, "
-                        + "'principal NAME UID', 'egroup NAME GID' or 'bucket NAME UID:GID', each FROM or NAME once"
-                );
+            var fields = line.Split('#')[0].Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
+            if (map.TryAdd(fields))
+                continue;
+
+            var problem =
+                fields is [_, _, [>= 'a' and <= 'z', ..] to] && map.ParseOwner(to) is null
+                    ? $"the target has no user or team '{to}'"
+                    : "expected 'user UID USER', 'group GID GROUP', 'principal NAME USER', 'egroup NAME GROUP' or "
+                        + "'bucket NAME OWNER', each UID, GID or NAME once";
+            throw new EosException(Errno.Invalid, $"--map, line {index + 1}: {problem}");
         }
 
         return map;
     }
 
-    /// <summary>Parses <c>UID:GID</c>. Returns null if the text is invalid.</summary>
-    public static Owner? ParseOwner(string text) =>
-        text.Split(':') is [var user, var group] && (IdOf(user), IdOf(group)) is ({ } uid, { } gid)
+    /// <summary>Parses the name of a user or team, or <c>USER:GROUP</c>. Returns null if the text is invalid.</summary>
+    public Owner? ParseOwner(string text) =>
+        text.Split(':') is [var user, var group] && (UidOf(user), GidOf(group)) is ({ } uid, { } gid)
             ? new(uid, gid)
-            : null;
+            : Accounts.FindOwner(text);
+
+    /// <summary>Returns the name of the team to which a principal is mapped, or null.</summary>
+    public string? FindTeam(string principal) => _teams.GetValueOrDefault(principal);
 
     /// <summary>Returns the uid for a source's uid or name, or null if the map does not have it.</summary>
     public uint? FindUser(string name) => Find("principal", name) ?? FindId("user", name);
@@ -68,18 +86,28 @@ internal sealed class OwnerMap
 
     private static uint? IdOf(string text) => Digits.TryParse(text, out uint id) && id != uint.MaxValue ? id : null;
 
+    private uint? UidOf(string text) => IdOf(text) ?? Accounts.FindUid(text);
+
+    private uint? GidOf(string text) => IdOf(text) ?? Accounts.FindGid(text);
+
     private bool TryAdd(string[] fields) =>
         fields switch
         {
             [] => true,
             [("user" or "group") and var kind, Any, Any] => _ids.TryAdd((kind, Any), null),
-            [("user" or "group") and var kind, var from, var to] => (IdOf(from), IdOf(to)) is ({ } old, { } id)
-                && _ids.TryAdd((kind, $"{old}"), id),
-            [("principal" or "egroup") and var kind, var name, var to] => IdOf(to) is { } id
-                && _ids.TryAdd((kind, name), id),
+            ["user", var from, var to] => IdOf(from) is { } old && TryAdd("user", $"{old}", UidOf(to)),
+            ["group", var from, var to] => IdOf(from) is { } old && TryAdd("group", $"{old}", GidOf(to)),
+            ["principal", var name, var to] when UidOf(to) is null && Accounts.Teams.ContainsKey(to) => _ids.TryAdd(
+                ("principal", name),
+                null
+            ) && _teams.TryAdd(name, to),
+            ["principal", var name, var to] => TryAdd("principal", name, UidOf(to)),
+            ["egroup", var name, var to] => TryAdd("egroup", name, GidOf(to)),
             ["bucket", var name, var to] => ParseOwner(to) is { } owner && _buckets.TryAdd(name, owner),
             _ => false,
         };
+
+    private bool TryAdd(string kind, string from, uint? id) => id is not null && _ids.TryAdd((kind, from), id);
 
     private uint Map(char tag, uint id) => FindId(tag == 'u' ? "user" : "group", $"{id}") ?? id;
 

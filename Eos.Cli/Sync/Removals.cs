@@ -47,18 +47,18 @@ internal sealed class Removals(SyncOptions options, SyncReport report)
     }
 
     /// <summary>Checks whether there is something to remove and it is safe to do so. Reports why it is not.</summary>
-    public bool MayBegin()
-    {
-        if (_planned.IsEmpty)
-            return false;
+    public bool MayBegin() => !_planned.IsEmpty && IsSafe(HasIncompleteCopy, _count, options, report);
 
-        if (HasIncompleteCopy)
+    /// <summary>Checks whether a number of entries may be removed. Reports why they may not.</summary>
+    public static bool IsSafe(bool hasIncompleteCopy, long count, SyncOptions options, SyncReport report)
+    {
+        if (hasIncompleteCopy)
             report.Warn("nothing was removed, because some entries could not be copied; fix or --exclude them");
-        else if (_count > options.MaxDelete)
+        else if (count > options.MaxDelete)
             report.Fail(
                 new(
                     Errno.Invalid,
-                    $"nothing was removed, because {_count} entries exceed --max-delete {options.MaxDelete}"
+                    $"nothing was removed, because {count} entries exceed --max-delete {options.MaxDelete}"
                 )
             );
         else

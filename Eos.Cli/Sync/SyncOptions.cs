@@ -16,6 +16,11 @@ internal sealed record SyncOptions(int Jobs, OwnerMap Owners, ExcludeList Exclud
     /// <summary>Whether to also copy versions, settings, owners and ACLs from S3 or EOS.</summary>
     public bool CopiesAll { get; init; }
 
+    /// <summary>Whether this is the check of a full import: <c>--all --dry-run --exit-code</c>.</summary>
+    public bool Checks { get; init; }
+
+    public AcceptedKinds Accepted { get; init; } = AcceptedKinds.None;
+
     public bool Widens { get; init; }
 
     /// <summary>Whether the user has named an owner, which then also replaces that of existing entries.</summary>

@@ -25,6 +25,16 @@ internal sealed class SyncReport(Session session, bool listsChanges, bool isDryR
     /// <summary>What the source has and the copy lacks.</summary>
     public Omissions Omissions { get; } = new();
 
+    /// <summary>What a comparison of the source and the copy has found.</summary>
+    public CheckReport Check
+    {
+        get
+        {
+            lock (_lock)
+                return field ??= new(Omissions, Warn);
+        }
+    }
+
     private string Summary =>
         $"{Count(SyncAction.Create)} created, {Count(SyncAction.Replace)} replaced, "
         + $"{Count(SyncAction.Update)} updated, {Count(SyncAction.Remove)} removed, "
@@ -58,15 +68,18 @@ internal sealed class SyncReport(Session session, bool listsChanges, bool isDryR
     }
 
     /// <summary>Runs a step, and reports its failure unless the instance is unreachable.</summary>
-    public async Task TryAsync(Func<Task> step)
+    /// <returns>Whether the step has succeeded.</returns>
+    public async Task<bool> TryAsync(Func<Task> step)
     {
         try
         {
             await step();
+            return true;
         }
         catch (EosException failure) when (failure.Why != Errno.NoNetwork)
         {
             Fail(failure);
+            return false;
         }
     }
 
@@ -94,19 +107,12 @@ internal sealed class SyncReport(Session session, bool listsChanges, bool isDryR
             Print(new Pairs().Add("command", line), line);
     }
 
-    public void PrintSummary(int exitCode)
+    /// <param name="findings">The lines to print before the summary.</param>
+    public void PrintSummary(IEnumerable<(Pairs Record, string Text)> findings, int exitCode)
     {
         _progress.Clear();
-        foreach (var (kind, count, reason) in Omissions.All)
-        {
-            if (reason is null)
-                Print(new Pairs().Add("missing", kind).Add("count", count), $"not copied: {kind}: {count}");
-            else
-                Print(
-                    new Pairs().Add("unknown", kind).Add("reason", reason),
-                    $"could not ask for {kind}: {PlainText.OneLine(reason)}"
-                );
-        }
+        foreach (var finding in findings)
+            Print(finding.Record, finding.Text);
 
         var record = new Pairs()
             .Add("created", Count(SyncAction.Create))

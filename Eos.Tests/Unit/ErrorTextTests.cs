@@ -227,7 +227,7 @@ public sealed class ErrorTextTests : IDisposable
         using var report = new SyncReport(session, listsChanges: false, isDryRun: false);
 
         report.Record(SyncAction.Create, "f", 4);
-        report.PrintSummary((int)report.FirstErrno);
+        report.PrintSummary([], (int)report.FirstErrno);
 
         Assert.Contains("0 failed; 4 B copied", output.ToString());
     }

@@ -33,7 +33,7 @@ internal static class SyncCommand
         );
         var map = Value(
             "--map",
-            "Map user and group ids using a file with lines such as 'user 1000 5001' and 'group 100 500'.",
+            "Map user and group ids using a file with lines such as 'user 1000 ann' and 'group 100 500'.",
             "file"
         );
         var jobs = new Option<int>("--jobs")
@@ -47,7 +47,11 @@ internal static class SyncCommand
             "--opaque-etags",
             "Accept an S3 object that does not match its ETag if two downloads are equal."
         );
-        var owner = Value("--owner", "The owner of entries copied from S3 or XRootD (root only).", "uid:gid");
+        var owner = Value(
+            "--owner",
+            "The owner of entries copied from S3 or XRootD: a user, a team or UID:GID (root only).",
+            "owner"
+        );
         var exclude = new Option<string[]>("--exclude")
         {
             Description =
@@ -66,13 +70,19 @@ internal static class SyncCommand
         );
         var exitCode = Flag(
             "--exit-code",
-            "With --dry-run, exit with 1 if anything would change, or if the copy lacks versions or locks."
+            "With --dry-run, exit with 1 if anything would change, or if the copy lacks versions or locks. With --all, compare both sides and print a report."
         );
         var all = Flag(
             "--all",
             "Also copy versions, locks and settings from S3, or owners, links and ACLs from EOS (root only). The source s3:// means all buckets."
         );
         var acceptLoss = Flag("--accept-loss", "With --exit-code, accept that the copy lacks versions or locks.");
+        var accept = new Option<string[]>("--accept")
+        {
+            Description =
+                "With --exit-code, accept a kind of finding in the report, such as public-grants. Can be repeated.",
+            HelpName = "kind",
+        };
         var command = new Command("sync", Description)
         {
             source,
@@ -93,6 +103,7 @@ internal static class SyncCommand
             exitCode,
             all,
             acceptLoss,
+            accept,
         };
         command.SetAction(
             async (parsed, cancel) =>
@@ -142,18 +153,23 @@ internal static class SyncCommand
                     throw new EosException(Errno.Invalid, "--exit-code requires --dry-run");
                 if (parsed.GetValue(acceptLoss) && !parsed.GetValue(exitCode))
                     throw new EosException(Errno.Invalid, "--accept-loss requires --exit-code");
-                if (parsed.GetValue(all) && (!isForeign || parsed.GetValue(delete)))
-                    throw new EosException(
-                        Errno.Invalid,
-                        "--all requires an S3 or XRootD source, and excludes --delete"
-                    );
+                if (parsed.GetValue(accept) is [_, ..] && !parsed.GetValue(exitCode))
+                    throw new EosException(Errno.Invalid, "--accept requires --exit-code");
+                if (parsed.GetValue(all) && !isForeign)
+                    throw new EosException(Errno.Invalid, "--all requires an S3 or XRootD source");
                 if (typed[0] == S3Bucket.Scheme && !parsed.GetValue(all))
                     throw new EosException(
                         Errno.Invalid,
                         $"{typed[0]}: the URL has no bucket name; use --all for all buckets"
                     );
 
-                var owners = OwnerMap.Parse(ReadLines(parsed.GetValue(map)));
+                var lines = ReadLines(parsed.GetValue(map));
+                var mayNameAccounts =
+                    to.Kind == TransferPathKind.Remote && (parsed.GetValue(map) ?? parsed.GetValue(owner)) is not null;
+                var owners = OwnerMap.Parse(
+                    lines,
+                    mayNameAccounts ? await MapAccounts.ReadAsync(session.Client, cancel) : null
+                );
                 var options = new SyncOptions(parsed.GetValue(jobs), owners, new(parsed.GetValue(exclude) ?? []))
                 {
                     Deletes = parsed.GetValue(delete),
@@ -161,6 +177,11 @@ internal static class SyncCommand
                     ComparesChecksums = parsed.GetValue(checksum),
                     IsDryRun = parsed.GetValue(dryRun),
                     CopiesAll = parsed.GetValue(all),
+                    Checks = parsed.GetValue(all) && parsed.GetValue(exitCode),
+                    Accepted = new([
+                        .. parsed.GetValue(accept) ?? [],
+                        .. parsed.GetValue(acceptLoss) ? Omissions.Losses : [],
+                    ]),
                     Widens = parsed.GetValue(widen),
                     SetsOwner = parsed.GetValue(owner) is not null,
                     BytesPerSecond = ParseRate(parsed.GetValue(bandwidth)),
@@ -176,7 +197,7 @@ internal static class SyncCommand
                     : OpenLocalParent(to.Path, out targetName);
                 if (options.CopiesAll && targetParent.Creator is not null)
                     throw new EosException(Errno.NotPermitted, "only root can use --all");
-                var defaultOwner = OwnerOf(parsed.GetValue(owner), targetParent.Creator);
+                var defaultOwner = OwnerOf(parsed.GetValue(owner), owners, targetParent.Creator);
                 using var sourceParent =
                     from is null
                         ? Connect(
@@ -208,17 +229,36 @@ internal static class SyncCommand
                 if (!isImport && report.HasChanges && !options.IsDryRun && Directory.Exists(to.Path))
                     LocalPath.Of(to.Path).Child(".").SyncFilesystem();
 
-                var isLossy = parsed.GetValue(exitCode) && report.Omissions.HasLosses && !parsed.GetValue(acceptLoss);
-                if (isLossy)
-                    report.Warn("the copy lacks versions or locks, or may; see --all and --accept-loss");
-                var differs = isLossy || (parsed.GetValue(exitCode) && report.HasChanges);
-                var code = report.FirstErrno == Errno.None && differs ? 1 : (int)report.FirstErrno;
-                if (!session.Options.Silent)
-                    report.PrintSummary(code);
-                return code;
+                return Conclude(session, report, options, parsed.GetValue(exitCode), $"{typed[0]} and {typed[1]}");
             }
         );
         return command;
+    }
+
+    /// <summary>Prints the findings and the summary, and returns the exit code.</summary>
+    /// <param name="isStrict">Whether differences fail the command.</param>
+    private static int Conclude(Session session, SyncReport report, SyncOptions options, bool isStrict, string subject)
+    {
+        var unaccepted = report.Check.FindUnaccepted(options.Accepted);
+        var isLossy = isStrict && !options.Checks && unaccepted.Intersect(Omissions.Losses).Any();
+        if (isLossy)
+            report.Warn("the copy lacks versions or locks, or may; see --all and --accept-loss");
+
+        var differs = isLossy || (isStrict && report.HasChanges) || (options.Checks && unaccepted.Count > 0);
+        var code = report.FirstErrno == Errno.None && differs ? 1 : (int)report.FirstErrno;
+        var isComplete = report is { FirstErrno: Errno.None, HasChanges: false };
+        var findings = options.Checks
+            ? CheckLines.OfCheck(
+                report.Check,
+                options.Accepted,
+                subject,
+                session.Clock.Now.ToDateTimeOffset(),
+                isComplete
+            )
+            : CheckLines.OfRun(report.Check);
+        if (!session.Options.Silent)
+            report.PrintSummary(findings, code);
+        return code;
     }
 
     private static ISyncSource Connect(string url, string? endpoint, bool opaqueETags, DefaultEntryFactory entries) =>
@@ -227,13 +267,16 @@ internal static class SyncCommand
             : S3Directory.Connect(url, endpoint, opaqueETags, entries);
 
     /// <param name="creator">The caller's uid and gid, or null if the caller is root.</param>
-    private static Owner OwnerOf(string? given, Owner? creator) =>
+    private static Owner OwnerOf(string? given, OwnerMap owners, Owner? creator) =>
         given switch
         {
             null => creator ?? default,
             _ when creator is not null => throw new EosException(Errno.NotPermitted, "only root can use --owner"),
-            _ => OwnerMap.ParseOwner(given)
-                ?? throw new EosException(Errno.Invalid, "--owner must be a numeric uid:gid, such as 1000:100"),
+            _ => owners.ParseOwner(given)
+                ?? throw new EosException(
+                    Errno.Invalid,
+                    "--owner must be a user, a team or a numeric uid:gid, such as 1000:100"
+                ),
         };
 
     private static string[] ReadLines(string? file)

@@ -16,6 +16,15 @@ internal sealed record ImportContext(EosClient Client, SyncOptions Options, Sync
 
     public Omissions Omissions => Report.Omissions;
 
+    public CheckReport Check => Report.Check;
+
+    public ImportRemovals Removals { get; } = new(Options, Report);
+
+    public OwnerQuotas Quotas { get; } = new(Client, Report);
+
+    /// <summary>Whether the instance's format allows an <see cref="ImportMark"/>.</summary>
+    public bool StoresMarks { get; init; }
+
     /// <summary>Returns the information about an entry in the target, or null if it does not exist.</summary>
     public async Task<IFinal?> FindAsync(string path, CancellationToken cancel)
     {
@@ -37,7 +46,15 @@ internal sealed record ImportContext(EosClient Client, SyncOptions Options, Sync
             async (item, _) => await step(item)
         );
 
-    /// <summary>Runs a step. Its failure is an error of a full import, and else leaves versions unknown.</summary>
-    public Task TryAsync(Func<Task> step) =>
-        Options.CopiesAll ? Report.TryAsync(step) : Omissions.AskAsync(Omissions.Versions, step);
+    /// <summary>
+    /// Runs a step. Its failure is an error of a full import, which prevents all removals. After an ordinary sync, it
+    /// leaves versions unknown.
+    /// </summary>
+    public async Task TryAsync(Func<Task> step)
+    {
+        if (!Options.CopiesAll)
+            await Omissions.AskAsync(Omissions.Versions, step);
+        else if (!await Report.TryAsync(step))
+            Removals.HasIncompleteCopy = true;
+    }
 }

@@ -17,18 +17,31 @@ internal static class SourceImport
         if (Levels.Require(Levels.ImportsFormat, (int)version.Format, "sync --all") is { } early)
             throw early.ToException();
 
+        var unmarked = Levels.Require(Levels.ImportMarksFormat, (int)version.Format, "sync --all --delete");
+        if (unmarked is not null && context.Options.Deletes)
+            throw unmarked.ToException();
+
+        context = context with { StoresMarks = unmarked is null };
+        if (context.Options is { Checks: true, ComparesChecksums: false })
+            context.Check.AddOutOfScope(CheckReport.Contents, "add --checksum to compare them");
         if (source is S3Directory keys)
         {
             if (keys.Prefix.Length > 0)
                 throw new EosException(Errno.Invalid, "--all copies whole buckets; use --exclude instead of a prefix");
             await BucketImport.CopyAsync(context, keys.Bucket, target, cancel);
-            return;
+        }
+        else
+        {
+            var real = await EosTree.FindRealPathAsync(context.Client, target, cancel);
+            if (RemotePath.IsWithin(real, EosTree.BucketsOf(version)))
+                throw new EosException(
+                    Errno.Invalid,
+                    "with --all, the target of a root:// source must not be in a bucket"
+                );
+            await EosImport.RunAsync(context, (XRootDDirectory)source, real, cancel);
         }
 
-        var real = await EosTree.FindRealPathAsync(context.Client, target, cancel);
-        if (RemotePath.IsWithin(real, EosTree.BucketsOf(version)))
-            throw new EosException(Errno.Invalid, "with --all, the target of a root:// source must not be in a bucket");
-        await EosImport.RunAsync(context, (XRootDDirectory)source, real, cancel);
+        await context.Quotas.CheckAsync(cancel);
     }
 
     /// <summary>Counts what an ordinary sync from an S3 or XRootD server has left behind.</summary>
