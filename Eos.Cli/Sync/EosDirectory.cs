@@ -127,7 +127,10 @@ internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = 
                 file.Modified,
                 StoredAttributes
                     .ToStored(file.Attributes)
-                    .SetItems(file.ObjectMetadata.Where(one => Creator is null || one.Key != ObjectAttributes.ETag))
+                    .SetItems(
+                        file.ObjectMetadata.RemoveRange(ObjectMetadata.BucketOnlyKeys)
+                            .Where(one => Creator is null || one.Key != ObjectAttributes.ETag)
+                    )
             ),
         };
 

@@ -9,6 +9,8 @@ namespace Eos.Cli.Sync;
 /// </summary>
 internal class ExactKeyS3Client(AWSCredentials credentials, AmazonS3Config config) : AmazonS3Client(credentials, config)
 {
+    public AWSCredentials Identity { get; } = credentials;
+
     protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
     {
         base.CustomizeRuntimePipeline(pipeline);

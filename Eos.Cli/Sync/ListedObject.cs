@@ -1,7 +1,6 @@
 using Amazon.Runtime;
 using Amazon.S3.Model;
 using Eos.Kernel;
-using ObjectAttributes = Eos.Api.ObjectAttributes;
 
 namespace Eos.Cli.Sync;
 
@@ -16,6 +15,9 @@ internal sealed class ListedObject(S3Bucket bucket, string key, long size, strin
     /// <summary>The MD5 of an earlier download that the ETag did not confirm.</summary>
     private string? _firstMd5;
 
+    /// <summary>The parts that the server has reported, or null.</summary>
+    private ObjectPart[]? _knownParts;
+
     /// <summary>The version to read, or null for the current one.</summary>
     public string? VersionId { get; init; }
 
@@ -24,10 +26,14 @@ internal sealed class ListedObject(S3Bucket bucket, string key, long size, strin
     /// <exception cref="UnverifiedException">The object must be read again. The stream may throw this too.</exception>
     public async Task<Stream> ReadAsync(CancellationToken cancel)
     {
-        var response = await bucket.CallAsync(
-            key,
-            () => bucket.Client.GetObjectAsync(bucket.Name, key, VersionId, cancel),
-            cancel
+        var request = new GetObjectRequest
+        {
+            BucketName = bucket.Name,
+            Key = key,
+            VersionId = VersionId,
+        }.WithChecksum();
+        var (response, headers) = await ResponseHeaders.CaptureAsync(() =>
+            bucket.CallAsync(key, () => bucket.Client.GetObjectAsync(request, cancel), cancel)
         );
         try
         {
@@ -42,13 +48,20 @@ internal sealed class ListedObject(S3Bucket bucket, string key, long size, strin
                 throw new EosException(Errno.TryAgain, $"{Url}: has changed while it was copied");
 
             var count = _firstMd5 is null ? ObjectDigest.CountParts(etag) : null;
-            var known = count > 1 ? await FindPartsAsync(count.Value, cancel) : null;
+            var known = count > 1 ? _knownParts = await FindPartsAsync(count.Value, cancel) : null;
             var tags = response.TagCount > 0 ? await ReadTagsAsync(cancel) : "";
             var isConclusive = !bucket.HasOpaqueETags && encryption.Length == 0 && (count == 0 || known is not null);
 
             // S3 clients compare an ETag without a part count with the MD5 of what they download.
             var stored = ObjectDigest.CountParts(etag) > 0 ? etag : _firstMd5 ?? etag;
-            var digest = new ObjectDigest(known ?? (count > 0 ? ObjectDigest.GuessParts(size, count.Value) : []));
+
+            // Guessed parts are stored only if they match the ETag, because otherwise this download fails.
+            var guessed =
+                ObjectDigest.CountParts(etag) is > 0 and var all && (count > 0 || all == 1)
+                    ? ObjectDigest.GuessParts(size, all)
+                    : [];
+            var parts = _knownParts ?? Array.ConvertAll(guessed, length => new ObjectPart(length));
+            var digest = new ObjectDigest(count > 0 ? [.. parts.Select(part => part.Size)] : []);
             var bytes = new CheckedStream(
                 Url,
                 size,
@@ -65,9 +78,7 @@ internal sealed class ListedObject(S3Bucket bucket, string key, long size, strin
                 }
             )
             {
-                Metadata = Gateway.GatewayProtocol.NoOptions.SetItems(
-                    AttributesOf(response, stored, tags).Where(one => !string.IsNullOrEmpty(one.Value))
-                ),
+                Metadata = ObjectMetadata.AttributesOf(headers, stored, tags, parts),
                 BeforeEnd = async () =>
                 {
                     if (response.ContentLength <= 0 && await ReadSomeAsync(response, new byte[1], cancel) > 0)
@@ -132,28 +143,6 @@ internal sealed class ListedObject(S3Bucket bucket, string key, long size, strin
 
     private static string Normalize(string? etag) => (etag ?? "").Trim('"').ToLowerInvariant();
 
-    private static Dictionary<string, string> AttributesOf(GetObjectResponse response, string etag, string tags)
-    {
-        string[] headers =
-        [
-            "Content-Type",
-            "Cache-Control",
-            "Content-Disposition",
-            "Content-Encoding",
-            "Content-Language",
-        ];
-        var attributes = headers.ToDictionary(
-            name => ObjectAttributes.Header + name.ToLowerInvariant(),
-            name => response.Headers[name]
-        );
-        foreach (var name in response.Metadata.Keys)
-            attributes[ObjectAttributes.Header + name.ToLowerInvariant()] = response.Metadata[name];
-        attributes[ObjectAttributes.Header + "expires"] = response.ExpiresString;
-        attributes[ObjectAttributes.ETag] = etag;
-        attributes[ObjectAttributes.Tags] = tags;
-        return attributes;
-    }
-
     private void Verify(ObjectDigest digest, string etag, bool isConclusive)
     {
         if (_firstMd5 is null ? digest.ETag == etag : digest.Md5 == _firstMd5)
@@ -190,18 +179,23 @@ internal sealed class ListedObject(S3Bucket bucket, string key, long size, strin
         );
     }
 
-    /// <summary>Returns the sizes of the object's parts, or null if the server does not report them.</summary>
-    private async Task<long[]?> FindPartsAsync(int count, CancellationToken cancel)
+    /// <summary>Returns the object's parts, or null if the server does not report them.</summary>
+    private async Task<ObjectPart[]?> FindPartsAsync(int count, CancellationToken cancel)
     {
-        var sizes = new List<long>();
+        var found = new List<ObjectPart>();
         try
         {
             foreach (var numbers in Enumerable.Range(1, count).Chunk(ParallelRequests))
             {
                 var parts = await Task.WhenAll(numbers.Select(HeadAsync));
-                if (parts.Any(part => part.PartsCount != count))
+                if (parts.Any(part => part.Response.PartsCount != count))
                     return null;
-                sizes.AddRange(parts.Select(part => part.ContentLength));
+                found.AddRange(
+                    parts.Select(part => new ObjectPart(
+                        part.Response.ContentLength,
+                        ObjectMetadata.ChecksumOf(part.Headers)
+                    ))
+                );
             }
         }
         catch (EosException)
@@ -209,9 +203,9 @@ internal sealed class ListedObject(S3Bucket bucket, string key, long size, strin
             return null;
         }
 
-        return sizes.Sum() == size ? [.. sizes] : null;
+        return found.Sum(part => part.Size) == size ? [.. found] : null;
 
-        Task<GetObjectMetadataResponse> HeadAsync(int number)
+        Task<(GetObjectMetadataResponse Response, Dictionary<string, string> Headers)> HeadAsync(int number)
         {
             var request = new GetObjectMetadataRequest
             {
@@ -219,8 +213,10 @@ internal sealed class ListedObject(S3Bucket bucket, string key, long size, strin
                 Key = key,
                 VersionId = VersionId,
                 PartNumber = number,
-            };
-            return bucket.CallAsync(key, () => bucket.Client.GetObjectMetadataAsync(request, cancel), cancel);
+            }.WithChecksum();
+            return ResponseHeaders.CaptureAsync(() =>
+                bucket.CallAsync(key, () => bucket.Client.GetObjectMetadataAsync(request, cancel), cancel)
+            );
         }
     }
 }

@@ -22,6 +22,9 @@ internal sealed class OwnerMap
     /// <summary>The buckets that have a line.</summary>
     public IEnumerable<string> Buckets => _buckets.Keys;
 
+    /// <summary>The principals that have a line.</summary>
+    public IEnumerable<string> Principals => _ids.Keys.Where(key => key.Kind == "principal").Select(key => key.From);
+
     /// <param name="lines">The lines <c>KIND FROM TO</c>; # starts a comment.</param>
     /// <param name="accounts">The users and teams that <c>TO</c> can name, or null for none.</param>
     public static OwnerMap Parse(IEnumerable<string> lines, MapAccounts? accounts = null)

@@ -1,12 +1,12 @@
 using System.Net;
 using Amazon.Runtime;
-using Amazon.S3;
+using Amazon.S3.Model;
 using Eos.Kernel;
 
 namespace Eos.Cli.Sync;
 
 /// <summary>A bucket on an S3 server. Translates the errors of its requests.</summary>
-internal sealed record S3Bucket(AmazonS3Client Client, string Name)
+internal sealed record S3Bucket(ExactKeyS3Client Client, string Name)
 {
     public const string Scheme = "s3://";
 
@@ -16,6 +16,13 @@ internal sealed record S3Bucket(AmazonS3Client Client, string Name)
     public bool HasOpaqueETags { get; init; }
 
     public string UrlOf(string key) => $"{Scheme}{Name}/{key}";
+
+    /// <summary>Throws if the bucket is missing or closed, or if the server does not answer.</summary>
+    public Task RequireAsync(CancellationToken cancel)
+    {
+        var request = new ListObjectsV2Request { BucketName = Name, MaxKeys = 1 };
+        return CallAsync("", () => Client.ListObjectsV2Async(request, cancel), cancel);
+    }
 
     /// <summary>Requests a setting. Returns null if it is not set, or if the server has no such feature.</summary>
     public Task<T?> FindAsync<T>(string key, Func<Task<T>> request, CancellationToken cancel)

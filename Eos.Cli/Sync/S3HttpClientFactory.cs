@@ -26,6 +26,7 @@ internal sealed class S3HttpClientFactory(TimeSpan timeout) : HttpClientFactory
         )
         {
             var response = await base.SendAsync(request, cancellationToken);
+            ResponseHeaders.Record(response);
             var received = response.Content;
             var body = await received.ReadAsStreamAsync(cancellationToken);
             response.Content = new StreamContent(new IdleTimeoutStream(body, timeout));

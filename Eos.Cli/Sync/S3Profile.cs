@@ -10,7 +10,7 @@ internal static class S3Profile
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
-    public static AmazonS3Client Connect(string url, string? endpoint)
+    public static ExactKeyS3Client Connect(string url, string? endpoint)
     {
         endpoint ??= Variable("AWS_ENDPOINT_URL_S3") ?? Variable("AWS_ENDPOINT_URL");
         if (!Uri.TryCreate(endpoint, UriKind.Absolute, out var parsed) || parsed.Scheme is not ("http" or "https"))

@@ -19,6 +19,9 @@ internal sealed class BucketAccessMap(OwnerMap owners, bool widens)
     /// <summary>Whether a denial is lost or unknown, so that no grant may be kept.</summary>
     public bool IsClosed { get; set; }
 
+    /// <summary>Whether the source applies a bucket's policy only to anonymous requests, as MinIO does.</summary>
+    public bool IsForAnonymous { get; set; }
+
     /// <summary>Returns the policy for the copy, or an empty string for none. Must precede the ACLs.</summary>
     public string MapPolicy(string json, string from, string to, Action<Omission> drop)
     {
@@ -29,8 +32,10 @@ internal sealed class BucketAccessMap(OwnerMap owners, bool widens)
             {
                 var statement = node.DeepClone().AsObject();
                 var name = $"statement {index + 1} of the policy";
+                if (UserStatements.IsSid($"{statement["Sid"]}"))
+                    statement["Sid"] = $"Source{statement["Sid"]}";
                 if (MapStatement(statement, from, Drop))
-                    kept.Add(Rename(statement, from, to));
+                    kept.Add(Rename(IsForAnonymous ? LimitToAnonymous(statement) : statement, from, to));
 
                 void Drop(string kind, string what) =>
                     drop(
@@ -79,10 +84,10 @@ internal sealed class BucketAccessMap(OwnerMap owners, bool widens)
 
     private static bool Allows(JsonObject statement) => $"{statement["Effect"]}" == "Allow";
 
-    private static IEnumerable<JsonNode> ItemsOf(JsonNode? node) =>
+    public static IEnumerable<JsonNode> ItemsOf(JsonNode? node) =>
         (node is JsonArray items ? items : (IEnumerable<JsonNode?>)[node]).OfType<JsonNode>();
 
-    private static string PolicyOf(IEnumerable<JsonObject> statements) =>
+    public static string PolicyOf(IEnumerable<JsonObject> statements) =>
         new JsonObject
         {
             ["Version"] = "2012-10-17",
@@ -90,6 +95,15 @@ internal sealed class BucketAccessMap(OwnerMap owners, bool widens)
         }.ToJsonString();
 
     private static JsonArray ArrayOf(IEnumerable<string> texts) => new([.. texts.Select(text => (JsonNode)text)]);
+
+    /// <summary>An Allow needs the limit too, because the denials no longer keep other users from it.</summary>
+    private static JsonObject LimitToAnonymous(JsonObject statement)
+    {
+        var conditions = statement["Condition"] ??= new JsonObject();
+        var absent = conditions["Null"] ??= new JsonObject();
+        absent["aws:userid"] = "true";
+        return statement;
+    }
 
     private static JsonObject Rename(JsonObject statement, string from, string to)
     {
@@ -114,7 +128,7 @@ internal sealed class BucketAccessMap(OwnerMap owners, bool widens)
             ? kinds.SelectMany(kind => ItemsOf(kind.Value))
             : ItemsOf(statement[field]);
         var mapped = new List<string>();
-        foreach (var name in names.Select(node => $"{node}"))
+        foreach (var name in names.Select(node => $"{node}").Where(name => name == "*" || !IsForAnonymous))
         {
             var user = name.StartsWith(UserPrefix, StringComparison.Ordinal) ? name[UserPrefix.Length..] : name;
             if (name == "*" && Allows(statement) && !widens)

@@ -1,13 +1,10 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
-using Amazon.S3.Model;
 using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
-using ObjectAttributes = Eos.Api.ObjectAttributes;
-using Owner = Eos.Api.Owner;
 
 namespace Eos.Cli.Sync;
 
@@ -21,39 +18,16 @@ internal sealed class BucketImport(ImportContext context, S3Bucket bucket, strin
     /// </summary>
     private const string ImportedPrefix = ObjectAttributes.System + "imported.";
 
+    /// <summary>The attribute with a digest of the URL of the server from which the bucket was imported.</summary>
+    private const string ServerKey = ImportedPrefix + "server";
+
     private readonly EosClient _client = context.Client;
     private readonly SourceBucket _source = new(bucket, context.Omissions, cancel);
     private readonly BucketAccessMap _access = new(context.Options.Owners, context.Options.Widens);
 
-    /// <summary>Copies the bucket that the source names, or all buckets if it names none.</summary>
-    public static async Task CopyAsync(ImportContext context, S3Bucket source, string target, CancellationToken cancel)
-    {
-        var top = EosTree.BucketsOf(await context.Client.VersionAsync(cancel));
-        var isSingle = source.Name.Length > 0;
-        if ((isSingle ? RemotePath.Parent(target) : target.TrimEnd('/')) != top)
-            throw new EosException(Errno.Invalid, $"with --all, the target must be {top}{(isSingle ? "/BUCKET" : "")}");
-        if (!context.Options.IsDryRun)
-            await context.Client.CreateBucketsDirectoryAsync(top, cancel);
-        if (isSingle)
-        {
-            await new BucketImport(context, source, target.TrimEnd('/'), cancel).CopyAsync(relative: "");
-            return;
-        }
-
-        var request = new ListBucketsRequest();
-        do
-        {
-            var page = await source.CallAsync("", () => source.Client.ListBucketsAsync(request, cancel), cancel);
-            foreach (var name in (page.Buckets ?? []).Select(one => one.BucketName))
-            {
-                var import = new BucketImport(context, source with { Name = name }, $"{top}/{name}", cancel);
-                if (!context.Options.Excludes.Matches($"/{name}", isDirectory: true))
-                    await context.Report.TryAsync(() => import.CopyAsync($"/{name}"));
-            }
-
-            request.ContinuationToken = page.ContinuationToken;
-        } while (!string.IsNullOrEmpty(request.ContinuationToken));
-    }
+    /// <summary>Checks whether a bucket was last imported from the server of a source.</summary>
+    public static bool IsFrom(S3Bucket source, DirectoryRecord copy) =>
+        copy.Attributes.GetValueOrDefault(ServerKey) == DigestOf(source.Client.Config.ServiceURL);
 
     /// <summary>Counts what the source has below a prefix, and what an ordinary sync has not copied.</summary>
     public async Task SurveyAsync(string prefix)
@@ -91,25 +65,14 @@ internal sealed class BucketImport(ImportContext context, S3Bucket bucket, strin
         }
     }
 
-    private static string DigestOf(string value) =>
-        value.Length == 0 ? "" : Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(value)));
-
-    private static string MarkerOf(BucketSetting setting) =>
-        ImportedPrefix + setting.Key[ObjectAttributes.User.Length..];
-
-    /// <summary>Checks whether the copy has a setting as it is wanted, or is about to get it.</summary>
-    private static bool IsStored(BucketSetting setting, DirectoryRecord? copy, List<BucketSetting> changes) =>
-        changes.Contains(setting) || copy?.Attributes.GetValueOrDefault(setting.Key) == setting.Value;
-
     /// <param name="relative">The bucket's path for <c>--exclude</c>.</param>
-    private async Task CopyAsync(string relative)
+    public async Task CopyAsync(S3Probe probe, string relative)
     {
         if (!BucketNames.IsValid(RemotePath.Name(path)))
             throw new EosException(Errno.Invalid, $"{path}: skipped because {BucketNames.Rule}");
 
         // This fails for a bucket that is missing or closed, before its copy is created.
-        var probe = new ListObjectsV2Request { BucketName = bucket.Name, MaxKeys = 1 };
-        await bucket.CallAsync("", () => bucket.Client.ListObjectsV2Async(probe, cancel), cancel);
+        await bucket.RequireAsync(cancel);
         await _source.ReadAsync();
         if (_source.Versioning is null)
             throw new EosException(
@@ -118,8 +81,25 @@ internal sealed class BucketImport(ImportContext context, S3Bucket bucket, strin
             );
 
         var owner = context.Options.Owners.FindBucketOwner(bucket.Name) ?? context.DefaultOwner;
+        var isMinio = _access.IsForAnonymous = await probe.IsMinioAsync(bucket.Name);
+        var target = new TargetBucket(path, owner, await CopySettingsAsync(owner))
+        {
+            Relative = relative,
+            HasSnapshots = await TargetBucket.HasSnapshotsAsync(context, path, cancel),
+        };
+        if (target.Record is not null)
+            context.Quotas.Add(target.User, path, bytes: 0, files: 0);
+        await new KeyImport(context, new(context, _source, cancel), _access, target, cancel).RunAsync();
+        if (isMinio)
+            await new MinioSettings(context, probe, bucket, cancel).ReportAsync(target);
+    }
+
+    /// <summary>Creates the copy with its settings. Returns null if a dry run did not create it.</summary>
+    private async Task<DirectoryRecord?> CopySettingsAsync(Owner owner)
+    {
         var settings = Translate(owner);
-        var copy = await PrepareAsync(owner);
+        var stored = await PrepareAsync(owner);
+        var copy = stored is null ? null : UserStatements.Without(stored);
         var changes = FindChanges(settings, copy?.Attributes ?? NoOptions);
 
         // The denials of a policy that is not stored would no longer limit the grants.
@@ -134,13 +114,21 @@ internal sealed class BucketImport(ImportContext context, S3Bucket bucket, strin
 
         if (copy is not null)
             RejectWidening(copy, settings, changes);
-        if (changes.Count > 0 && !context.Options.IsDryRun)
-            copy = await ApplyAsync(changes, copy!);
+        if (!context.Options.IsDryRun && (changes.Count > 0 || (context.StoresMarks && !IsFrom(bucket, stored!))))
+            stored = await ApplyAsync(changes, stored!);
         context.Report.Record(changes.Count > 0 ? SyncAction.Update : SyncAction.None, path, 0);
-
-        var keys = new KeyImport(context, new(context, _source, cancel), _access, new(path, owner, copy), cancel);
-        await keys.RunAsync(relative);
+        return stored;
     }
+
+    private static string DigestOf(string value) =>
+        value.Length == 0 ? "" : Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(value)));
+
+    private static string MarkerOf(BucketSetting setting) =>
+        ImportedPrefix + setting.Key[ObjectAttributes.User.Length..];
+
+    /// <summary>Checks whether the copy has a setting as it is wanted, or is about to get it.</summary>
+    private static bool IsStored(BucketSetting setting, DirectoryRecord? copy, List<BucketSetting> changes) =>
+        changes.Contains(setting) || copy?.Attributes.GetValueOrDefault(setting.Key) == setting.Value;
 
     /// <summary>Returns the known settings as the copy should have them.</summary>
     private List<BucketSetting> Translate(Owner owner)
@@ -174,7 +162,7 @@ internal sealed class BucketImport(ImportContext context, S3Bucket bucket, strin
         if (found is null)
         {
             if (!context.Options.IsDryRun)
-                await _client.MakeDirectoryAsync(path, mode: BucketDirectory.OwnerOnly, cancel: cancel);
+                await CreateAsync(owner);
             context.Report.Record(SyncAction.Create, path, 0);
             found = await FindAsync(path);
         }
@@ -195,6 +183,11 @@ internal sealed class BucketImport(ImportContext context, S3Bucket bucket, strin
             await _client.ChangeOwnerAsync(path, $"{owner.Uid}", $"{owner.Gid}", false, cancel);
         return found.Directory;
     }
+
+    private Task CreateAsync(Owner owner) =>
+        context.Options.Owners.Accounts.TeamOf(owner) is { } team
+            ? _client.AdministerAsync("s3", "bucket", ["add", RemotePath.Name(path)], [new("team", team)], cancel)
+            : _client.MakeDirectoryAsync(path, mode: BucketDirectory.OwnerOnly, cancel: cancel);
 
     /// <summary>Returns whether the target is a link. Throws if it is one that S3 does not serve.</summary>
     private async Task<bool> CheckLinkAsync(DirectoryRecord target)
@@ -238,7 +231,8 @@ internal sealed class BucketImport(ImportContext context, S3Bucket bucket, strin
     {
         var imported = settings.Where(one => IsStored(one, copy, changes));
         var own = new EosRules(copy.Attributes.RemoveRange(imported.Select(one => one.Key)), copy.Owner);
-        if (!context.Options.Widens && (own.GrantRead || (copy.Mode & Modes.GroupAndOthersRead) != 0))
+        var readers = copy.IsOfTeam() ? Modes.OthersRead : Modes.GroupAndOthersRead; // The map has named the team.
+        if (!context.Options.Widens && (own.GrantRead || (copy.Mode & readers) != 0))
             throw new EosException(
                 Errno.NotPermitted,
                 $"{bucket.UrlOf("")}: skipped because {path} lets other users read its objects; use --widen to copy it"
@@ -251,11 +245,15 @@ internal sealed class BucketImport(ImportContext context, S3Bucket bucket, strin
     /// </summary>
     private async Task<DirectoryRecord> ApplyAsync(List<BucketSetting> changes, DirectoryRecord copy)
     {
-        var set = NoOptions
-            .SetItems(changes.Select(one => KeyValuePair.Create(MarkerOf(one), DigestOf(one.Value))))
-            .SetItems(
-                changes.Where(one => one.Value.Length > 0).Select(one => KeyValuePair.Create(one.Key, one.Value))
-            );
+        var set = NoOptions.SetItems(changes.Select(one => KeyValuePair.Create(MarkerOf(one), DigestOf(one.Value))));
+        if (context.StoresMarks)
+            set = set.Add(ServerKey, DigestOf(bucket.Client.Config.ServiceURL));
+        changes = changes.ConvertAll(one =>
+            one.Key == BucketPolicy.Key ? one with { Value = UserStatements.AddTo(one.Value, copy) } : one
+        );
+        set = set.SetItems(
+            changes.Where(one => one.Value.Length > 0).Select(one => KeyValuePair.Create(one.Key, one.Value))
+        );
 
         // Grants go before the policy, whose denials limit them.
         foreach (

@@ -35,7 +35,7 @@ internal sealed record HistoryPlan(
             )
                 return $"the copy has other contents under the version id {other.Id}";
             if (appended.Count == 0 && copies[0].Id != source[^1].Id)
-                return $"the copy's latest version, {copies[0].Id}, is not the source's; delete it by its id";
+                return $"the copy's latest version, {copies[0].Id}, is not the source's; delete it by its id, or see --delete";
             if (
                 copies is [var latest, ..]
                 && latest.Modified > source[^1].Modified

@@ -7,12 +7,10 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Sync;
 
-/// <param name="Record">The bucket's directory, or null if a dry run did not create it.</param>
-internal sealed record TargetBucket(string Path, Owner Owner, DirectoryRecord? Record);
-
 /// <summary>
 /// Copies the versions of a bucket's keys under their ids. A version is stored together with its locks, and a failure
-/// ends the work on its key, so that the next run can continue in order.
+/// ends the work on its key, so that the next run can continue in order. Only an earlier version that the source
+/// cannot deliver is passed over.
 /// </summary>
 internal sealed class KeyImport(
     ImportContext context,
@@ -23,15 +21,30 @@ internal sealed class KeyImport(
 )
 {
     private readonly EosClient _client = context.Client;
+    private readonly SurplusVersions _surplus = new(context, keys.Source, target, cancel);
 
-    /// <param name="relative">The bucket's path for <c>--exclude</c>.</param>
-    public Task RunAsync(string relative) => keys.ForEachAsync("", relative, CopyAsync);
+    public async Task RunAsync()
+    {
+        await keys.ForEachAsync("", target.Relative, CopyAsync);
+        await _surplus.FindOtherKeysAsync();
+    }
 
     private async Task CopyAsync(List<SourceVersion> history)
     {
         var key = history[0].Key;
-        var at = target.Record is null ? null : new KeyAddress(target.Path, target.Record.Id, key);
-        var plan = HistoryPlan.For(history, await keys.ListCopiesAsync(at, history.Count));
+        _surplus.AddSourceKey(key);
+        if (target.IsReserved(key))
+        {
+            context.Report.Drop(
+                $"{target.Path}/{key}",
+                new(TargetBucket.ReservedKeys, "is left out, because snapshots reserve the name .snap")
+            );
+            return;
+        }
+
+        var at = target.Record is null ? null : target.AddressOf(key);
+        var copies = await _surplus.CompareAsync(history, await keys.ListCopiesAsync(at, history.Count));
+        var plan = HistoryPlan.For(history, copies);
         if (plan.Conflict is { } conflict)
             throw new EosException(Errno.Exists, $"{target.Path}/{key}: {conflict}");
 
@@ -45,6 +58,7 @@ internal sealed class KeyImport(
         {
             var isChanged = !version.IsMarker && await UpdateAsync(version, at!);
             context.Report.Record(isChanged ? SyncAction.Update : SyncAction.None, PathOf(version), 0);
+            context.Quotas.Add(target.User, target.Path, version.Size, files: 1);
         }
 
         foreach (var version in plan.Appended)
@@ -52,8 +66,49 @@ internal sealed class KeyImport(
             if (version.Id == ObjectAttributes.OwnId || !ObjectAttributes.IsHeaderValue(version.Id))
                 throw new EosException(Errno.Invalid, $"{PathOf(version)}: Eos cannot store this version id");
             if (!context.Options.IsDryRun)
-                await AppendAsync(version, at!);
+            {
+                if (!await TryAppendAsync(version, at!, isEarlier: version != history[^1]))
+                    continue;
+                context.Quotas.Add(target.User, target.Path, version.Size, files: 1);
+            }
+
             context.Report.Record(SyncAction.Create, PathOf(version), version.Size);
+        }
+    }
+
+    /// <summary>Returns false for an earlier version that the source fails to deliver twice, although it is up.</summary>
+    private async Task<bool> TryAppendAsync(SourceVersion version, KeyAddress at, bool isEarlier)
+    {
+        try
+        {
+            await AppendAsync(version, at);
+            return true;
+        }
+        catch (EosException failure) when (failure.Why != Errno.NoNetwork && isEarlier && !version.IsMarker)
+        {
+            if (await CanReadAsync(version))
+                throw;
+
+            await keys.Source.Bucket.RequireAsync(cancel);
+            context.Report.Drop(PathOf(version), new(Omissions.Versions, $"is left out: {failure.Message}"));
+            return false;
+        }
+    }
+
+    private async Task<bool> CanReadAsync(SourceVersion version)
+    {
+        var source = keys.Open(version);
+        try
+        {
+            await context.Reader.ReadAsync(
+                () => source.ReadAsync(cancel),
+                (bytes, _) => bytes.CopyToAsync(Stream.Null, cancel)
+            );
+            return true;
+        }
+        catch (EosException)
+        {
+            return false;
         }
     }
 
@@ -64,6 +119,11 @@ internal sealed class KeyImport(
             : version.IsMarker || BucketRules.HasVersioning(target.Record!) ? BucketVersioning.Suspended
             : BucketVersioning.Off;
         var attributes = version.IsNull ? NoOptions : NoOptions.Add(ObjectAttributes.Versioned, version.Id);
+        if (context.StoresMarks)
+            attributes = attributes.Add(
+                ImportMark.ObjectKey,
+                ImportMark.ValueOf(at.Key, version.Size, version.Modified)
+            );
         if (version.IsMarker)
         {
             var change = new KeyChange(KeyAction.Remove, versioning)
@@ -117,7 +177,7 @@ internal sealed class KeyImport(
         var copy = found.File
             ?? throw new EosException(Errno.NoEntry, $"{PathOf(version)}: was removed during the sync");
         var source = keys.Open(version);
-        if (context.Options.ComparesChecksums && version.Size > 0)
+        if (context.Options is { ComparesChecksums: true, Checks: false } && version.Size > 0)
             await VerifyAsync(version, source, found.Path);
 
         var changes = await FindProtectionAsync(version, copy);
@@ -176,6 +236,5 @@ internal sealed class KeyImport(
             : changes.Add(ObjectAttributes.Grants, text);
     }
 
-    private string PathOf(SourceVersion version) =>
-        $"{target.Path}/{version.Key}{(version.IsNull ? "" : $"?versionId={version.Id}")}";
+    private string PathOf(SourceVersion version) => target.PathOf(version.Key, version.Id);
 }

@@ -28,7 +28,7 @@ internal static class SourceImport
         {
             if (keys.Prefix.Length > 0)
                 throw new EosException(Errno.Invalid, "--all copies whole buckets; use --exclude instead of a prefix");
-            await BucketImport.CopyAsync(context, keys.Bucket, target, cancel);
+            await new ServerImport(context, keys.Bucket, EosTree.BucketsOf(version), cancel).RunAsync(target);
         }
         else
         {

@@ -12,6 +12,9 @@ internal sealed record SourceVersion(string Key, string Id, bool IsMarker, ulong
 {
     public string? ETag { get; init; }
 
+    /// <summary>Whether the server has listed this as the key's latest version.</summary>
+    public bool IsLatest { get; init; }
+
     public bool IsNull => Id == ObjectAttributes.NullVersion;
 }
 
@@ -41,14 +44,22 @@ internal static class VersionListing
             if (next is not null && (string.IsNullOrEmpty(next.Position) || !cursors.Add(next)))
                 throw new EosException(Errno.BadMessage, $"{bucket.UrlOf(prefix)}: the server's listing is incomplete");
 
-            // The last key may have more versions on the next page.
-            var keys = rows.Concat(page).GroupBy(row => row.Key).ToList();
-            rows = next is null || keys.Count == 0 ? [] : [.. keys[^1]];
-            foreach (var key in keys.SkipLast(next is null ? 0 : 1))
-                yield return [.. key.DistinctBy(row => row.Id).Reverse()];
+            // The last key may have more versions on the next page. Some servers list the delete markers of a page
+            // apart from its versions, so it is the last key of either.
+            rows.AddRange(page);
+            string?[] open = next is null
+                ? []
+                : [rows.FindLast(row => row.IsMarker)?.Key, rows.FindLast(row => !row.IsMarker)?.Key];
+            foreach (var key in rows.Where(row => !open.Contains(row.Key)).GroupBy(row => row.Key))
+                yield return Order(key);
+            rows = rows.FindAll(row => open.Contains(row.Key));
             cursor = next;
         }
     }
+
+    /// <summary>Sorts the rows of a key, oldest first. The order of the listing decides only between equal times.</summary>
+    public static List<SourceVersion> Order(IEnumerable<SourceVersion> rows) =>
+        [.. rows.DistinctBy(row => row.Id).Reverse().OrderBy(row => row.IsLatest).ThenBy(row => row.Modified)];
 
     private static async Task<(List<SourceVersion>, Cursor?)> ReadVersionsAsync(
         S3Bucket bucket,
@@ -71,6 +82,7 @@ internal static class VersionListing
             {
                 Id = string.IsNullOrEmpty(one.VersionId) ? ObjectAttributes.NullVersion : one.VersionId,
                 IsMarker = one.IsDeleteMarker == true,
+                IsLatest = one.IsLatest == true,
             }
         );
         var version = string.IsNullOrEmpty(page.NextVersionIdMarker) ? null : page.NextVersionIdMarker;

@@ -78,6 +78,17 @@ internal static partial class ObjectHeaders
     public static ObjectChecksum? ChecksumOf(FileRecord file) =>
         ObjectChecksum.Parse(file.Attributes.GetValueOrDefault(ObjectAttributes.Checksum));
 
+    /// <summary>Returns the checksum of a part, or null if it is not stored.</summary>
+    public static ObjectChecksum? PartChecksumOf(FileRecord file, int index) =>
+        ChecksumOf(file) is { } whole
+        && file.Attributes.GetValueOrDefault(ObjectAttributes.PartChecksums)?.Split(',').ElementAtOrDefault(index)
+            is { } value
+            ? whole with
+            {
+                Value = Encode(value),
+            }
+            : null;
+
     /// <summary>Returns the version id, or null if the bucket never had versioning.</summary>
     public static string? VersionOf(Bucket bucket, FileRecord file) =>
         bucket.Versioning == BucketVersioning.Off && file.IsNullVersion() ? null : file.VersionId();

@@ -147,7 +147,7 @@ internal static class ObjectReads
         if (sizes.Count == 0)
             return null;
         call.SetHeader("x-amz-mp-parts-count", $"{sizes.Count}");
-        PartSizes.ChecksumOf(found.File, index)?.AddTo(call);
+        ObjectHeaders.PartChecksumOf(found.File, index)?.AddTo(call);
         return new ByteSpan(sizes.Take(index).Sum(), sizes[index]);
     }
 
@@ -174,7 +174,7 @@ internal static class ObjectReads
                     "Part",
                     new XElement("PartNumber", index + 1),
                     new XElement("Size", sizes[index]),
-                    PartSizes.ChecksumOf(file, index)?.Xml
+                    ObjectHeaders.PartChecksumOf(file, index)?.Xml
                 ))
         );
 

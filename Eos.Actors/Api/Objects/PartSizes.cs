@@ -1,8 +1,7 @@
 using System.Globalization;
-using Eos.Api;
 using Eos.Kernel;
 
-namespace Eos.Host.Http;
+namespace Eos.Api;
 
 /// <summary>Encodes an object's part sizes as an attribute: <c>SIZE*COUNT</c> for each run of equal sizes.</summary>
 internal static class PartSizes
@@ -45,15 +44,4 @@ internal static class PartSizes
 
         return sizes.Sum(size => (decimal)size) == file.Content.Size ? sizes : [];
     }
-
-    /// <summary>Returns the checksum of a part, or null if it is not stored.</summary>
-    public static ObjectChecksum? ChecksumOf(FileRecord file, int index) =>
-        ObjectHeaders.ChecksumOf(file) is { } whole
-        && file.Attributes.GetValueOrDefault(ObjectAttributes.PartChecksums)?.Split(',').ElementAtOrDefault(index)
-            is { } value
-            ? whole with
-            {
-                Value = ObjectHeaders.Encode(value),
-            }
-            : null;
 }

@@ -1,0 +1,162 @@
+using System.Xml.Linq;
+using Eos.Api;
+using Eos.Client;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Cli.Sync;
+
+/// <summary>
+/// Checks that the copies of buckets serve as their source does. It reads the source only through
+/// <see cref="S3Probe"/>, and takes the current objects from ListObjectsV2 and HEAD, so that a fault of the import
+/// cannot hide itself.
+/// </summary>
+internal sealed class ServerCheck(ImportContext context, S3Probe probe, bool hasOpaqueETags, CancellationToken cancel)
+{
+    private const string Buckets = "buckets",
+        Objects = "current objects";
+
+    private readonly CheckReport _report = context.Check;
+
+    /// <param name="bucket">The source's bucket, or empty for all.</param>
+    /// <param name="target">The path of its copy, or of the directory of all buckets.</param>
+    public async Task RunAsync(string bucket, string target)
+    {
+        _report.AddOutOfScope("hidden keys", "no request finds a key that the source leaves out of its listings");
+        _report.AddOutOfScope("users of the source", "S3 does not reveal them, or their own policies");
+        if (bucket.Length > 0)
+        {
+            await _report.TryAsync(Buckets, () => CheckBucketAsync(bucket, target, relative: ""));
+            return;
+        }
+
+        await _report.TryAsync(Buckets, async () =>
+        {
+            await foreach (
+                var page in probe.ListAsync(new("", ""), [("continuation-token", "ContinuationToken")], cancel)
+            )
+            foreach (var name in page.Descendants("Bucket").Elements("Name").Select(one => one.Value))
+            {
+                if (!context.Options.Excludes.Matches($"/{name}", isDirectory: true))
+                    await _report.TryAsync(Buckets, () => CheckBucketAsync(name, $"{target}/{name}", $"/{name}"));
+            }
+        });
+    }
+
+    private static string NameOf(string key, string version) => $"{version}\n{key}";
+
+    private async Task CheckBucketAsync(string name, string path, string relative)
+    {
+        if (await context.FindAsync($"{path}/", cancel) is not DirectoryInformation { Directory: var record })
+        {
+            _report.AddDifference(CheckReport.Missing, path, "is missing");
+            return;
+        }
+
+        var owner = context.Options.Owners.FindBucketOwner(name) ?? context.DefaultOwner;
+        var copy = new TargetBucket(path, owner, record)
+        {
+            Relative = relative,
+            HasSnapshots = await TargetBucket.HasSnapshotsAsync(context, path, cancel),
+        };
+        var bucket = new ProbeRequest(name, "");
+        _report.AddEqual(Buckets);
+        await new SettingsCheck(_report, probe, bucket, copy).RunAsync();
+        var access = new BucketAccessCheck(context, probe, bucket, copy, cancel);
+        await _report.TryAsync(CheckReport.Access, access.CheckBucketAsync);
+
+        var objects = new ObjectCheck(context, probe, hasOpaqueETags, cancel);
+        var (keys, versions) = (new NameSet(), new NameSet());
+        var listing = ListAsync(copy, bucket.With("list-type", "2"), [("continuation-token", "NextContinuationToken")]);
+        await context.ForEachAsync(listing, row => _report.TryAsync(Objects, () => CheckCurrentAsync(row.Key)), cancel);
+
+        var hasVersions = (await probe.FindXmlAsync(bucket.With("versioning")))?.Element("Status")?.Value.Length > 0;
+        if (hasVersions)
+        {
+            (string, string)[] cursor = [("key-marker", "NextKeyMarker"), ("version-id-marker", "NextVersionIdMarker")];
+            await context.ForEachAsync(ListAsync(copy, bucket.With("versions"), cursor), CheckVersionAsync, cancel);
+        }
+
+        await FindSurplusAsync(copy, keys, hasVersions ? versions : null);
+
+        async Task CheckCurrentAsync(string key)
+        {
+            keys.Add(key);
+            var found = await context.Client.FindKeyAsync(copy.AddressOf(key), "", cancel);
+            if (found.File?.IsDeleteMarker() != false)
+            {
+                _report.AddDifference(
+                    CheckReport.Missing,
+                    copy.PathOf(key, ""),
+                    "is missing, or is deleted in the copy"
+                );
+                return;
+            }
+
+            _report.AddEqual(Objects);
+            if (await objects.CompareAsync(bucket with { Key = key }, found, copy.PathOf(key, "")) is { } id)
+                versions.Add(NameOf(key, id));
+            await _report.TryAsync(CheckReport.Access, () => access.CheckObjectAsync(key, found));
+        }
+
+        async Task CheckVersionAsync(ListedRow row)
+        {
+            if (!versions.Add(NameOf(row.Key, row.Version)))
+                return;
+
+            var (kind, at) = (
+                row.IsMarker ? Omissions.DeleteMarkers : Omissions.Versions,
+                copy.PathOf(row.Key, row.Version)
+            );
+            await _report.TryAsync(kind, async () =>
+            {
+                var found = await context.Client.FindKeyAsync(copy.AddressOf(row.Key), row.Version, cancel);
+                if (found.File?.IsDeleteMarker() != row.IsMarker)
+                {
+                    _report.AddDifference(kind, at, "is missing");
+                    return;
+                }
+
+                _report.AddEqual(kind);
+                if (!row.IsMarker)
+                    await objects.CompareAsync(new(name, row.Key, ("versionId", row.Version)), found, at);
+            });
+        }
+    }
+
+    /// <param name="keys">The source's current keys.</param>
+    /// <param name="versions">The source's versions, or null if it has no versioning.</param>
+    private async Task FindSurplusAsync(TargetBucket copy, NameSet keys, NameSet? versions)
+    {
+        await foreach (var row in copy.ListAsync(context.Client, cancel))
+        {
+            if (!IsIncluded(copy, row.Key))
+                continue;
+
+            var (id, isCurrent) = (row.File!.VersionId(), row.IsLatest && !row.File!.IsDeleteMarker());
+            if (isCurrent && !keys.Contains(row.Key))
+                _report.AddDifference(CheckReport.Surplus, copy.PathOf(row.Key, ""), "is not in the source");
+            else if (!isCurrent && versions?.Contains(NameOf(row.Key, id)) != true)
+                _report.AddDifference(CheckReport.Surplus, copy.PathOf(row.Key, id), "is not in the source");
+        }
+    }
+
+    private bool IsIncluded(TargetBucket copy, string key) =>
+        !copy.IsReserved(key) && !context.Options.Excludes.Covers($"{copy.Relative}/{key}");
+
+    private IAsyncEnumerable<ListedRow> ListAsync(TargetBucket copy, ProbeRequest request, (string, string)[] cursor) =>
+        probe
+            .ListAsync(request.With("encoding-type", "url"), cursor, cancel)
+            .SelectMany(RowsOf)
+            .Where(row => IsIncluded(copy, row.Key));
+
+    private static IEnumerable<ListedRow> RowsOf(XElement page) =>
+        from row in page.Elements()
+        where row.Name.LocalName is "Contents" or "Version" or "DeleteMarker"
+        select new ListedRow(
+            S3Probe.TextOf(row, "Key", page) ?? "",
+            S3Probe.TextOf(row, "VersionId", page) ?? ObjectAttributes.NullVersion,
+            row.Name == "DeleteMarker"
+        );
+
+    private sealed record ListedRow(string Key, string Version, bool IsMarker);
+}
