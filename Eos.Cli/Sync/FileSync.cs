@@ -114,8 +114,12 @@ internal sealed class FileSync(SyncOptions options, SyncReport report)
                     pair.Entry!.IsEmptyDirectory
                         ? Task.FromResult(Stream.Null)
                         : pair.Source.ReadAsync(pair.Entry, cancel),
-                (bytes, metadata) =>
-                    target.WriteAsync(wanted with { Name = name, ObjectMetadata = metadata }, bytes, cancel)
+                async (bytes, metadata) =>
+                {
+                    await target.WriteAsync(wanted with { Name = name, ObjectMetadata = metadata }, bytes, cancel);
+                    if (!target.HoldsKeys && metadata.ContainsKey(Api.ObjectAttributes.Checksum))
+                        report.Omissions.Add(Omissions.Checksums);
+                }
             );
     }
 

@@ -31,7 +31,7 @@ internal sealed class ListedObject(S3Bucket bucket, string key, long size, strin
             BucketName = bucket.Name,
             Key = key,
             VersionId = VersionId,
-        }.WithChecksum();
+        };
         var (response, headers) = await ResponseHeaders.CaptureAsync(() =>
             bucket.CallAsync(key, () => bucket.Client.GetObjectAsync(request, cancel), cancel)
         );
@@ -213,7 +213,7 @@ internal sealed class ListedObject(S3Bucket bucket, string key, long size, strin
                 Key = key,
                 VersionId = VersionId,
                 PartNumber = number,
-            }.WithChecksum();
+            };
             return ResponseHeaders.CaptureAsync(() =>
                 bucket.CallAsync(key, () => bucket.Client.GetObjectMetadataAsync(request, cancel), cancel)
             );

@@ -17,12 +17,13 @@ internal sealed class Omissions
         Grants = "unmapped grants",
         Denials = "unmapped denials",
         PublicGrants = "public grants",
+        Checksums = "stored checksums",
         Owners = "owners";
 
     private readonly ConcurrentDictionary<string, long> _counts = [];
     private readonly ConcurrentDictionary<string, string> _reasons = [];
 
-    /// <summary>The versions and locks, which fail the check of an ordinary sync, and <c>--accept-loss</c> accepts.</summary>
+    /// <summary>The kinds that fail the check of an ordinary sync, unless it has <c>--accept-loss</c>.</summary>
     public static IReadOnlyList<string> Losses { get; } =
     [Versions, DeleteMarkers, Retentions, LegalHolds, ObjectLocks];
 

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Unicode;
 using Amazon.Runtime;
-using Amazon.Runtime.Internal;
+using Amazon.S3.Model;
 
 namespace Eos.Cli.Sync;
 
@@ -31,14 +31,11 @@ internal static class ResponseHeaders
                 .ToDictionary(one => one.Key.ToLowerInvariant(), one => Decode(string.Join(',', one.Value)));
     }
 
-    /// <summary>Asks for the stored checksum. The SDK's own option would also make it verify the download.</summary>
-    public static T WithChecksum<T>(this T request)
-        where T : AmazonWebServiceRequest
+    /// <summary>Asks for an object's stored checksum. The SDK's own option would also verify the download.</summary>
+    public static void RequestChecksum(object sender, RequestEventArgs sent)
     {
-        ((IAmazonWebServiceRequest)request).AddBeforeRequestHandler(
-            (_, sent) => (sent as WebServiceRequestEventArgs)?.Headers["x-amz-checksum-mode"] = "ENABLED"
-        );
-        return request;
+        if (sent is WebServiceRequestEventArgs { Request: GetObjectRequest or GetObjectMetadataRequest } request)
+            request.Headers["x-amz-checksum-mode"] = "ENABLED";
     }
 
     /// <summary>Reads a value as UTF-8 if it is valid as such, and else as Latin-1.</summary>

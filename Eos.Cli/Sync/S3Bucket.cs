@@ -18,7 +18,7 @@ internal sealed record S3Bucket(ExactKeyS3Client Client, string Name)
     public string UrlOf(string key) => $"{Scheme}{Name}/{key}";
 
     /// <summary>Throws if the bucket is missing or closed, or if the server does not answer.</summary>
-    public Task RequireAsync(CancellationToken cancel)
+    public Task<ListObjectsV2Response> RequireAsync(CancellationToken cancel)
     {
         var request = new ListObjectsV2Request { BucketName = Name, MaxKeys = 1 };
         return CallAsync("", () => Client.ListObjectsV2Async(request, cancel), cancel);

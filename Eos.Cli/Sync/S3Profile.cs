@@ -70,7 +70,9 @@ internal static class S3Profile
             Timeout = timeout,
             HttpClientFactory = new S3HttpClientFactory(timeout),
         };
-        return new ExactKeyS3Client(credentials, config);
+        var client = new ExactKeyS3Client(credentials, config);
+        client.BeforeRequestEvent += ResponseHeaders.RequestChecksum;
+        return client;
     }
 
     private static string? Variable(string name) => NullIfEmpty(Environment.GetEnvironmentVariable(name));

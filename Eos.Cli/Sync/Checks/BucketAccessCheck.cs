@@ -3,7 +3,6 @@ using System.Xml.Linq;
 using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
-using Eos.Namespace;
 using static Eos.Api.KeyProtocol;
 
 namespace Eos.Cli.Sync;
@@ -48,7 +47,8 @@ internal sealed class BucketAccessCheck(
         var open = _record.Mode & Modes.GroupAndOthers & (_record.IsOfTeam() ? Modes.Parse("007") : uint.MaxValue);
         if (open != 0 || rules.GrantRead)
             Differ(CheckReport.Access, copy.Path, "its mode or its ACL lets other users in");
-        if (!Authorization.Authorize(new(copy.User.Uid, copy.User.Gid), EntryAction.Create, _record, null).IsAllowed)
+        var needed = Modes.Parse(_record.IsOfTeam() ? "030" : "300");
+        if ((_record.Mode & needed) != needed)
             Differ(CheckReport.OwnerAccess, copy.Path, "its owner cannot write");
         await TryAsOwnerAsync(copy.Path, "list", () =>
             _owner.ListKeysAsync(copy.AddressOf(""), "/", new("", "", 1, false), cancel)
@@ -183,7 +183,7 @@ internal sealed class BucketAccessCheck(
             var served = source.IsMinio
                 ? PolicyEffect.None
                 : source.Policy?.Evaluate(user, request) ?? PolicyEffect.None;
-            var kept = BucketPolicy.Of(_record)?.Evaluate(user, request) ?? PolicyEffect.None;
+            var kept = EffectInCopy(user, request);
             var who = user.Uid == OtherUid ? "any user" : $"uid {user.Uid}";
             if (user.Uid == copy.User.Uid)
             {
@@ -208,6 +208,15 @@ internal sealed class BucketAccessCheck(
             _report.AddEqual(CheckReport.Access);
     }
 
+    private PolicyEffect EffectInCopy(PolicyCaller caller, PolicyRequest request)
+    {
+        var policy = BucketPolicy.Of(_record);
+        var effect = policy?.Evaluate(caller, request) ?? PolicyEffect.None;
+        var isBlocked =
+            caller.Uid is null && policy?.IsPublic == true && _record.Has(PublicAccessBlock.RestrictPublicBuckets);
+        return effect == PolicyEffect.Allow && isBlocked ? PolicyEffect.None : effect;
+    }
+
     /// <returns>Whether both sides allow the request without credentials, or neither does.</returns>
     private async Task<bool> ComparePublicAsync(
         SourceAccess source,
@@ -223,18 +232,18 @@ internal sealed class BucketAccessCheck(
                 Key = key,
             }
             : bucket.With("list-type", "2").With("max-keys", "1");
-        var isServed =
-            right == S3Right.READ && source.CanBeTried
-                ? await probe.IsPublicAsync(asked)
-                : source.Policy?.Evaluate(Anonymous, request) == PolicyEffect.Allow;
+        var isTried = right == S3Right.READ && source.CanBeTried;
+        var isServed = isTried
+            ? await probe.IsPublicAsync(asked)
+            : source.Policy?.Evaluate(Anonymous, request) == PolicyEffect.Allow;
 
         // Grants to write are compared as grants.
-        var query = new GrantQuery(copy.AddressOf(request.Key ?? ""), right, found is null ? null : "")
+        var isGranted = EffectInCopy(Anonymous, request) switch
         {
-            Policy = request,
-            IsPolicyOnly = right != S3Right.READ || !source.CanBeTried,
+            PolicyEffect.Deny => false,
+            PolicyEffect.Allow => true,
+            _ => isTried && GrantRules.Allow(null, right, _record, found?.File),
         };
-        var isGranted = Authorization.FindGrant(Anonymous, query, _record, found).Grant is not null;
         if (isServed == (isGranted && source.CopyServesPublic))
             return true;
 

@@ -8,8 +8,6 @@ internal sealed class NameSet
 {
     private readonly HashSet<UInt128> _digests = [];
 
-    public bool IsEmpty => _digests.Count == 0;
-
     /// <summary>Returns false if the name was added before.</summary>
     public bool Add(string name)
     {

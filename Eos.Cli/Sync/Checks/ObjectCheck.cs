@@ -6,6 +6,7 @@ using Eos.Cli.Copying;
 using Eos.Client;
 using Eos.Kernel;
 using static Eos.Api.KeyProtocol;
+using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Sync;
 
@@ -19,7 +20,6 @@ internal sealed partial class ObjectCheck(
 {
     private const string Headers = "headers",
         Tags = "tags",
-        Checksums = "stored checksums",
         Parts = "part boundaries",
         ChecksumPrefix = "x-amz-checksum-",
         EncryptionHeader = "x-amz-server-side-encryption";
@@ -70,6 +70,8 @@ internal sealed partial class ObjectCheck(
         );
         if (context.Options.ComparesChecksums)
             await _report.TryAsync(CheckReport.Contents, () => CompareContentsAsync(source, copy.Path, path));
+        else if (file.Content.Size > 0 && !file.IsOnTape())
+            await _report.TryAsync(CheckReport.Contents, () => CheckReplicasAsync(copy.Path, path));
         return isSameVersion ? id : null;
     }
 
@@ -104,7 +106,12 @@ internal sealed partial class ObjectCheck(
                 header.Key.StartsWith(ChecksumPrefix, StringComparison.Ordinal) && header.Key != ChecksumPrefix + "type"
             select (header.Key[ChecksumPrefix.Length..].ToUpperInvariant(), header.Value);
         var kept = file.Attributes.GetValueOrDefault(ObjectAttributes.Checksum)?.Split(',');
-        CompareIfAny(Checksums, path, Format(checksums), kept is [var kind, _, var sum] ? Format([(kind, sum)]) : "");
+        CompareIfAny(
+            Omissions.Checksums,
+            path,
+            Format(checksums),
+            kept is [var kind, _, var sum] ? Format([(kind, sum)]) : ""
+        );
 
         if (headers.ContainsKey("x-amz-website-redirect-location"))
             context.Report.Drop(path, new("website redirects", "has no website redirect in the copy"));
@@ -154,6 +161,16 @@ internal sealed partial class ObjectCheck(
         }
 
         _report.Compare(Parts, path, PartSizes.Text(sizes), PartSizes.Text(PartSizes.Of(file)));
+    }
+
+    /// <summary>Finds the damage that the instance knows of, without reading the contents.</summary>
+    private async Task CheckReplicasAsync(string stored, string path)
+    {
+        if (
+            await context.FindAsync(stored, cancel) is FileInformation { File.IsHardLink: false } found
+            && found.GoodCopies < found.File.Content.Layout.Needed
+        )
+            _report.AddDifference(CheckReport.Contents, path, "is lost or offline in the copy");
     }
 
     /// <param name="stored">The path of the file that holds the copy.</param>

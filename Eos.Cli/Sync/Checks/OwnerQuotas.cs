@@ -50,7 +50,7 @@ internal sealed class OwnerQuotas(EosClient client, SyncReport report)
     private static ulong NumberOf(AdminRecord record, string key) =>
         ulong.TryParse(record[key], CultureInfo.InvariantCulture, out var number) ? number : 0;
 
-    /// <summary>Returns the row of the limit that applies to an owner in a directory, or null if there is none.</summary>
+    /// <summary>Returns the limit that applies to an owner in a directory, or null if there is none.</summary>
     private async Task<AdminRecord?> FindLimitAsync(Owner owner, string path, CancellationToken cancel)
     {
         var real = await EosTree.FindRealPathAsync(client, $"{path}/", cancel);

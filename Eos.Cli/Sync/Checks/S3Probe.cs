@@ -7,7 +7,6 @@ using System.Text.Unicode;
 using System.Xml;
 using System.Xml.Linq;
 using Amazon.Runtime;
-using Amazon.Runtime.Internal.Auth;
 using Eos.Kernel;
 
 namespace Eos.Cli.Sync;
@@ -31,6 +30,7 @@ internal sealed record ProbeRequest(string Bucket, string Key, params (string Na
 internal sealed class S3Probe(ExactKeyS3Client source, CancellationToken cancel) : IDisposable
 {
     private const int MaxAttempts = 3;
+    private const string Algorithm = "AWS4-HMAC-SHA256";
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
     private static readonly string EmptyDigest = Convert.ToHexStringLower(SHA256.HashData([]));
@@ -77,7 +77,7 @@ internal sealed class S3Probe(ExactKeyS3Client source, CancellationToken cancel)
         await FindTextAsync(request) is { Length: > 0 } text ? ParseXml(request, text) : null;
 
     /// <summary>Returns the pages of a listing.</summary>
-    /// <param name="cursor">The parameters that request the next page, each with the element that has its value.</param>
+    /// <param name="cursor">The parameters for the next page, each with the element that has its value.</param>
     public async IAsyncEnumerable<XElement> ListAsync(
         ProbeRequest request,
         (string Parameter, string Element)[] cursor,
@@ -145,6 +145,16 @@ internal sealed class S3Probe(ExactKeyS3Client source, CancellationToken cancel)
         {
             throw new EosException(Errno.BadMessage, $"{request}: the server's response is not valid");
         }
+    }
+
+    /// <summary>Returns the signature of version 4 for a canonical request.</summary>
+    private static string Sign(string secret, string time, string scope, string canonical)
+    {
+        var digest = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(canonical)));
+        var key = scope.Split('/').Aggregate(Encoding.UTF8.GetBytes($"AWS4{secret}"), HashWith);
+        return Convert.ToHexStringLower(HashWith(key, $"{Algorithm}\n{time}\n{scope}\n{digest}"));
+
+        static byte[] HashWith(byte[] key, string text) => HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(text));
     }
 
     private static HttpResponseMessage Require(ProbeRequest request, HttpResponseMessage response)
@@ -237,9 +247,11 @@ internal sealed class S3Probe(ExactKeyS3Client source, CancellationToken cancel)
         var signed = string.Join(';', headers.Keys);
         var lines = string.Concat(headers.Select(one => $"{one.Key}:{one.Value}\n"));
         var canonical = $"{method}\n{path}\n{query}\n{lines}\n{signed}\n{EmptyDigest}";
-        headers["authorization"] = AWS4Signer
-            .ComputeSignature(key, source.Config.AuthenticationRegion, now, "s3", signed, canonical)
-            .ForAuthorizationHeader;
+        var time = headers["x-amz-date"];
+        var scope = $"{time[..8]}/{source.Config.AuthenticationRegion}/s3/aws4_request";
+        var signature = Sign(key.SecretKey, time, scope, canonical);
+        headers["authorization"] =
+            $"{Algorithm} Credential={key.AccessKey}/{scope}, SignedHeaders={signed}, Signature={signature}";
         foreach (var (name, value) in headers)
             message.Headers.TryAddWithoutValidation(name, value);
         return message;

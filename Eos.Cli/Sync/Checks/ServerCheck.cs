@@ -16,6 +16,7 @@ internal sealed class ServerCheck(ImportContext context, S3Probe probe, bool has
         Objects = "current objects";
 
     private readonly CheckReport _report = context.Check;
+    private readonly InstanceAccessCheck _instance = new(context, cancel);
 
     /// <param name="bucket">The source's bucket, or empty for all.</param>
     /// <param name="target">The path of its copy, or of the directory of all buckets.</param>
@@ -31,14 +32,15 @@ internal sealed class ServerCheck(ImportContext context, S3Probe probe, bool has
 
         await _report.TryAsync(Buckets, async () =>
         {
-            await foreach (
-                var page in probe.ListAsync(new("", ""), [("continuation-token", "ContinuationToken")], cancel)
-            )
-            foreach (var name in page.Descendants("Bucket").Elements("Name").Select(one => one.Value))
-            {
-                if (!context.Options.Excludes.Matches($"/{name}", isDirectory: true))
-                    await _report.TryAsync(Buckets, () => CheckBucketAsync(name, $"{target}/{name}", $"/{name}"));
-            }
+            var names = await probe
+                .ListAsync(new("", ""), [("continuation-token", "ContinuationToken")], cancel)
+                .SelectMany(page => page.Descendants("Bucket").Elements("Name").Select(one => one.Value))
+                .Where(name => !context.Options.Excludes.Matches($"/{name}", isDirectory: true))
+                .ToListAsync(cancel);
+            if (names.Count == 0)
+                _report.AddUnknown(Buckets, "there is none to compare; check the endpoint and the key");
+            foreach (var name in names)
+                await _report.TryAsync(Buckets, () => CheckBucketAsync(name, $"{target}/{name}", $"/{name}"));
         });
     }
 
@@ -63,6 +65,7 @@ internal sealed class ServerCheck(ImportContext context, S3Probe probe, bool has
         await new SettingsCheck(_report, probe, bucket, copy).RunAsync();
         var access = new BucketAccessCheck(context, probe, bucket, copy, cancel);
         await _report.TryAsync(CheckReport.Access, access.CheckBucketAsync);
+        await _report.TryAsync(CheckReport.Access, () => _instance.CheckAsync(copy));
 
         var objects = new ObjectCheck(context, probe, hasOpaqueETags, cancel);
         var (keys, versions) = (new NameSet(), new NameSet());

@@ -72,7 +72,9 @@ internal sealed class BucketImport(ImportContext context, S3Bucket bucket, strin
             throw new EosException(Errno.Invalid, $"{path}: skipped because {BucketNames.Rule}");
 
         // This fails for a bucket that is missing or closed, before its copy is created.
-        await bucket.RequireAsync(cancel);
+        var (_, headers) = await ResponseHeaders.CaptureAsync(() => bucket.RequireAsync(cancel));
+        if (await FindAsync(path) is { } existing)
+            RejectWrongSource(existing.Directory, headers.GetValueOrDefault(ObjectNames.FingerprintHeader));
         await _source.ReadAsync();
         if (_source.Versioning is null)
             throw new EosException(
@@ -92,6 +94,21 @@ internal sealed class BucketImport(ImportContext context, S3Bucket bucket, strin
         await new KeyImport(context, new(context, _source, cancel), _access, target, cancel).RunAsync();
         if (isMinio)
             await new MinioSettings(context, probe, bucket, cancel).ReportAsync(target);
+    }
+
+    /// <summary>Throws if the endpoint leads to the copy itself, or perhaps to another bucket of that name.</summary>
+    private void RejectWrongSource(DirectoryRecord copy, string? fingerprint)
+    {
+        if (fingerprint == ObjectNames.FingerprintOf(copy))
+            throw new EosException(
+                Errno.Invalid,
+                $"{bucket.UrlOf("")}: skipped because it is {path} itself; check the endpoint"
+            );
+        if (context.Options.Deletes && copy.Attributes.ContainsKey(ServerKey) && !IsFrom(bucket, copy))
+            throw new EosException(
+                Errno.NotPermitted,
+                $"{path}: skipped because it was imported from another endpoint; if both are the same server, run once without --delete"
+            );
     }
 
     /// <summary>Creates the copy with its settings. Returns null if a dry run did not create it.</summary>

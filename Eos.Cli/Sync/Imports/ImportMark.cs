@@ -17,7 +17,7 @@ internal static class ImportMark
     /// <summary>The attribute of an S3 version, which is stored together with its data.</summary>
     public const string ObjectKey = ObjectAttributes.System + "import-mark";
 
-    /// <param name="name">The object's key, or the file's path in its source.</param>
+    /// <param name="name">The object's bucket and key, or the file's path, in its source.</param>
     public static string ValueOf(string name, ulong size, Instant modified) =>
         Convert.ToHexStringLower(
             SHA256.HashData(Encoding.UTF8.GetBytes($"{size} {modified.Nanoseconds} {name}")),

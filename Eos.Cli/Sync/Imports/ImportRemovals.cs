@@ -5,11 +5,11 @@ namespace Eos.Cli.Sync;
 
 /// <summary>An unchanged entry that an import has written, and that the source no longer lists.</summary>
 /// <param name="Scope">The path of the bucket or tree that holds the entry.</param>
-/// <param name="IsGoneAsync">Asks the source for this entry. Returns true only if it answers that there is none.</param>
+/// <param name="IsGoneAsync">Asks the source for it. Returns true only if it answers that it has none.</param>
 /// <param name="RemoveAsync">Removes the entry, unless it has changed since it was planned or is locked.</param>
 internal sealed record PlannedRemoval(string Scope, string Path, Func<Task<bool>> IsGoneAsync, Func<Task> RemoveAsync)
 {
-    /// <summary>Removals of a higher stage wait for those of the lower ones, as a directory does for its files.</summary>
+    /// <summary>A removal waits for those of lower stages, as a directory does for its files.</summary>
     public int Stage { get; init; }
 }
 

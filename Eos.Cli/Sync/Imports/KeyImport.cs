@@ -32,7 +32,7 @@ internal sealed class KeyImport(
     private async Task CopyAsync(List<SourceVersion> history)
     {
         var key = history[0].Key;
-        _surplus.AddSourceKey(key);
+        _surplus.AddSourceKey(history);
         if (target.IsReserved(key))
         {
             context.Report.Drop(
@@ -76,7 +76,7 @@ internal sealed class KeyImport(
         }
     }
 
-    /// <summary>Returns false for an earlier version that the source fails to deliver twice, although it is up.</summary>
+    /// <summary>Returns false for an earlier version that a running source fails to deliver twice.</summary>
     private async Task<bool> TryAppendAsync(SourceVersion version, KeyAddress at, bool isEarlier)
     {
         try
@@ -122,7 +122,7 @@ internal sealed class KeyImport(
         if (context.StoresMarks)
             attributes = attributes.Add(
                 ImportMark.ObjectKey,
-                ImportMark.ValueOf(at.Key, version.Size, version.Modified)
+                ImportMark.ValueOf(keys.Source.Bucket.UrlOf(at.Key), version.Size, version.Modified)
             );
         if (version.IsMarker)
         {

@@ -16,6 +16,9 @@ internal sealed class SurplusVersions(
 {
     private readonly NameSet _sourceKeys = new();
 
+    /// <summary>Whether the source has listed more than folders.</summary>
+    private bool _hasContents;
+
     /// <summary>Compares the versions of a key that the source has listed.</summary>
     /// <param name="copies">The versions of the copy, newest first.</param>
     /// <returns>Those that are going to stay.</returns>
@@ -26,7 +29,12 @@ internal sealed class SurplusVersions(
         return copies.FindAll(copy => !planned.Contains(copy.Id));
     }
 
-    public void AddSourceKey(string key) => _sourceKeys.Add(key);
+    public void AddSourceKey(List<SourceVersion> history)
+    {
+        _sourceKeys.Add(history[0].Key);
+        if (history.Exists(version => version.Size > 0 || !version.Key.EndsWith('/')))
+            _hasContents = true;
+    }
 
     /// <summary>Finds the keys that the source has not listed. It must follow all of that listing.</summary>
     public async Task FindOtherKeysAsync()
@@ -39,7 +47,7 @@ internal sealed class SurplusVersions(
         {
             if (_sourceKeys.Contains(row.Key) || context.Options.Excludes.Covers($"{target.Relative}/{row.Key}"))
                 continue;
-            if (_sourceKeys.IsEmpty)
+            if (!_hasContents)
                 context.Removals.AddEmptySource(target.Path);
             if (row.Key != key)
             {
@@ -53,9 +61,9 @@ internal sealed class SurplusVersions(
         await PlanAsync(key, versions);
     }
 
-    private static bool IsImported(string key, FileRecord file) =>
+    private bool IsImported(string key, FileRecord file) =>
         file.Attributes.GetValueOrDefault(ImportMark.ObjectKey)
-            == ImportMark.ValueOf(key, file.Content.Size, file.Times.Modified)
+            == ImportMark.ValueOf(source.Bucket.UrlOf(key), file.Content.Size, file.Times.Modified)
         && (file.IsDeleteMarker() || file.Attributes.ContainsKey(ObjectAttributes.ETag));
 
     private static bool IsLocked(FileRecord file) =>
@@ -81,7 +89,7 @@ internal sealed class SurplusVersions(
             if (!IsImported(key, file))
             {
                 context.Removals.AddUserWrite(target.Path, path);
-                Count(path, "is not in the source, and has no mark of an import");
+                Count(path, "is not in the source, and has no mark of an import from there");
                 obstacle = "an earlier version stays";
             }
             else if (!context.Options.Deletes)

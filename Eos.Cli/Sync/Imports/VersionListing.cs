@@ -57,7 +57,7 @@ internal static class VersionListing
         }
     }
 
-    /// <summary>Sorts the rows of a key, oldest first. The order of the listing decides only between equal times.</summary>
+    /// <summary>Sorts the rows of a key, oldest first. The listing decides only between equal times.</summary>
     public static List<SourceVersion> Order(IEnumerable<SourceVersion> rows) =>
         [.. rows.DistinctBy(row => row.Id).Reverse().OrderBy(row => row.IsLatest).ThenBy(row => row.Modified)];
 

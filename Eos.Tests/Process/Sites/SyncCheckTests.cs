@@ -2,6 +2,7 @@ using Amazon.S3;
 using Amazon.S3.Model;
 using Eos.Kernel;
 using Eos.Tests.Support;
+using ObjectAttributes = Eos.Api.ObjectAttributes;
 
 namespace Eos.Tests.Processes;
 
@@ -9,6 +10,8 @@ namespace Eos.Tests.Processes;
 [Collection(nameof(S3Test))]
 public sealed class SyncCheckTests(OneNode one) : S3Test(one)
 {
+    private const Errno Differs = (Errno)1;
+
     private static readonly string[] Import = ["--all", "--owner", "2001:2001"],
         Check = [.. Import, "--checksum", "--dry-run", "--exit-code"];
 
@@ -29,6 +32,14 @@ public sealed class SyncCheckTests(OneNode one) : S3Test(one)
             ("legal holds", LiftHoldAsync),
             ("retention periods", ExtendRetentionAsync),
             ("bucket tags", bucket => Ann.PutBucketTaggingAsync(bucket, [new() { Key = "a", Value = "b" }])),
+            ("modification times", bucket => MustAsync("touch", $"/eos/dev/s3/{bucket}/f")),
+            ("delete markers", bucket => RemoveVersionAsync(bucket, one => one.IsDeleteMarker == true)),
+            ("object lock settings", bucket =>
+                SetAsync(bucket, "", $"{ObjectAttributes.ObjectLock}=GOVERNANCE,Days,1")
+            ),
+            ("CORS settings", AllowOriginAsync),
+            ("lifecycle rules", AddExpiryAsync),
+            ("access", bucket => SetAsync(bucket, "", "sys.acl=u:2002:wx")),
             ("owners", bucket => MustAsync("chown", "2002:2002", $"/eos/dev/s3/{bucket}")),
             ("access", bucket => MustAsync("chmod", "755", $"/eos/dev/s3/{bucket}")),
             ("access", bucket => SetPolicyAsync(bucket, "Allow", "*")),
@@ -69,6 +80,53 @@ public sealed class SyncCheckTests(OneNode one) : S3Test(one)
         Assert.True(unnoticed.Count == 0, string.Join('\n', unnoticed));
     }
 
+    [MinioFact]
+    public async Task The_check_finds_lost_contents_behind_equal_properties()
+    {
+        await using var minio = await RealS3Server.StartMinioAsync();
+        await minio.RunAsync($"mc mb old/{B}-0; (echo {B}; head -c 2000000 /dev/urandom) > f; mc cp f old/{B}-0");
+        string[] sync = [$"s3://{B}-0", $"{Folder}-0"];
+        (await minio.SyncAsync(Node, [.. sync, .. Import])).MustBe(Errno.None, "");
+        await minio.RunAsync($"find '{Node.Data}' -path '*/fst/*' -type f -exec grep -la ^{B} {{}} + | xargs rm");
+
+        (await minio.SyncAsync(Node, [.. sync, .. Check])).MustBe(Differs, "differs: contents: 1\n");
+        await Eventually.Is(
+            () => minio.SyncAsync(Node, [.. sync, .. Import, "--dry-run", "--exit-code"]),
+            outcome => outcome.Code == 1 && outcome.Output.Contains("differs: contents: 1\n", StringComparison.Ordinal),
+            "the check knows of the loss without --checksum"
+        );
+    }
+
+    [MinioFact]
+    public async Task The_check_fails_for_a_share_and_for_an_owner_whose_account_is_barred()
+    {
+        var (owner, other) = ($"o{B[..8]}", $"p{B[..8]}");
+        await MustAsync("user", "add", owner, "--uid", "2962");
+        await MustAsync("user", "add", other, "--uid", "2963");
+        await using var minio = await RealS3Server.StartMinioAsync();
+        await minio.RunAsync($"mc mb old/{B}-0; echo text | mc pipe old/{B}-0/d/f");
+        string[] import = [$"s3://{B}-0", $"{Folder}-0", "--all", "--owner", owner],
+            check = [.. import, "--dry-run", "--exit-code"];
+        (await minio.SyncAsync(Node, import)).MustBe(Errno.None, "");
+        (await minio.SyncAsync(Node, check)).MustBe(Errno.None, "result: passed");
+
+        await MustAsync("access", "ban", "user", "2962");
+        (await minio.SyncAsync(Node, check)).MustBe(Differs, "its owner is locked out");
+        await MustAsync("access", "unban", "user", "2962");
+        await MustAsync("-r", "2962", "2962", "share", "add", $"{Folder}-0/d", "--with", other);
+        (await minio.SyncAsync(Node, check)).MustBe(Differs, "--accept: access\n");
+        await MustAsync("user", "disable", owner);
+        (await minio.SyncAsync(Node, check)).MustBe(Differs, "its owner is locked out");
+    }
+
+    [MinioFact]
+    public async Task A_source_without_buckets_does_not_pass()
+    {
+        await using var minio = await RealS3Server.StartMinioAsync();
+
+        (await minio.SyncAsync(Node, ["s3://", "/eos/dev/s3", .. Check])).MustBe(Differs, "there is none to compare");
+    }
+
     private static async Task FillAsync(S3User admin, string bucket)
     {
         await admin.PutBucketAsync(new PutBucketRequest { BucketName = bucket, ObjectLockEnabledForBucket = true });
@@ -92,6 +150,23 @@ public sealed class SyncCheckTests(OneNode one) : S3Test(one)
     {
         var version = (await Ann.ListVersionsAsync(bucket)).Versions.Find(selects)!;
         await Ann.DeleteObjectAsync(bucket, version.Key, version.VersionId);
+    }
+
+    private Task AllowOriginAsync(string bucket) =>
+        Ann.PutCORSConfigurationAsync(
+            bucket,
+            new() { Rules = [new() { AllowedMethods = ["GET"], AllowedOrigins = ["*"] }] }
+        );
+
+    private Task AddExpiryAsync(string bucket)
+    {
+        var rule = new LifecycleRule
+        {
+            Filter = new(),
+            Status = LifecycleRuleStatus.Enabled,
+            Expiration = new() { Days = 1 },
+        };
+        return Ann.PutLifecycleConfigurationAsync(bucket, new() { Rules = [rule] });
     }
 
     private Task LiftHoldAsync(string bucket) =>

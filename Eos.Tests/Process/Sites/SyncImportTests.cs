@@ -88,6 +88,15 @@ public sealed class SyncImportTests(OneNode one) : S3Test(one)
     }
 
     [Fact]
+    public async Task A_bucket_is_not_checked_against_itself()
+    {
+        await Ann.PutBucketAsync(Copy);
+        await Ann.PutAsync(Copy, "f", "text");
+
+        (await SyncFromAsync(Copy, [.. All, .. Check])).MustBe(Errno.Invalid, "itself; check the endpoint");
+    }
+
+    [Fact]
     public async Task Only_root_imports_and_only_into_a_bucket_of_the_named_owner()
     {
         using var bob = await CreateAsync(Node, 2002);
@@ -177,10 +186,12 @@ public sealed class SyncImportTests(OneNode one) : S3Test(one)
         await Ann.DeleteObjectAsync(B, "d/gone");
     }
 
-    private Task<Outcome> SyncAsync(params string[] options) =>
+    private Task<Outcome> SyncAsync(params string[] options) => SyncFromAsync(B, options);
+
+    private Task<Outcome> SyncFromAsync(string bucket, string[] options) =>
         Child.RunAsync(
             "eos-cli.dll",
-            ["sync", $"s3://{B}", $"{Folder}-copy", "--endpoint", $"http://{Node.Status.S3}", .. options],
+            ["sync", $"s3://{bucket}", $"{Folder}-copy", "--endpoint", $"http://{Node.Status.S3}", .. options],
             [
                 .. Node.Client,
                 ("AWS_ACCESS_KEY_ID", Ann.Id),

@@ -52,6 +52,30 @@ public sealed class SyncServerTests(OneNode one) : S3Test(one)
     }
 
     [MinioFact]
+    public async Task Nothing_is_removed_for_a_wrong_source_or_after_an_incomplete_copy()
+    {
+        await using var minio = await RealS3Server.StartMinioAsync();
+        await using var other = await RealS3Server.StartMinioAsync();
+        await minio.RunAsync($"mc mb old/{Old} old/{B}; echo a > a; mc cp a old/{Old}; mc cp a old/{B}/b");
+        await other.RunAsync($"mc mb old/{Old}; echo c | mc pipe old/{Old}/c");
+        (await ImportAsync(minio)).MustBe(Errno.None, "");
+
+        (await ImportAsync(other, "--delete")).MustBe(Errno.NotPermitted, "from another endpoint");
+        (
+            await minio.SyncAsync(Node, $"s3://{B}", Copy, "--all", "--owner", "2001:2001", "--delete", "--dry-run")
+        ).MustBe(Errno.NotPermitted, "nothing was removed");
+        await minio.RunAsync($"mc rm old/{Old}/a; mc mb old/{Old}/folder/");
+        (await ImportAsync(minio, "--delete")).MustBe(Errno.Invalid, "its source is empty");
+        await minio.Admin.PutAsync(Old, "moved", new string('x', 1 << 20));
+        File.Delete(Directory.GetFiles(Path.Combine(minio.Data, Old), "part.1", SearchOption.AllDirectories).Single());
+        var outcome = await ImportAsync(minio, "--delete");
+
+        Assert.NotEqual(0, outcome.Code);
+        Assert.Contains("some entries could not be copied", $"{outcome}");
+        Assert.Equal(["a", "folder/"], await Ann.KeysAsync(Old));
+    }
+
+    [MinioFact]
     public async Task A_removal_follows_deleted_versions_and_markers_but_keeps_every_lock()
     {
         await using var minio = await RealS3Server.StartMinioAsync();
@@ -96,7 +120,10 @@ public sealed class SyncServerTests(OneNode one) : S3Test(one)
         );
 
         (await ImportAsync(minio)).MustBe(Errno.None, "");
-        (await minio.SyncAsync(Node, $"s3://{Old}", $"/eos/dev/{B}")).MustBe(Errno.None, "");
+        (await minio.SyncAsync(Node, $"s3://{Old}", $"/eos/dev/{B}")).MustBe(
+            Errno.None,
+            "not copied: stored checksums"
+        );
 
         foreach (var top in new[] { Copy, $"/eos/dev/{B}" })
         {
