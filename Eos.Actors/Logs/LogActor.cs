@@ -25,8 +25,9 @@ public sealed class LogActor : ReceiveActor
         _state = LogState.Create(ToSeverity(LogLevels.AtStart(Context.System)));
         Receive<LogEvent>(e =>
         {
-            var line = LineOf(ConnectionFailures.Shorten(e));
-            if (!LogRules.IsNoise(line.Source, e.Message.ToString() ?? ""))
+            var line = LineOf(ConnectionFailures.Shorten(RoutineLines.Lower(e)));
+            var isHidden = line.Severity == Severity.Debug && _state.Level != Severity.Debug;
+            if (!isHidden && !LogRules.IsNoise(line.Source, e.Message.ToString() ?? ""))
                 _state = _state.Add(line, settings.Lines);
         });
         Receive<LogProtocol.IQuestion>(

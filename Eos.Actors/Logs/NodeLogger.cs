@@ -32,7 +32,7 @@ public sealed class NodeLogger : DefaultLogger
                 when e.LogLevel() > LogLevel.DebugLevel && LogRules.IsNoise(e.LogSource, e.Message.ToString() ?? ""):
                 return true;
             case LogEvent e:
-                var shortened = ConnectionFailures.Shorten(e);
+                var shortened = ConnectionFailures.Shorten(RoutineLines.Lower(e));
                 return shortened.LogLevel() < _minLevel || base.Receive(shortened);
             default:
                 return base.Receive(message);

@@ -114,7 +114,7 @@ internal sealed class RaftNode(ActorSystem application, EosOptions options) : IE
             Receive<LogEvent>(line =>
             {
                 if (!LogRules.IsNoise(line.LogSource, line.Message.ToString() ?? ""))
-                    application.Publish(ConnectionFailures.Shorten(line));
+                    application.Publish(ConnectionFailures.Shorten(RoutineLines.Lower(line)));
             });
         }
 
