@@ -28,7 +28,11 @@ internal static class LsCommand
         var reverse = Flag("-r", ArgumentTexts.NoEffect);
         var byTime = Flag("-t", ArgumentTexts.NoEffect);
         var literal = Flag("-N", "--no-globbing", "Do not treat * ? [ ] as wildcards.");
-        var path = new Argument<string[]>("path") { Arity = ArgumentArity.ZeroOrMore };
+        var path = new Argument<string[]>("path")
+        {
+            Arity = ArgumentArity.ZeroOrMore,
+            Description = $"By default the working directory, which is / at first. Your home is {HomePaths.Prefix}.",
+        };
         var command = new Command("ls", "List directories.")
         {
             longForm,

@@ -28,6 +28,7 @@ internal static class FindCommand
         Printing.SetAction(command, session, async (parsed, form, cancel) =>
         {
             var query = filter.Query(parsed, Instant.From(TimeProvider.System.GetUtcNow()));
+            CheckName(session, query.Name);
             var typed = parsed.GetValue(path) ?? ".";
             Schemes.RejectUnsupported(typed);
             if (LocalFind.IsLocalPath(typed))
@@ -61,6 +62,17 @@ internal static class FindCommand
             return (int)done.First;
         });
         return command;
+    }
+
+    private static void CheckName(Session session, string typed)
+    {
+        if (NamePattern.StartsWithWildcard(typed))
+            throw new EosException(
+                Errno.Invalid,
+                $"'{typed}' is not a valid regular expression: {NamePattern.HintFor(typed)}"
+            );
+        if (session.ShowsProgress && NamePattern.LooksLikeWildcards(typed))
+            session.Terminal.Error.WriteLine($"note: {NamePattern.HintFor(typed)}");
     }
 
     private static ValueTask Print(Session session, FindPrinter printer, TreePart part)
