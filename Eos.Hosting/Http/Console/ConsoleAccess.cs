@@ -38,7 +38,7 @@ internal static class ConsoleAccess
     public static async Task ListAsync(ConsoleCall call)
     {
         var top = NamespaceCall.Join(call["path"], ""); // The final slash follows a symbolic link.
-        var page = await call.Client.AskAsync<Listing>(head => new List(head, top, call["after"], true), call.Cancel);
+        var page = await DirectoryPage.ReadAsync(call, top);
         var stranger = StrangerOf(call);
         var names = await call.Dependencies.Names.ReadAsync();
         var self = await call.Client.StatAsync(top, call.Cancel);
@@ -55,9 +55,7 @@ internal static class ConsoleAccess
         var mayDiffer = !directory.Open && await MayAsync(stranger, top, Rights.Enter, call.Cancel);
 
         var records = new List<Access> { directory };
-        var entries = page
-            .Entries.Take(ConsoleLists.PageSize)
-            .Where(entry => entry.Kind != EntryKind.Link && EntryRoles.OfName(entry.Name).IsListed());
+        var entries = page.Entries.Where(entry => entry.Kind != EntryKind.Link);
         foreach (var batch in entries.Chunk(MaxParallelEntries))
             records.AddRange(await Task.WhenAll(batch.Select(DescribeAsync)));
         await call.SendRecordsAsync(records);

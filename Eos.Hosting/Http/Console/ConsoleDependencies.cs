@@ -21,6 +21,9 @@ internal sealed record ConsoleDependencies(
     /// <summary>The memory budget for the output of all running commands.</summary>
     public ByteBudget Budget { get; } = new(64 << 20);
 
+    /// <summary>Limits the directories that are being read for sorting.</summary>
+    public SemaphoreSlim Scans { get; } = new(DirectoryPage.MaxScans);
+
     public LinkUploads LinkUploads { get; } = new();
 
     public SyncLogins SyncLogins { get; init; } = new(sharedKey: null);

@@ -14,10 +14,11 @@ internal static class ConsoleFiles
     private const string PdfPolicy =
         "default-src 'none'; object-src 'self'; style-src 'unsafe-inline'; frame-ancestors 'self'";
 
-    public static Task DownloadAsync(ConsoleCall call)
+    public static async Task DownloadAsync(ConsoleCall call)
     {
         SetDisposition(call.Http.Response, call["path"].Split('/')[^1]);
-        return call.Dependencies.Contents.GetAsync(TransferOf(call), sendsType: false);
+        var path = call["version"] == "" ? call["path"] : (await ConsoleObjectVersions.FindAsync(call)).Path;
+        await call.Dependencies.Contents.GetAsync(TransferOf(call) with { Path = path }, sendsType: false);
     }
 
     /// <summary>

@@ -1,5 +1,6 @@
 using Eos.Api;
 using Eos.Kernel;
+using Microsoft.AspNetCore.Http;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
@@ -23,28 +24,29 @@ internal static class ConsoleLists
 
     public static async Task DirectoryAsync(ConsoleCall call)
     {
-        var page = await call.Client.AskAsync<Listing>(
-            head => new List(head, call["path"], call["after"], Long: true) { FlushesMounts = true },
+        var page = await DirectoryPage.ReadAsync(call, call["path"]);
+        var users = await call.Dependencies.Names.ReadAsync();
+        var records = page.Entries.Select(entry => new
+        {
+            entry.Name,
+            Type = entry.Kind.ToString().ToLowerInvariant(),
+            entry.Size,
+            entry.Attributes.Mode,
+            User = users.DisplayName(entry.Attributes.Owner.Uid),
+            Group = users.Group(entry.Attributes.Owner.Gid),
+            Modified = entry.Attributes.Times.Modified.Seconds,
+            entry.Target,
+            Auxiliary = TemporaryNames.IsAuxiliary(entry.Name),
+        });
+        await call.Http.Response.WriteAsJsonAsync(
+            new
+            {
+                Records = records,
+                page.Next,
+                page.Total,
+            },
             call.Cancel
         );
-        var users = await call.Dependencies.Names.ReadAsync();
-        var entries = page.Entries.Take(PageSize).ToList();
-        var records = entries
-            .Where(entry => EntryRoles.OfName(entry.Name).IsListed())
-            .Select(entry => new
-            {
-                entry.Name,
-                Type = entry.Kind.ToString().ToLowerInvariant(),
-                entry.Size,
-                entry.Attributes.Mode,
-                User = users.DisplayName(entry.Attributes.Owner.Uid),
-                Group = users.Group(entry.Attributes.Owner.Gid),
-                Modified = entry.Attributes.Times.Modified.Seconds,
-                entry.Target,
-                Auxiliary = TemporaryNames.IsAuxiliary(entry.Name),
-            });
-        var hasMore = entries.Count > 0 && (page.More || page.Entries.Length > PageSize);
-        await call.SendRecordsAsync(records, hasMore ? entries[^1].Name : null);
     }
 
     public static async Task FilesAtRiskAsync(ConsoleCall call)

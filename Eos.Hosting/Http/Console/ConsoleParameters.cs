@@ -25,6 +25,7 @@ internal static class ConsoleParameters
         ["files"] = new("Files", "The maximum number of files."),
         ["flags"] = new("Permissions", "ACL flags: rx for read access, rwx for read and write access."),
         ["folder"] = new("Directory", "The path, on the node, of an empty directory on the new disk."),
+        ["from"] = new("Start at", "Leaves out the names that come before this text."),
         ["fsid"] = new("Filesystem", "The filesystem id."),
         ["fullname"] = new("Full name", "It is shown next to the user name."),
         ["group"] = new("Group", "A name or numeric id."),
@@ -44,6 +45,7 @@ internal static class ConsoleParameters
         ["name"] = new("Name"),
         ["names"] = new("Entries", "Names in the directory, separated by slashes. Default: all."),
         ["node"] = new("Node", "The node name."),
+        ["order"] = new("Order", "Default: asc.", "asc", "desc"),
         ["owner"] = new("Owner", "A user, or user:group."),
         ["password"] = new("Password"),
         ["path"] = new("Path", "An absolute path starting with /eos/."),
@@ -60,6 +62,7 @@ internal static class ConsoleParameters
         ["share"] = new("Share", "The id as shown in the listing."),
         ["since"] = new("Since", "Seconds since 1970: the value of now in an earlier response."),
         ["size"] = new("Upload limit", "Such as 10G. The link then only adds files, up to this total."),
+        ["sort"] = new("Sort by", "It has no effect above 50,000 entries.", "name", "size", "modified"),
         ["space"] = new("Space", "The space name, such as default."),
         ["state"] = new("State", "", "on", "off"),
         ["subject"] = new("Subject", "The token's claim sub, or a pattern with * and ?."),
@@ -82,7 +85,7 @@ internal static class ConsoleParameters
         ["until"] = new("Expires after", "Such as 12h or 30d. Default: never."),
         ["user"] = new("User", "A name or numeric id."),
         ["value"] = new("Value"),
-        ["version"] = new("Version", "The version name as shown in the listing."),
+        ["version"] = new("Version", "The version name, or the id of an S3 version, as shown in the listing."),
         ["view"] = new("Viewer", "Lets the browser show a PDF file instead of saving it.", "pdf"),
     };
 

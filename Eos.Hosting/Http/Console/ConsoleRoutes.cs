@@ -140,7 +140,7 @@ internal static class ConsoleRoutes
             new(Get, "files", "List one page of a directory", "ls", "{path}")
             {
                 Options = "-l",
-                ExtraParameters = "{after?}",
+                ExtraParameters = DirectoryPage.Parameters,
                 Handler = ConsoleLists.DirectoryAsync,
             },
             new(Get, "files/info", "Get an entry's metadata, attributes and replicas", "fileinfo", "{path}")
@@ -149,7 +149,7 @@ internal static class ConsoleRoutes
             },
             new(Get, Contents, "Download a file", "cp", "{path} .")
             {
-                ExtraParameters = "{view?}",
+                ExtraParameters = "{view?} {version?}",
                 Handler = ConsoleFiles.DownloadAsync,
             },
             new(Get, Archive, "Download a directory, or some of its entries, as a ZIP file", "cp", "{path} .")

@@ -15,8 +15,21 @@ internal static class ConsoleUserRoutes
             },
             new(Get, "files/access", "List who can read a directory and one page of its entries", "")
             {
-                ExtraParameters = "{path} {after?}",
+                ExtraParameters = $"{{path}} {DirectoryPage.Parameters}",
                 Handler = ConsoleAccess.ListAsync,
+            },
+            new(Get, "files/object-versions", "List the S3 versions of a file that has earlier ones", "")
+            {
+                ExtraParameters = "{path} {after?}",
+                Handler = ConsoleObjectVersions.ListAsync,
+            },
+            new(Post, "files/restore-object", "Restore the S3 version", "")
+            {
+                ExtraParameters = "{path} {version}",
+                Warning =
+                    "A copy of this version becomes the current one. If the bucket's versioning is suspended, it "
+                    + "replaces the version null.",
+                Handler = ConsoleObjectVersions.RestoreAsync,
             },
             new(Get, "files/rights", "Get an entry's ACL, and whether you can read and write it", "")
             {

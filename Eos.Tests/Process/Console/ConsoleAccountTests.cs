@@ -70,6 +70,7 @@ public sealed class ConsoleAccountTests(ConsoleInstance eos)
         await tab.SeesAsync("<b>longer text</b>", "dialog pre");
         await tab.ClickAsync("Close");
         await tab.ClickAsync("Size");
+        await tab.SeesAsync("Size ↑");
         Assert.Equal("sub/\na.html", await tab.TextOfAsync("[data-route=files] td.text a"));
         await tab.Page.ClickAsync("[aria-label='Select all']");
         await tab.ClickAsync("Delete selected");

@@ -102,6 +102,30 @@ public sealed class ConsoleRouteTests(ConsoleInstance eos)
         Assert.Null(second.Body["next"]);
     }
 
+    [ChromiumFact]
+    public async Task Sorting_covers_all_pages_and_a_directory_that_is_too_large_says_so()
+    {
+        const string top = "/eos/dev/sorted";
+        await eos.EosAsync("mkdir", top);
+        await Parallel.ForAsync(1, 261, async (i, _) => await eos.EosAsync("touch", $"{top}/run{i}"));
+        await using var tab = await eos.LogInAsync();
+        await tab.GoAsync($"files?path={top}");
+        await tab.SeesAsync("260 entries");
+
+        await tab.ClickAsync("Name ↑");
+        await tab.SeesAsync("run260\nrun259", "td.text a");
+        await tab.ClickAsync("Next page");
+        Assert.StartsWith("run60\n", await tab.SeesAsync("run2\nrun1", "td.text a"));
+
+        await tab.Page.EvaluateExpressionAsync(
+            "const real = fetch; void (window.fetch = (url, how) => real(url.replace(/&(sort|order)=\\w+/g, ''), how))"
+        );
+        await tab.ClickAsync("First page");
+        await tab.SeesAsync("more than 50,000 entries, so it is listed by name");
+        Assert.Empty(await tab.Page.QuerySelectorAllAsync("button.sort"));
+        Assert.Empty(tab.Faults);
+    }
+
     [Fact]
     public async Task An_uploaded_HTML_file_is_served_as_an_attachment_and_never_rendered()
     {

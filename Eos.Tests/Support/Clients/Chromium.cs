@@ -165,7 +165,7 @@ internal sealed class BrowserTab : IAsyncDisposable
         Directory.CreateDirectory(folder);
         await Page.ScreenshotAsync(Path.Combine(folder, $"{name}.png"));
         var wide = Page.Viewport;
-        await Page.SetViewportAsync(new() { Width = 400, Height = wide.Height });
+        await Page.SetViewportAsync(new() { Width = 375, Height = wide.Height });
         await Page.ScreenshotAsync(Path.Combine(folder, $"{name}-narrow.png"));
         await Page.SetViewportAsync(wide);
     }

@@ -110,7 +110,7 @@ internal static class GrowthExemptions
 
     /// <summary>These pages read one entry or directory, or the tree that the caller names.</summary>
     private const string EntryPages = """
-        /files/archive /files/contents /files/info /files/search /files/versions
+        /files/archive /files/contents /files/info /files/object-versions /files/search /files/versions
         """;
 
     /// <summary>These services work disk by disk; <c>LargeViewTests</c> measures how they plan.</summary>

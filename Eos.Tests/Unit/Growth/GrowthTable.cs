@@ -96,6 +96,7 @@ internal static class GrowthTable
             Page(Linear, Root, "bins"),
             Page(Flat, Ann, "credentials"),
             Page(Flat, Ann, "files", $"path={Homes}/ann"),
+            Page(Flat, Ann, "files", $"path={Homes}/ann", "sort=size"),
             Page(Linear, Root, "quota"),
             Page(Linear, Root, "quota/charged"),
             Page(Flat, Root, "quota/charged", "limit=50"),

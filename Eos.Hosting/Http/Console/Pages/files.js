@@ -1,20 +1,45 @@
 import { hasAccount, isAdministrator, isRoot, session, urlOf } from "./api.js";
 import { action, ask } from "./actions.js";
-import { badge, button, bytes, go, h, hashOf, link, name, number, properties, table, time, update } from "./dom.js";
+import {
+    badge,
+    button,
+    bytes,
+    go,
+    h,
+    hashOf,
+    link,
+    name,
+    number,
+    properties,
+    quiet,
+    table,
+    time,
+    update,
+} from "./dom.js";
+import { icon } from "./icons.js";
 import { menuButton } from "./menu.js";
 import { fileLink, openFile } from "./open.js";
 import { remove, renameForm, transfer } from "./organize.js";
 import { panel, watch } from "./panels.js";
 import { baseName, join, parentOf } from "./paths.js";
 import { places, startPath, trail, withSidebar } from "./places.js";
+import { isImage } from "./preview.js";
 import { searchForm } from "./search.js";
 import { selection } from "./selection.js";
 import { directLinkButton, makePrivateButton, mayShare, shareDialog, shareMarks, sharesCovering } from "./shares.js";
+import { loadThumbnails, thumbnail } from "./thumbnails.js";
 import { replaceButton, takeDrops, uploadButtons, uploadList } from "./uploads.js";
 import { versionsPanel } from "./versions.js";
 
 /** The node asks about each entry to find the marks, so they are polled less often than the listing. */
 const MARKS_PAUSE_MS = 30_000;
+
+const LISTING_PAUSE_MS = 10_000;
+
+/** The node reads a whole directory to sort it, so a large one is polled less often. */
+const PAUSE_MS_PER_ENTRY = 3;
+
+const MAX_SORTED = 50_000;
 
 const octal = (mode) => (mode & 0o7777).toString(8).padStart(3, "0");
 const letters = (mode) => [..."rwxrwxrwx"].map((letter, bit) => (mode & (0o400 >> bit) ? letter : "-")).join("");
@@ -33,7 +58,13 @@ function watchRights(path, onChange) {
 /** Shows a directory one page at a time, so that directories of any size load quickly. */
 export function files(query) {
     const path = query.get("path") || startPath();
-    const after = query.get("after") ?? "";
+    const values = { path, sort: "name" };
+    for (const key of ["sort", "order", "from", "after"]) if (query.get(key)) values[key] = query.get(key);
+    const isFirstPage = !values.after && !values.from;
+    const isGrid = query.get("view") === "grid";
+    const addressOf = (changes) =>
+        Object.entries({ ...Object.fromEntries(query), path, ...changes }).filter(([, value]) => value);
+    const firstPage = { after: "", from: "" };
     const itemOf = (entry) => ({
         ...entry,
         path: join(path, entry.name),
@@ -42,21 +73,35 @@ export function files(query) {
         closable: view.access.get(entry.name)?.closable,
     });
     const view = { itemOf, redraw, selected: selection(path, itemOf, redraw), access: new Map(), renamed: null };
+    Object.assign(view, { isGrid, heading, isSorted: true });
     view.rights = watchRights(join(path, ""), redraw);
 
     const inHere = { title: "Name", description: "", send: (typed) => join(path, typed) };
     const mkdir = action("New directory", "files/mkdir", { about: path, fields: { path: inHere } });
     const writing = h("div.contents", { hidden: !view.rights.writable }, uploadButtons(path), mkdir);
     const sharing = h("div.contents");
-    const tools = [searchForm(path), writing, sharing, h("a.choice", { href: hashOf("entry", { path }) }, "Details")];
+    const switchView = hashOf("files", addressOf({ view: isGrid ? "" : "grid" }));
+    const layout = h("a.choice", { href: switchView, hidden: !isGrid }, isGrid ? "List" : "Grid");
+    const details = h("a.choice", { href: hashOf("entry", { path }) }, "Details");
+    const tools = [searchForm(path), writing, sharing, layout, details];
     const marks = h("span");
-    const paging = jump(path);
+    const paging = jump((from) => go("files", addressOf({ from, after: "", sort: "", order: "" })));
     let listed;
+    let sortedCount = 0;
     let showsAuxiliary = false;
+
+    function heading(title, sort) {
+        if (!view.isSorted) return title;
+        const isAscending = values.sort === sort && values.order !== "desc";
+        const onclick = () => go("files", addressOf({ ...firstPage, sort, order: isAscending && "desc" }));
+        const arrow = values.sort === sort && (isAscending ? " ↑" : " ↓");
+        return h("button.sort", { type: "button", title: "Sort the directory", onclick }, title, arrow);
+    }
 
     function watchMarks() {
         const dependsOn = () => [listed.map((one) => [one.name, one.mode, one.user, one.group]), places.shares];
-        watch({ route: "files/access", values, pause: MARKS_PAUSE_MS, dependsOn }, ({ records = [] }) => {
+        const pause = () => Math.max(MARKS_PAUSE_MS, sortedCount * PAUSE_MS_PER_ENTRY);
+        watch({ route: "files/access", values, pause, dependsOn }, ({ records = [] }) => {
             view.access = new Map(records.map((record) => [record.name, record]));
             redraw();
         });
@@ -67,20 +112,30 @@ export function files(query) {
         redraw();
     }
 
-    function draw(all, { next }) {
+    function draw(all, { next, total }) {
         const isFirst = !listed;
         const entries = all.filter((entry) => showsAuxiliary || !entry.auxiliary);
         listed = all;
+        sortedCount = total ?? 0;
+        view.isSorted = total !== null;
         if (isFirst) watchMarks();
-        paging.hidden = !after && !next;
+        paging.hidden = isFirstPage && !next;
+        layout.hidden = !isGrid && !all.some((entry) => entry.type === "file" && isImage(entry.name));
+        queueMicrotask(loadThumbnails);
         const hint = view.rights.writable ? " Drop files here to upload them." : "";
         return [
             view.selected.tools(entries, view.rights.writable),
-            listing(entries, view, after ? "No more entries." : `This directory is empty.${hint}`),
+            !view.isSorted &&
+                quiet(`This directory has more than ${number(MAX_SORTED)} entries, so it is listed by name.`),
+            h(
+                isGrid ? "div.gallery" : "div",
+                listing(entries, view, isFirstPage ? `This directory is empty.${hint}` : "No more entries."),
+            ),
             h(
                 "p.pages",
-                after && link("First page", "files", { path }),
-                next && link("Next page", "files", { path, after: next }),
+                !isFirstPage && link("First page", "files", addressOf(firstPage)),
+                next && link("Next page", "files", addressOf({ after: next })),
+                (next || !isFirstPage) && view.isSorted && h("span.quiet", `${number(total)} entries`),
                 all.some((entry) => entry.auxiliary) &&
                     button(`${showsAuxiliary ? "Hide" : "Show"} auxiliary files`, toggleAuxiliary),
             ),
@@ -95,28 +150,22 @@ export function files(query) {
         section.redraw();
     }
 
-    const values = { path, after };
+    const pause = ({ total }) => Math.max(LISTING_PAUSE_MS, (total ?? 0) * PAUSE_MS_PER_ENTRY);
     const title = [trail(path), marks];
-    const section = panel({ title, route: "files", values, tools, draw, fixed: paging, pause: 10_000 });
+    const section = panel({ title, route: "files", values, tools, draw, fixed: paging, pause });
     takeDrops(section, path);
     redraw();
     return withSidebar({ path, onShares: redraw }, uploadList, section);
 }
 
 /** Entering a name opens the page that starts at that name. */
-function jump(path) {
+function jump(open) {
     const input = h("input", { name: "jump", placeholder: "Go to a name", "aria-label": "Go to a name" });
     function onsubmit(event) {
         event.preventDefault();
-        go("files", { path, after: justBefore(input.value) });
+        open(input.value);
     }
     return h("form", { onsubmit, hidden: true }, input);
-}
-
-function justBefore(text) {
-    const characters = [...text];
-    const last = characters.pop();
-    return last ? `${characters.join("")}${String.fromCodePoint(last.codePointAt(0) - 1)}\u{10ffff}` : "";
 }
 
 const marksOf = (shares, access) =>
@@ -130,7 +179,7 @@ const marksOf = (shares, access) =>
 function listing(entries, view, none) {
     const { selected } = view;
     const isReadable = (item) => isRoot() || view.access.get(item.name)?.readable !== false;
-    const items = selected.sorted(entries).map(view.itemOf);
+    const items = entries.map(view.itemOf);
     const openable = items.filter((item) => item.type === "file" && isReadable(item));
     const documents = openable.filter((item) => !item.auxiliary);
     const neighborsOf = (item) => (item.auxiliary ? openable : documents);
@@ -157,6 +206,13 @@ function listing(entries, view, none) {
         ];
     }
 
+    function picture(item) {
+        const symbol = icon(item.name, item.type);
+        if (!view.isGrid) return symbol;
+        const onclick = ({ currentTarget }) => currentTarget.closest("tr").querySelector("td.text a")?.click();
+        return h("div", { onclick }, symbol, openable.includes(item) && thumbnail(item));
+    }
+
     function rowActions(item) {
         const offered = () =>
             actionsOf(item, {
@@ -179,9 +235,10 @@ function listing(entries, view, none) {
     return table(
         [
             [selected.checkbox("Select all", entries), (item) => selected.checkbox(item.name, [item]), "select"],
-            [selected.heading("Name", "name"), title, "text"],
-            [selected.heading("Size", "size"), (item) => isReadable(item) && bytes(item.size), "number"],
-            [selected.heading("Modified", "modified"), (item) => time(item.modified), "minor"],
+            ["", picture, "icon"],
+            [view.heading("Name", "name"), title, "text"],
+            [view.heading("Size", "size"), (item) => isReadable(item) && bytes(item.size), "number"],
+            [view.heading("Modified", "modified"), (item) => time(item.modified), "minor"],
             ...(isAdministrator() ? permissions : [["Owner", (item) => name(item.user), "minor"]]),
             ["", rowActions, "actions"],
         ],

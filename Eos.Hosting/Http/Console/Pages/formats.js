@@ -1,33 +1,40 @@
 // Parsers for the beginnings of files, and rules for the addresses in them. They do not use the DOM.
 
-/** @param {Uint8Array} start A character that is cut off at the end is dropped. */
-export function decode(start) {
-    const mark = start[0] * 256 + start[1];
-    const encoding = mark === 0xfffe ? "utf-16le" : mark === 0xfeff ? "utf-16be" : "utf-8";
-    return new TextDecoder(encoding).decode(start, { stream: true });
-}
+export const WINDOWS_1252 = "windows-1252";
 
 /**
- * Parses CSV, with the separator that is most frequent in the first line.
- * @param {string} text
- * @param {boolean} isCut Whether the file continues, so that the last row is incomplete.
+ * Returns the encoding of a text. One that is mostly invalid as UTF-8 was saved by a program for Windows.
+ * @param {Uint8Array} start
+ * @param {boolean} isCut
  */
-export function parseTable(text, isCut) {
-    const head = text.split("\n", 1)[0].replace(/"[^"]*"/g, "");
-    const [separator] = ["\t", ",", ";"].sort((a, b) => head.split(b).length - head.split(a).length);
-    const rows = [[""]];
-    let isQuoted = false;
-    for (let at = 0; at < text.length; at++) {
-        const row = rows[rows.length - 1];
-        const character = text[at];
-        if (isQuoted && character === '"' && text[at + 1] === '"') row[row.length - 1] += text[++at];
-        else if (character === '"' && (isQuoted || row.at(-1) === "")) isQuoted = !isQuoted;
-        else if (!isQuoted && character === separator) row.push("");
-        else if (!isQuoted && character === "\n") rows.push([""]);
-        else if (character !== "\r") row[row.length - 1] += character;
+export function encodingOf(start, isCut) {
+    const mark = start[0] * 256 + start[1];
+    if (mark === 0xfffe || mark === 0xfeff) return mark === 0xfffe ? "utf-16le" : "utf-16be";
+    const others = decode(start, "utf-8", isCut).match(/\P{ASCII}/gu) ?? [];
+    const invalid = others.filter((character) => character === "\ufffd").length;
+    return invalid > others.length / 2 ? WINDOWS_1252 : "utf-8";
+}
+
+/** @param {Uint8Array} bytes @param {string} encoding @param {boolean} isCut Drops a last, incomplete character. */
+export const decode = (bytes, encoding, isCut) => new TextDecoder(encoding).decode(bytes, { stream: isCut });
+
+/**
+ * Returns the small picture that a camera has stored in a JPEG file, or null.
+ * @param {Uint8Array} start
+ */
+export function embeddedThumbnail(start) {
+    const text = new TextDecoder(WINDOWS_1252).decode(start); // Each byte becomes one character.
+    for (let at = 2; start[at] === 0xff && start[at + 1] >= 0xe0; ) {
+        const end = at + 2 + start[at + 2] * 256 + start[at + 3];
+        if (text.startsWith("Exif\0", at + 4)) {
+            const first = text.lastIndexOf("\xff\xd8\xff", end - 3);
+            // The picture gets the file's Exif data, which says how to rotate it.
+            const parts = [start.slice(0, 2), start.slice(at, end), start.slice(first + 2, end)];
+            return first > at ? new Blob(parts) : null;
+        }
+        at = end;
     }
-    if (isCut && rows.length > 1) rows.pop();
-    return rows.filter((row) => row.length > 1 || row[0] !== "");
+    return null;
 }
 
 /**
@@ -65,15 +72,28 @@ function closeCells(text) {
 export const isWebAddress = (href) => /^(https?:\/\/|mailto:)/i.test(href);
 
 /**
- * Returns the names of a relative path that stays at or below a document's directory, or null for any other address.
+ * Returns the names of a relative path, which may include "..", or null for any other address.
  * @param {string} href
  */
-export function namesBelow(href) {
+export function relativeNames(href) {
     if (/^([a-z][\w+.-]*:|[/\\])/i.test(href)) return null;
     try {
         const names = decodeURIComponent(href.replace(/[?#].*/s, "")).split("/");
-        return names.includes("..") ? null : names.filter((one) => one !== "" && one !== ".");
+        return names.filter((one) => one !== "" && one !== ".");
     } catch {
         return null;
     }
+}
+
+/**
+ * Applies a relative path to the names of a directory. Returns null if it leads above the first of them.
+ * @param {string[]} directory @param {string[]} names
+ */
+export function resolveNames(directory, names) {
+    const resolved = [...directory];
+    for (const one of names) {
+        if (one !== "..") resolved.push(one);
+        else if (resolved.pop() === undefined) return null;
+    }
+    return resolved;
 }

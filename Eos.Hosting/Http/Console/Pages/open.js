@@ -1,23 +1,34 @@
 // Opens the files of the console's lists in the viewer.
-import { urlOf } from "./api.js";
+import { read, urlOf } from "./api.js";
 import { h, hashOf, name } from "./dom.js";
-import { baseName, join, parentOf } from "./paths.js";
+import { resolveNames } from "./formats.js";
+import { baseName, namesOf, parentOf } from "./paths.js";
 import { isPlainClick, preview } from "./preview.js";
 
-/** @typedef {{ path: string, size?: number }} Item */
+/** @typedef {{ path: string, size?: number, version?: string }} Item A version is the id of an S3 version. */
+
+/** @param {Item} item */
+export const contentsUrl = ({ path, version }) => urlOf("files/contents", version ? { path, version } : { path });
+
+/** @param {Item} item @returns {import("./preview.js").Previewed} */
+const previewedOf = (item) => ({
+    name: baseName(item.path),
+    url: contentsUrl(item),
+    size: item.size,
+    details: hashOf("entry", { path: item.path }),
+    locate(names) {
+        const resolved = resolveNames(namesOf(parentOf(item.path)), names);
+        if (!resolved) return null;
+        const path = `/${resolved.join("/")}`;
+        const isDirectory = async () => "nfiles" in (await read("files/info", { path })).records[0];
+        return { file: previewedOf({ path }), page: hashOf("files", { path }), isDirectory };
+    },
+});
 
 /** @param {Item} item @param {Item[]} [listed] The files that Next and Previous show, including the item. */
 export function openFile(item, listed = [item]) {
-    const files = listed.map(({ path, size }) => ({
-        name: baseName(path),
-        url: urlOf("files/contents", { path }),
-        size,
-        details: hashOf("entry", { path }),
-        locate: (/** @type {string[]} */ names) =>
-            urlOf("files/contents", { path: join(parentOf(path), names.join("/")) }),
-    }));
     const index = listed.findIndex((one) => one.path === item.path);
-    preview(files, index);
+    preview(listed.map(previewedOf), index);
 }
 
 /**

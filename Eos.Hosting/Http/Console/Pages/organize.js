@@ -154,7 +154,7 @@ function directoryPicker(start, excluded) {
     async function open(path, after = "", earlier = []) {
         current = path;
         if (!after) draw(quiet("Loading…"));
-        const page = await read("files", { path, after }).catch((error) => error);
+        const page = await read("files", { path, after, sort: "name" }).catch((error) => error);
         if (current !== path) return;
         if (page instanceof Error) return draw(h("p.problem", page.message));
 
@@ -164,7 +164,8 @@ function directoryPicker(start, excluded) {
         const choices = names
             .map((title) => ({ title: `${title}/`, path: join(path, title) }))
             .filter((choice) => !excluded.some((item) => isWithin(choice.path, item.path)));
-        const more = page.next && h("button", { type: "button", onclick: () => open(path, page.next, names) }, "More…");
+        const hasMore = page.next && (page.total === null || entries.at(-1)?.type === "directory");
+        const more = hasMore && h("button", { type: "button", onclick: () => open(path, page.next, names) }, "More…");
         draw(choices.length > 0 || more ? [choices.map(step), more] : quiet("No directories here."));
     }
 

@@ -33,7 +33,7 @@ export function refreshPanels() {
 /**
  * Polls a route while the page is shown, and passes each response or error to `take`.
  * An expensive route has `dependsOn`. While the user is idle, it is polled rarely unless that value changes.
- * @param {{ route: string, values?: object, pause?: number, dependsOn?: () => unknown }} request
+ * @param {{ route: string, values?: object, pause?: number | Function, dependsOn?: () => unknown }} request
  * @param {(outcome: any) => void} take
  * @returns {() => unknown} A function that polls at once.
  */
@@ -59,7 +59,8 @@ export function watch({ route, values, pause = PAUSE_MS, dependsOn }, take) {
         if (own !== turn || !shown.has(refresh)) return;
 
         const hasFailed = outcome instanceof Error;
-        timer = setTimeout(poll, Math.max(pause, hasFailed ? 0 : BACKOFF_FACTOR * (performance.now() - began)));
+        const least = typeof pause === "function" ? pause(outcome) : pause;
+        timer = setTimeout(poll, Math.max(least, hasFailed ? 0 : BACKOFF_FACTOR * (performance.now() - began)));
         response = hasFailed ? undefined : outcome;
         take(outcome);
     }

@@ -1,6 +1,7 @@
 // Searches a directory and everything below it by name.
 import { read } from "./api.js";
 import { go, h, link, name, quiet, table, update } from "./dom.js";
+import { icon } from "./icons.js";
 import { fileLink } from "./open.js";
 import { baseName, parentOf } from "./paths.js";
 import { startPath, trail, withSidebar } from "./places.js";
@@ -60,6 +61,7 @@ function results(found) {
     const location = ({ path }) => trail(parentOf(path));
     return table(
         [
+            ["", (/** @type {Result} */ { path, type }) => icon(path, type), "icon"],
             ["Name", title, "text"],
             ["In", location, "text"],
         ],

@@ -2,6 +2,7 @@
 import { action, copyButton, notify } from "./actions.js";
 import { act, urlOf } from "./api.js";
 import { button, h, link, name, searchField, table } from "./dom.js";
+import { icon } from "./icons.js";
 import { fileLink } from "./open.js";
 import { pagedPanel, panel, refreshPanels } from "./panels.js";
 import { baseName, parentOf } from "./paths.js";
@@ -39,6 +40,7 @@ const remove = ({ id }) => act("shares/remove", { share: id }).then(refreshPanel
 
 /** @type {Columns} */
 const RECEIVED = [
+    ["", (share) => icon(share.path, share.type), "icon"],
     ["Name", titleOf, "text"],
     ["From", (share) => [name(share.owner), share.kind === "team" && h("small.quiet", "to team ", name(share.with))]],
     ["Access", termsOf, "text"],
@@ -47,6 +49,7 @@ const RECEIVED = [
 
 /** @type {Columns} */
 const GIVEN = [
+    ["", (share) => icon(share.path, share.type), "icon"],
     ["Name", (share) => [titleOf(share), share.path && h("small.minor", trail(parentOf(share.path)))], "text"],
     ["With", (share) => [recipientOf(share), h("small.quiet", termsOf({ ...share, direction: "out" }))], "text"],
     ["", (share) => [share.url && copyButton(share.url), button("Remove", () => remove(share))], "actions"],

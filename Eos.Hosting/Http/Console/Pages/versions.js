@@ -1,12 +1,12 @@
-// The earlier states of an entry: the versions of a file, and its states in snapshots.
+// The earlier states of an entry: the versions of a file, its S3 versions, and its states in snapshots.
 import { action } from "./actions.js";
 import { urlOf } from "./api.js";
-import { bytes, h, link, name, quiet, table, time, update } from "./dom.js";
-import { fileLink } from "./open.js";
+import { button, bytes, h, link, name, quiet, table, time, update } from "./dom.js";
+import { contentsUrl, fileLink } from "./open.js";
 import { watch } from "./panels.js";
 import { baseName } from "./paths.js";
 
-/** @typedef {Record<string, any>} Row A record of `eos file versions`, or of `eos snapshot history`. */
+/** @typedef {Record<string, any>} Row A version, an S3 version, or a state in a snapshot. */
 
 const VERSIONS_PAUSE_MS = 10_000;
 
@@ -21,8 +21,9 @@ export function versionsPanel(path, isFile, rights) {
     const body = h("div", quiet("Loading…"));
     const section = h("section.wide", { "data-route": "files/history" }, h("div.head", h("h2", "Versions")), body);
 
-    /** @type {{ records?: Row[], status?: number, message?: string }[]} The two latest responses or errors. */
-    const outcomes = [{ records: isFile ? undefined : [] }, {}];
+    /** @type {{ records?: Row[], next?: string, status?: number, message?: string }[]} The responses or errors. */
+    const outcomes = [{ records: isFile ? undefined : [] }, {}, { records: isFile ? undefined : [] }];
+    const objectPage = { path, after: "" };
 
     /** @param {string} route @param {Record<string, string>} values */
     const restore = (route, values) =>
@@ -36,6 +37,28 @@ export function versionsPanel(path, isFile, rights) {
         source: `version ${version.name}`,
         actions: restore("files/restore", { version: version.name }),
     });
+
+    /** @param {Row} object */
+    function ofObject({ version, modified, size, deleted, latest }) {
+        const row = { id: `s3/${version}`, modified };
+        if (deleted) return { ...row, source: ["S3 delete marker", h("small.quiet", name(version))] };
+        const item = { path, size, version };
+        return {
+            ...row,
+            size,
+            source: [fileLink(item, undefined, "S3 version"), latest && " (current)", h("small.quiet", name(version))],
+            actions: [
+                h("a.choice", { href: contentsUrl(item), download: true }, "Download"),
+                !latest && restore("files/restore-object", { version }),
+            ],
+        };
+    }
+
+    /** @param {string} after */
+    function showObjects(after) {
+        objectPage.after = after;
+        if (refreshObjects) refreshObjects();
+    }
 
     /** @param {Row} state */
     const ofState = (state) => ({
@@ -53,11 +76,12 @@ export function versionsPanel(path, isFile, rights) {
 
     section.redraw = () => {
         if (outcomes.some((outcome) => !outcome.records && !outcome.message)) return;
-        const [versions = [], states = []] = outcomes.map((outcome) => outcome.records);
-        const rows = [...versions.map(ofVersion).reverse(), ...states.map(ofState)];
+        const [versions = [], states = [], objects = []] = outcomes.map((outcome) => outcome.records);
+        const rows = [...versions.map(ofVersion).reverse(), ...objects.map(ofObject), ...states.map(ofState)];
+        const { next } = outcomes[2];
         const columns = [
             ["Modified", (/** @type {Row} */ row) => time(row.modified)],
-            ["Size", (/** @type {Row} */ row) => bytes(row.size), "number.minor"],
+            ["Size", (/** @type {Row} */ row) => row.size !== undefined && bytes(row.size), "number.minor"],
             ["Kept in", (/** @type {Row} */ row) => row.source, "text"],
             ["", (/** @type {Row} */ row) => row.actions, "actions"],
         ];
@@ -67,18 +91,24 @@ export function versionsPanel(path, isFile, rights) {
             body,
             outcomes.map(({ status, message }) => h("p.problem", status !== 403 && message)),
             table(columns, rows, "There are no previous versions that you can read."),
+            h(
+                "p.pages",
+                objectPage.after && button("Newest S3 versions", () => showObjects("")),
+                next && button("Older S3 versions", () => showObjects(next)),
+            ),
             isFile && quiet("Contents that were replaced in the console may be in the ", bin, "."),
         );
     };
 
     /** @param {number} index @param {string} route @param {number} pause */
-    const follow = (index, route, pause) =>
-        watch({ route, values: { path }, pause }, (outcome) => {
+    const follow = (index, route, pause, values = { path }) =>
+        watch({ route, values, pause }, (outcome) => {
             outcomes[index] = outcome;
             section.redraw();
         });
     if (isFile) follow(0, "files/versions", VERSIONS_PAUSE_MS);
     follow(1, "files/history", HISTORY_PAUSE_MS);
+    const refreshObjects = isFile && follow(2, "files/object-versions", VERSIONS_PAUSE_MS, objectPage);
     return section;
 }
 
