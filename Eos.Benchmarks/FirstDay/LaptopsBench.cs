@@ -57,7 +57,7 @@ public sealed class LaptopsBench : IBenchmark
     {
         var team = $"team-of-{users[0]}";
         var shared = $"{FirstDayNodes.Home}/{team}";
-        await root.AdministerAsync("user", "add", [.. users]);
+        await Task.WhenAll(users.Select(user => root.AdministerAsync("user", "add", [user])));
         await root.AdministerAsync("team", "add", [team, .. users]);
         await nodes.User.RunAsync(["mkdir", shared]);
         await nodes.User.RunAsync(["share", "add", shared, "--with", team]);
