@@ -14,7 +14,7 @@ internal sealed class Authentications
     private readonly Func<AccountTable> _accounts;
 
     /// <param name="gsi">The GSI configuration, or null if the node has no certificate or trusted CAs.</param>
-    /// <param name="accounts">Returns the instance's own users, which take precedence over system accounts.</param>
+    /// <param name="accounts">Returns the instance's own users, whom a shared key can name.</param>
     /// <param name="issuers">The verifier of external tokens, or null if they are not accepted.</param>
     public Authentications(
         AuthenticationSettings settings,
@@ -73,20 +73,22 @@ internal sealed class Authentications
         // Do not look up the user nobody, because its uid in EOS usually differs from the system's.
         if (identity is { Credentials: Proof.None or Proof.Proxy } or { Name: "nobody" })
             return identity;
-        if (_accounts().User(identity.Name) is { } account)
-            return identity with { User = (account.Uid, account.Gid) };
         try
         {
-            return await SystemUsers.FindAsync(identity.Name, LookupTimeout) is { } user
-                ? identity with
-                {
-                    User = user,
-                }
-                : identity;
+            if (await SystemUsers.FindAsync(identity.Name, LookupTimeout) is { } user)
+                return identity with { User = user };
         }
         catch (TimeoutException)
         {
             throw new CredentialException("the user lookup timed out on the server");
         }
+
+        // An administrator names the user of each shared key, while a realm's names are not the instance's.
+        return identity.Credentials == Proof.SharedKey && _accounts().User(identity.Name) is { } account
+            ? identity with
+            {
+                User = (account.Uid, account.Gid),
+            }
+            : identity;
     }
 }
