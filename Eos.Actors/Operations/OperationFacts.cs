@@ -48,6 +48,9 @@ public sealed record OperationFacts(
     /// <summary>The keys whose capabilities are accepted, or null if there are none.</summary>
     internal Func<Fst.CapabilityKeys?> SigningKeys { get; init; } = () => null;
 
+    /// <summary>The time at which this node's gateway has started.</summary>
+    internal Instant StartedAt { get; init; }
+
     /// <summary>A recent copy of the node roster, or null if the instance keeps no roster.</summary>
     internal Func<RosterState?> Roster { get; init; } = () => null;
 

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Eos.Api;
 using Eos.Fst;
-using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
@@ -22,7 +21,6 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
     /// <summary>The approximate number of files per page. Their paths must fit in one message.</summary>
     private const int PageFiles = 128;
     private const int MaxPageChars = 40_000;
-    private static readonly uint RootOnlyMode = Modes.Parse("700");
 
     /// <summary>Starts the position of the last pages, which check snapshots once all files have their data.</summary>
     private const string InSnapshots = "snapshots:";
@@ -31,9 +29,8 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
 
     /// <summary>The filesystems that are offline but may return with their data.</summary>
     private HashSet<FsId> _offline = [];
-    private DirectoryId? _lostAndFound;
 
-    private EosPath Folder => EosPath.Root.Child("eos").Child(Facts.Settings.Instance).Child("lost+found");
+    private LostAndFound LostAndFound => field ??= new(admin.Request.Head, Who, Facts, Context);
 
     private bool IsDryRun => admin.Has("dry-run");
 
@@ -123,7 +120,10 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
             if (!named.TryGetValue(file, out var spot))
                 record = await AdoptOrphanAsync(file, found[file]);
             else if (entries[file].FirstOrDefault() is { } entry)
-                record = await CompareAsync(spot.Directory, entry, found[file]);
+                record =
+                    MayHaveBeenPublished(entry) && SalvageRules.HasBytes(entry.File, found[file])
+                        ? await SetAsideAsync(spot.Directory, entry)
+                        : await CompareAsync(spot.Directory, entry, found[file]);
             if (record is null)
                 continue;
             records.Add(record);
@@ -190,21 +190,42 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
             file = file with { Content = content };
         }
 
-        var path = Folder.Child(id.ToString());
-        var record = RecordOf("nameless", id, file.Content.Size, file.Content.Locations, path.ToString());
+        var record = RecordOf("nameless", id, file.Content.Size, file.Content.Locations, $"{LostAndFound.PathFor(id)}");
+        return IsDryRun ? record : WithError(record, await LostAndFound.AdoptAsync(file));
+    }
+
+    /// <summary>
+    /// Checks for a part or staged file of the restored metadata. It may be the only copy of a file that was published
+    /// after the backup, and would expire as an unfinished upload. A restore restarts every node.
+    /// </summary>
+    private bool MayHaveBeenPublished(FileEntry entry) =>
+        IsAfterRestore
+        && EntryRoles.OfName(entry.Name).IsUnfinished()
+        && entry.File.Content.Size > 0
+        && entry.File.Times.Born < Facts.StartedAt;
+
+    /// <summary>Moves a part or staged file into lost+found.</summary>
+    private async Task<AdminRecord> SetAsideAsync(DirectoryId directory, FileEntry entry)
+    {
+        var (file, from) = (entry.File, await PathOfAsync(directory, entry));
+        var path = LostAndFound.PathFor(file.Id);
+        var record = RecordOf("upload", file.Id, file.Content.Size, file.Content.Locations, $"{path}")
+            .Add("old-path", $"{from}");
+        return IsDryRun ? record : WithError(record, await LostAndFound.MoveAsync(from, directory, entry));
+    }
+
+    /// <summary>Removes the name of a part or staged file whose data was deleted when its upload ended.</summary>
+    private async Task<AdminRecord> ForgetUploadAsync(DirectoryId directory, FileEntry entry)
+    {
+        var record = await RecordOfAsync("ended", directory, entry);
         if (IsDryRun)
             return record;
-        if (await ReserveAsync(file.Owner.Uid) is { } reserveError)
-            return record.Add("error", reserveError);
-        if (await MakeFolderAsync() is { } folderError)
-            return record.Add("error", folderError);
-        var reply = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.Adopt(
-            _lostAndFound!.Value,
-            call,
-            path.Name,
-            file,
-            VersionRules.All
-        ));
+        var reply = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.RemoveFile(directory, call, entry.Name)
+        {
+            Only = entry.File.Id,
+        });
+        if (reply is DirectoryProtocol.Done)
+            await ClearFaultsAsync(entry.File);
         return WithOutcome(record, reply);
     }
 
@@ -270,6 +291,8 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
             || file.IsOffline()
         )
             return null;
+        if (IsAfterRestore && (await PathOfAsync(directory, entry)).Role.IsUnfinished())
+            return await ForgetUploadAsync(directory, entry);
         if (file.IsOnTape() && file.Content.Size > 0)
             return await ChangeAsync("evicted", directory, entry, file.WithoutCopies());
 
@@ -326,33 +349,8 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
     private async Task<EosPath> PathOfAsync(DirectoryId directory, FileEntry entry) =>
         await AscendAsync(directory, new([entry.Name])) ?? EosPath.Root.Child(entry.Name);
 
-    /// <summary>Keeps a new user from getting the uid of a salvaged file. Returns an error message, or null.</summary>
-    private async Task<string?> ReserveAsync(uint uid)
-    {
-        if (Reserve(Facts.Instance()).Values.IsEmpty)
-            return null;
-        var reply = await Context.AskInstanceAsync(new InstanceProtocol.Change(Facts.NewOp(), Reserve));
-        return reply is InstanceProtocol.Changed ? null : "the metadata store does not respond";
-
-        Revision Reserve(InstanceState now) => AccountTable.Of(now).Reserve([uid]);
-    }
-
-    /// <summary>Creates lost+found if needed. Returns an error message, or null on success.</summary>
-    private async Task<string?> MakeFolderAsync()
-    {
-        if (_lostAndFound is not null)
-            return null;
-        var made = await WithOwnIdAsync(call =>
-            new MakeDirectoryOperation(
-                new MakeDirectory(HeadOf(call), Folder.ToString(), Parents: true, RootOnlyMode),
-                Who,
-                Facts
-            ).RunAsync(Context)
-        );
-        var (place, end) = made is Done ? await GetCachedDirectoryAsync(Folder) : new(made);
-        _lostAndFound = end is null ? place.Directory : null;
-        return end is null ? null : (end as Refused)?.Text ?? $"{Folder} does not respond";
-    }
+    private static AdminRecord WithError(AdminRecord record, string? error) =>
+        error is null ? record : record.Add("error", error);
 
     private static AdminRecord WithOutcome(AdminRecord record, DirectoryProtocol.IReply? reply) =>
         reply is DirectoryProtocol.Done ? record : record.Add("error", RefusalOf(reply, "its directory").Text);

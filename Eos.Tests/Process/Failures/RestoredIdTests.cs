@@ -43,6 +43,52 @@ public sealed class RestoredIdTests
     }
 
     [Fact]
+    public async Task Uploads_that_were_completed_after_the_backup_are_salvaged_and_their_parts_are_not_lost()
+    {
+        using var script = StartScript.OfThisBuild();
+        script["EOS_QUIET"] = "1";
+        script["EOS_DATA"] = script.Of("data");
+        script["EOS_UP_TIMEOUT"] = "240";
+        var run = await script.RunAsync(
+            """
+            set -eo pipefail; trap './eos down' EXIT; exec 3>&1 >&2
+            ./eos up; ./eos user add ann
+            export $(./eos s3 key add --user ann | grep -Eo 'AWS_(ACCESS_KEY_ID|SECRET_ACCESS_KEY)=\S+')
+            s3() {
+              curl -fsS --aws-sigv4 aws:amz:us-east-1:s3 -u "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY" \
+                -H 'x-amz-content-sha256: UNSIGNED-PAYLOAD' -X $1 "${@:3}" \
+                "http://$(./eos status | sed 's/.* s3=\([^ ]*\).*/\1/')/bucket$2"
+            }
+            begin() { s3 POST "/$1?uploads=" | sed -n 's/.*<UploadId>\(.*\)<.UploadId>.*/\1/p'; }
+            part() {
+              s3 PUT "/$1?partNumber=$3&uploadId=$2" --data-binary @$4
+              echo "<Part><PartNumber>$3</PartNumber><ETag>$(md5sum < $4 | cut -c-32)</ETag></Part>"
+            }
+            finish() { s3 POST "/$1?uploadId=$2" -H 'Content-Type: text/xml' -d "<CompleteMultipartUpload>$3</CompleteMultipartUpload>"; }
+            head -c 6M /dev/urandom > large; head -c 1M /dev/urandom > small; s3 PUT ""
+            one=$(begin one); only=$(part one $one 1 small)
+            two=$(begin two); both=$(part two $two 1 large; part two $two 2 large)
+            ./eos backup --folder $PWD/backups
+            finish one $one "$only"; finish two $two "$both"
+            until [ "$(find data/node1/fst -size 6M -printf '%h\n' | sort -u | wc -l)" = 1 ]; do sleep 0.2; done
+
+            ./eos down; rm -r data/node1/qdb; ./eos restore backups/* --cluster two; ./eos up
+            later=$(begin later); new=$(part later $later 1 small)
+            until ./eos ns salvage --dry-run; do sleep 0.2; done
+            ./eos ns salvage | tail -n 1 >&3
+            ./eos ns salvage >&3
+            finish later $later "$new"; s3 GET /later | cmp - small
+            for name in $(./eos ls /eos/dev/lost+found); do ./eos cat /eos/dev/lost+found/$name | md5sum; done |
+              sort | diff - <( (md5sum < small; cat large large | md5sum) | sort)
+            ./eos ns check
+            """
+        );
+
+        Assert.True(run.Code == 0, run.Error);
+        Assert.Equal("ns salvage: 2 ended, 1 nameless, 1 upload\nns salvage: no differences\n", run.Output);
+    }
+
+    [Fact]
     public async Task A_restore_neither_revives_a_removed_user_nor_gives_salvaged_files_to_a_new_one()
     {
         using var script = StartScript.OfThisBuild();
