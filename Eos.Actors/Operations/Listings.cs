@@ -14,6 +14,11 @@ internal static class Listings
     /// <summary>Returns the key that the next page starts after, or null if this is the last page.</summary>
     public static byte[]? NextCursor(this IndexRows page) => page.More ? page.Rows[^1].Key.ToArray() : null;
 
+    /// <summary>Returns the page in a reply, or null if the directory was removed or has not begun.</summary>
+    /// <exception cref="EosException">The directory cannot be read.</exception>
+    public static Page? PageOf(IReply? reply) =>
+        reply is DirectoryProtocol.Refused unread ? throw new EosException(Errno.TryAgain, unread.Text) : reply as Page;
+
     /// <param name="read">Requests the page after a name.</param>
     public static IAsyncEnumerable<Page?> ReadAsync(Func<string, Task<IReply?>> read, string after = "") =>
         PageReader.ReadAsync(after, async name => await read(name) as Page, page => page?.NextCursor());

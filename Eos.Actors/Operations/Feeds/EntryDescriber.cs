@@ -29,6 +29,8 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
     {
         var query = new DirectoryProtocol.ReadPage(after.Directory, Facts.NewOp(), after.Name, MaxNames);
         var reply = await ReadAsync(after.Directory, query);
+        if (reply is DirectoryProtocol.Refused unread)
+            return new(op, [new(null, Errno.TryAgain, unread.Text)], "");
         if (reply is not DirectoryProtocol.Page page || !await IsInTreeAsync(page.Self))
             return new(op, [Gone], "");
         var entries = page.Entries.RemoveAll(entry => !IsDescribed(page.Self, entry.Name));

@@ -146,8 +146,9 @@ internal sealed class SetAsideSteps(TreeSteps steps, DirectorySession session)
 
     /// <summary>Finds the latest entry set aside with the key, as an older one may lack its hard links.</summary>
     private async Task<DirectoryEntry?> FindAsideAsync(DirectoryId aside, string key) =>
-        (
-            await session.AskAsync(new DirectoryProtocol.ReadPage(aside, session.Facts.NewOp(), key, MaxDuplicates))
-            as DirectoryProtocol.Page
-        )?.Entries.LastOrDefault(one => one.Name.StartsWith(key, StringComparison.Ordinal));
+        Listings
+            .PageOf(
+                await session.AskAsync(new DirectoryProtocol.ReadPage(aside, session.Facts.NewOp(), key, MaxDuplicates))
+            )
+            ?.Entries.LastOrDefault(one => one.Name.StartsWith(key, StringComparison.Ordinal));
 }

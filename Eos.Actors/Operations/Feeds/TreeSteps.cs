@@ -123,10 +123,8 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
             Facts.Cache.Forget(directory);
         }
 
-        if (
-            await AskAsync(new DirectoryProtocol.ReadPage(directory, Facts.NewOp(), after.Name, EntryPages.MaxEntries))
-            is not DirectoryProtocol.Page page
-        )
+        var query = new DirectoryProtocol.ReadPage(directory, Facts.NewOp(), after.Name, EntryPages.MaxEntries);
+        if (Listings.PageOf(await AskAsync(query)) is not { } page)
             return new([], [], "");
         var links = page
             .Entries.OfType<FileEntry>()
