@@ -107,11 +107,13 @@ internal static class KeyRequests
     public static IAsyncEnumerable<UploadListing> ListUploadsAsync(
         this EosClient client,
         KeyAddress at,
+        string prefix,
         CancellationToken cancel
     ) =>
         PageReader.ReadAsync(
             "",
-            after => client.AskAsync<UploadListing>(head => new ListUploads(head, at, after), cancel),
+            after =>
+                client.AskAsync<UploadListing>(head => new ListUploads(head, at, after) { Prefix = prefix }, cancel),
             page => page.More ? page.Rows[^1].Id : null
         );
 }

@@ -120,6 +120,10 @@ internal static partial class KeyProtocol
     [Message("gw.list-uploads")]
     public sealed partial record ListUploads(Head Head, KeyAddress At, [Field(3)] string After) : IKeyRequest, ILook
     {
+        /// <summary>The prefix of the wanted keys. The response can have other uploads too.</summary>
+        [Field(310)]
+        public string Prefix { get; init; } = "";
+
         string IRequest.Command => "Ls";
     }
 

@@ -25,14 +25,14 @@ internal sealed class BucketUploads(
     /// <summary>The paths of the directories seen so far, or null for those outside the bucket.</summary>
     private readonly Dictionary<DirectoryId, EosPath?> _folders = new() { [bucket] = path };
 
-    /// <summary>Returns the uploads after an id. The page is empty only at the end.</summary>
-    public async Task<(List<UploadRow> Rows, bool More)> ListAsync(string after)
+    /// <summary>Returns the uploads after an id whose keys have a prefix. The page is empty only at the end.</summary>
+    public async Task<(List<UploadRow> Rows, bool More)> ListAsync(string prefix, string after)
     {
         for (; ; )
         {
             var (rows, more) = await ReadAsync("", after);
             var inside = new List<UploadRow>();
-            foreach (var row in rows)
+            foreach (var row in rows.Where(row => row.Key.StartsWith(prefix, StringComparison.Ordinal)))
             {
                 if (await FindFolderAsync(row.Directory) is not null)
                     inside.Add(row);

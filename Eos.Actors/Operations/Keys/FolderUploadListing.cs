@@ -8,8 +8,8 @@ namespace Eos.Operations;
 /// <summary>Lists the uploads of <see cref="Client.FolderMultipartUpload"/>.</summary>
 internal static class FolderUploadListing
 {
-    /// <summary>Returns one page of the uploads after an id, or none at the end.</summary>
-    public static async Task<ImmutableArray<UploadRow>> ReadAsync(
+    /// <summary>Returns one page of the uploads after an id, none at the end, or null after an error.</summary>
+    public static async Task<ImmutableArray<UploadRow>?> ReadAsync(
         DirectorySession session,
         DirectoryId bucket,
         string after
@@ -21,7 +21,8 @@ internal static class FolderUploadListing
             ObjectNames.Parts + after,
             EntryPages.MaxEntries
         );
-        var entries = (await session.AskAsync(query) as DirectoryProtocol.Page)?.Entries ?? [];
+        if (await session.AskAsync(query) is not DirectoryProtocol.Page { Entries: var entries })
+            return null;
         return
         [
             .. from child in entries.OfType<ChildEntry>()

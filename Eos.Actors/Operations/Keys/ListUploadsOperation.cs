@@ -1,5 +1,6 @@
 using Eos.Api;
 using Eos.Identity;
+using Eos.Kernel;
 using Eos.Namespace;
 using static Eos.Api.KeyProtocol;
 using static Eos.Gateway.GatewayProtocol;
@@ -19,13 +20,15 @@ internal sealed class ListUploadsOperation(ListUploads request, VirtualIdentity 
             return Refuse(denied, Bucket);
 
         var after = UploadNames.IsId(request.After) ? request.After : "";
-        if (
-            after.Length == 0
-            && await FolderUploadListing.ReadAsync(Session, bucket.Directory, request.After) is [_, ..] earlier
-        )
-            return new UploadListing(Op, earlier, More: true);
+        if (after.Length == 0)
+        {
+            if (await FolderUploadListing.ReadAsync(Session, bucket.Directory, request.After) is not { } earlier)
+                return Refuse(Errno.TryAgain, $"{Bucket}: the directory cannot be read");
+            if (!earlier.IsEmpty)
+                return new UploadListing(Op, earlier, More: true);
+        }
 
-        var (rows, more) = await Uploads.ListAsync(after);
+        var (rows, more) = await Uploads.ListAsync(request.Prefix, after);
         return new UploadListing(Op, [.. rows], more);
     }
 }

@@ -199,10 +199,13 @@ public sealed partial class NamespaceInMemory
             ReadOnlyMemory<byte> prefix,
             ReadOnlyMemory<byte> after,
             int limit
-        ) =>
-            Task.FromResult<SystemProtocol.IndexRows?>(
+        )
+        {
+            eos.IndexReads++;
+            return Task.FromResult<SystemProtocol.IndexRows?>(
                 index == eos.UnreadableIndex ? null : eos.Rows.Scan(index, prefix, after, limit)
             );
+        }
 
         /// <summary>Lists directories in the store's row order, in short pages.</summary>
         Task<SystemProtocol.LongJournalsFound?> IOperationContext.ListDirectoriesAsync(string after)

@@ -117,6 +117,8 @@ public sealed partial class NamespaceInMemory : IClock
     /// <summary>The number of sequential round trips to directories so far.</summary>
     public int Rounds { get; private set; }
 
+    public int IndexReads { get; private set; }
+
     /// <summary>The filesystems whose data ports refuse connections. The view is not updated.</summary>
     public HashSet<FsId> Refusing { get; } = [];
 

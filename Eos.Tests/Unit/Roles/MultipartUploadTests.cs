@@ -176,6 +176,29 @@ public sealed class MultipartUploadTests
     }
 
     [Fact]
+    public void A_listing_with_a_prefix_does_not_visit_the_directories_of_other_uploads()
+    {
+        foreach (var n in Enumerable.Range(0, 600))
+            Begin($"uploads/{n}/data");
+        var before = Eos.IndexReads;
+
+        Assert.Equal(["uploads/599/data"], ListUploads("uploads/599/"));
+
+        Assert.InRange(Eos.IndexReads - before, 1, 10);
+    }
+
+    [Fact]
+    public void A_refused_page_fails_a_listing()
+    {
+        Begin("f");
+        Eos.Refuses = message => message is DirectoryProtocol.ReadPage;
+
+        var reply = Eos.Do(h => new ListUploads(h, _bucket.At(""), ""), Owner);
+
+        Assert.Equal(Errno.TryAgain, Assert.IsType<Refused>(reply).Why);
+    }
+
+    [Fact]
     public void A_new_upload_does_not_follow_a_cached_directory_that_was_renamed()
     {
         var moved = Begin("a/f");
@@ -348,13 +371,13 @@ public sealed class MultipartUploadTests
     private IFinal Complete(KeyAddress upload, PartRow part, uint uid = Owner) =>
         _bucket.Change(upload.Key, CompletionOf(upload, part), uid);
 
-    private List<string> ListUploads()
+    private List<string> ListUploads(string prefix = "")
     {
         var (at, rows) = (_bucket.At(""), new List<UploadRow>());
         for (var more = true; more; )
         {
             var page = Assert.IsType<UploadListing>(
-                Eos.Do(h => new ListUploads(h, at, rows.LastOrDefault()?.Id ?? ""), Owner)
+                Eos.Do(h => new ListUploads(h, at, rows.LastOrDefault()?.Id ?? "") { Prefix = prefix }, Owner)
             );
             rows.AddRange(page.Rows);
             more = page.More;

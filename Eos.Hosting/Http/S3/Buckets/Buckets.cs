@@ -141,7 +141,7 @@ internal static class Buckets
             throw notEmpty;
         if (bucket.IsLink && !bucket.Record.IsOfTeam())
             throw S3Error.Denied("the bucket is a link; remove it with 'eos rm'");
-        await foreach (var page in client.ListUploadsAsync(bucket.At(""), call.Cancel))
+        await foreach (var page in client.ListUploadsAsync(bucket.At(""), prefix: "", call.Cancel))
         {
             foreach (var upload in page.Rows)
                 await client.DropUploadAsync(bucket.At(upload.Key) with { Upload = upload.Id }, call.Cancel);

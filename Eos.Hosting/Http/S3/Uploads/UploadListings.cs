@@ -14,7 +14,8 @@ internal static class UploadListings
         var (marker, id) = (call.Request.Query("key-marker") ?? "", call.Request.Query("upload-id-marker") ?? "");
         var from = terms.After(marker);
         var all = new List<(string Key, UploadRow? Upload)>();
-        await foreach (var page in call.ClientFor(S3Right.READ).ListUploadsAsync(call.Bucket.At(""), call.Cancel))
+        var client = call.ClientFor(S3Right.READ);
+        await foreach (var page in client.ListUploadsAsync(call.Bucket.At(""), terms.Prefix, call.Cancel))
         {
             // The pages are not in key order, so keep the first rows of all that have arrived.
             var found = page
