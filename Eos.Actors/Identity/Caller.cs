@@ -77,6 +77,10 @@ public sealed partial record Caller([Field(1)] uint Uid, [Field(2)] uint Gid)
     [Field(28)]
     internal bool HasNoModes { get; init; }
 
+    /// <inheritdoc cref="Gateway.GatewayProtocol.Claim.UserAgent"/>
+    [Field(310)]
+    internal string UserAgent { get; init; } = "";
+
     /// <summary>The caller's rights in the version directory that the request targets, or null if none.</summary>
     [Field(21)]
     internal VersionAccess? Versions { get; init; }

@@ -60,6 +60,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format in which all directories lease the names of their subdirectories.</summary>
     public const int NameLeasesFormat = 9;
 
+    /// <summary>The first format in which a change feed records the user agent of an S3 deletion.</summary>
+    public const int UserAgentsFormat = 9;
+
     /// <summary>The first format with the requirement of encryption, and the encryption of nodes' folders.</summary>
     public const int EncryptionFormat = 9;
 

@@ -27,6 +27,9 @@ internal sealed record CallerCredentials(string Protocol, string Host, ClientIde
     /// <inheritdoc cref="Gateway.GatewayProtocol.Claim.IsSyncClient"/>
     public bool IsSyncClient { get; init; }
 
+    /// <inheritdoc cref="Gateway.GatewayProtocol.Claim.UserAgent"/>
+    public string UserAgent { get; init; } = "";
+
     /// <summary>The application name for statistics and limits, or empty for the node's default.</summary>
     public string App { get; init; } = "";
 

@@ -39,6 +39,7 @@ internal sealed class CallerResolver(TicketSigner? tickets, IssuerTokens? issuer
             LockIds = credentials.LockIds,
             HasNoModes = credentials.HasNoModes,
             IsSyncClient = credentials.IsSyncClient,
+            UserAgent = credentials.UserAgent,
             Grant = credentials.Grant,
             RoleUid = credentials.RoleUid ?? own.RoleUid,
             RoleGid = credentials.RoleGid ?? own.RoleGid,

@@ -90,6 +90,10 @@ public static partial class GatewayProtocol
         [Field(300)]
         internal bool IsSyncClient { get; init; }
 
+        /// <summary>The user agent of an S3 request that deletes objects, for their events. Otherwise empty.</summary>
+        [Field(310)]
+        internal string UserAgent { get; init; } = "";
+
         /// <summary>A <c>user:password</c> pair that overrides all other credentials, or empty.</summary>
         [Field(30)]
         internal string Login { get; init; } = "";

@@ -7,7 +7,7 @@ namespace Eos.Api;
 /// <param name="Name">The event name, without the <c>s3:</c> prefix.</param>
 internal sealed record S3Event(string Name, string Key, TreeChange Change)
 {
-    /// <summary>The feed does not record clients, but parsers require a valid address.</summary>
+    /// <summary>The feed does not record addresses, but parsers require a valid address.</summary>
     private const string UnknownAddress = "0.0.0.0";
 
     /// <summary>The created file, which supplies the metadata, or null if it is gone or must not be shown.</summary>
@@ -120,6 +120,12 @@ internal sealed record S3Event(string Name, string Key, TreeChange Change)
                     arn = $"arn:aws:s3:::{source.Name}",
                 },
                 @object = described,
+            },
+            source = new
+            {
+                host = "",
+                port = "",
+                userAgent = Change.UserAgent,
             },
         };
     }

@@ -33,6 +33,8 @@ internal sealed partial record FeedRow(
     [Field(5)] Instant Time
 )
 {
+    public const int MaxUserAgentLength = 512;
+
     [Field(6)]
     public ulong Size { get; init; }
 
@@ -53,6 +55,10 @@ internal sealed partial record FeedRow(
     /// <summary>The text of the file's <see cref="ObjectOrigin"/>, or empty if it has none.</summary>
     [Field(21)]
     public string Origin { get; init; } = "";
+
+    /// <summary>The user agent of the S3 request that has deleted the entry, or empty.</summary>
+    [Field(310)]
+    public string UserAgent { get; init; } = "";
 
     [Field(12)]
     public KeyEffect Effect { get; init; }

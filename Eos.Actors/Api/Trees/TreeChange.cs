@@ -61,6 +61,10 @@ public sealed partial record TreeChange(
     [Field(21)]
     internal string Origin { get; init; } = "";
 
+    /// <inheritdoc cref="FeedRow.UserAgent"/>
+    [Field(310)]
+    internal string UserAgent { get; init; } = "";
+
     [Field(11)]
     internal KeyEffect Effect { get; init; }
 

@@ -57,6 +57,8 @@ internal static class TreeRules
         var now = facts.Now;
         var changes = FeedRules.Changes(before, decision, after, now);
         var author = changes.Count > 0 ? AuthorOf(before, message, decision) : 0;
+        if (message is ICommand { Call.Caller.UserAgent: { Length: > 0 } agent })
+            changes = changes.ConvertAll(row => row.IsDirectory ? row : row with { UserAgent = agent });
         changes.AddRange(FeedRules.HistoryChanges(before, decision, after, now));
         if (changes.Count == 0 && HasOtherSettings(before, after))
             changes.Add(new(ChangeKind.Changed, new(after.Self.Id, ""), IsDirectory: true, after.Self.Id.Value, now));

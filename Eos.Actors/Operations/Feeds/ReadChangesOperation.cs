@@ -136,6 +136,7 @@ internal sealed class ReadChangesOperation(ReadChanges request, VirtualIdentity 
             ETag = row.ETag,
             DerivedETag = row.DerivedETag,
             Origin = row.From is null ? row.Origin : "",
+            UserAgent = row.UserAgent,
             Effect = row.Effect,
             Version = row.Version,
         };

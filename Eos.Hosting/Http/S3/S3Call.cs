@@ -60,8 +60,21 @@ internal sealed record S3Dependencies(
             {
                 App = "s3",
                 Grant = grant,
+                UserAgent = UserAgentOfDeletion(http.Request),
             }
         );
+
+    /// <summary>Keeps the end of a long value, where <c>mc mirror</c> marks the deletions that it makes.</summary>
+    private static string UserAgentOfDeletion(HttpRequest request)
+    {
+        if (
+            !HttpMethods.IsDelete(request.Method)
+            && !(HttpMethods.IsPost(request.Method) && request.Query.ContainsKey("delete"))
+        )
+            return "";
+        var agent = request.Headers.UserAgent.ToString();
+        return agent[Math.Max(0, agent.Length - FeedRow.MaxUserAgentLength)..];
+    }
 }
 
 /// <summary>A directory exposed as an S3 bucket.</summary>

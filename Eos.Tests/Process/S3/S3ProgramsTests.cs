@@ -54,6 +54,34 @@ public sealed class S3ProgramsTests(S3Programs programs) : IClassFixture<S3Progr
             """,
             programs.Nodes[0].Status.S3
         );
+
+    [S3Fact]
+    public Task Two_mirrors_of_MinIO_s_client_keep_an_object_that_is_uploaded_again_after_its_deletion() =>
+        programs.RunAsync(
+            """
+            url=http://$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY@$1
+            export MC_CONFIG_DIR=$PWD/mc MC_HOST_left=$url MC_HOST_right=$url
+            soon() { until "$@" > /dev/null 2>&1; do sleep 0.1; done; }
+            absent() { ! mc stat "$1"; }
+            echo text > f; mc mb left/left right/right
+            mc mirror -q --watch --active-active left/left right/right > /dev/null 2>&1 & one=$!
+            mc mirror -q --watch --active-active right/right left/left > /dev/null 2>&1 & two=$!
+            trap "kill -9 $one $two" EXIT
+            # Events arrive in order, so a later object shows that a mirror has handled the earlier ones.
+            pass() { mc cp f "$1/$3"; soon mc stat "$2/$3"; }
+            pass left/left right/right a; pass right/right left/left b; sleep 3
+            pass left/left right/right key
+
+            kill -STOP $two
+            mc rm left/left/key; soon absent right/right/key
+            mc cp f left/left/key
+            kill -CONT $two
+
+            pass right/right left/left c; pass left/left right/right d; sleep 1
+            mc stat left/left/key right/right/key
+            """,
+            programs.Nodes[0].Status.S3
+        );
 }
 
 /// <summary>Tests real S3 clients with default settings over HTTP while one of three nodes is down.</summary>
