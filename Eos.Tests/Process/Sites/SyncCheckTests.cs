@@ -2,7 +2,6 @@ using Amazon.S3;
 using Amazon.S3.Model;
 using Eos.Kernel;
 using Eos.Tests.Support;
-using ObjectAttributes = Eos.Api.ObjectAttributes;
 
 namespace Eos.Tests.Processes;
 
@@ -34,9 +33,7 @@ public sealed class SyncCheckTests(OneNode one) : S3Test(one)
             ("bucket tags", bucket => Ann.PutBucketTaggingAsync(bucket, [new() { Key = "a", Value = "b" }])),
             ("modification times", bucket => MustAsync("touch", $"/eos/dev/s3/{bucket}/f")),
             ("delete markers", bucket => RemoveVersionAsync(bucket, one => one.IsDeleteMarker == true)),
-            ("object lock settings", bucket =>
-                SetAsync(bucket, "", $"{ObjectAttributes.ObjectLock}=GOVERNANCE,Days,1")
-            ),
+            ("object lock settings", SetDefaultRetentionAsync),
             ("CORS settings", AllowOriginAsync),
             ("lifecycle rules", AddExpiryAsync),
             ("access", bucket => SetAsync(bucket, "", "sys.acl=u:2002:wx")),
@@ -150,6 +147,19 @@ public sealed class SyncCheckTests(OneNode one) : S3Test(one)
     {
         var version = (await Ann.ListVersionsAsync(bucket)).Versions.Find(selects)!;
         await Ann.DeleteObjectAsync(bucket, version.Key, version.VersionId);
+    }
+
+    private Task SetDefaultRetentionAsync(string bucket)
+    {
+        var setting = new ObjectLockConfiguration
+        {
+            ObjectLockEnabled = ObjectLockEnabled.Enabled,
+            Rule = new()
+            {
+                DefaultRetention = new() { Mode = ObjectLockRetentionMode.Governance, Days = 1 },
+            },
+        };
+        return Ann.PutObjectLockConfigurationAsync(new() { BucketName = bucket, ObjectLockConfiguration = setting });
     }
 
     private Task AllowOriginAsync(string bucket) =>

@@ -3,6 +3,7 @@ using Amazon.S3.Model;
 using Eos.Kernel;
 using Eos.Tests.Support;
 using static Eos.Tests.Support.S3User;
+using ChecksumType = Amazon.S3.ChecksumType;
 
 namespace Eos.Tests.Processes;
 
@@ -288,6 +289,85 @@ public sealed class SyncServerTests(OneNode one) : S3Test(one)
         await weed.Admin.DeleteObjectAsync(Old, "deleted", marker.VersionId);
         (await ImportAsync(weed, "--delete")).MustBe(Errno.None, "1 removed");
         Assert.Equal("old", await Ann.ReadAsync(Old, "deleted"));
+    }
+
+    [MinioFact]
+    public async Task An_ordinary_bucket_of_MinIO_passes_the_check_until_it_changes()
+    {
+        await using var minio = await RealS3Server.StartMinioAsync();
+        await MoveOrdinaryBucketAsync(minio);
+    }
+
+    [SeaweedFact]
+    public async Task An_ordinary_bucket_of_SeaweedFS_passes_the_check_until_it_changes()
+    {
+        await using var weed = await RealS3Server.StartSeaweedAsync();
+        await MoveOrdinaryBucketAsync(weed);
+    }
+
+    private async Task MoveOrdinaryBucketAsync(RealS3Server server)
+    {
+        await server.Admin.PutBucketAsync(Old);
+        foreach (var key in new[] { "folder/", "a+b %20&<ü>?#", "gone/f", "tagged" })
+            await server.Admin.PutAsync(Old, key, "");
+        await server.Admin.PutAsync(Old, "packed", "not gzip", put => put.Headers.ContentEncoding = "gzip");
+        await PutPartsWithChecksumsAsync(server.Admin, "composite", ChecksumType.COMPOSITE);
+        await PutPartsWithChecksumsAsync(server.Admin, "whole", ChecksumType.FULL_OBJECT);
+        (await ImportAsync(server)).MustBe(Errno.None, "");
+        (await ImportAsync(server, Check)).MustBe(Errno.None, "equal: current objects: 7\n");
+
+        await server.Admin.DeleteObjectAsync(Old, "gone/f");
+        await server.Admin.PutObjectTaggingAsync(
+            new()
+            {
+                BucketName = Old,
+                Key = "tagged",
+                Tagging = new() { TagSet = [new() { Key = "empty", Value = "" }] },
+            }
+        );
+        (await ImportAsync(server, Check))
+            .MustBe(Differs, "differs: entries only in the copy: 1\n")
+            .MustBe(Differs, "differs: tags: 1\n");
+        (await ImportAsync(server, "--delete")).MustBe(Errno.None, "1 removed");
+        (await ImportAsync(server, Check)).MustBe(Errno.None, "equal: current objects: 6\n");
+    }
+
+    private async Task PutPartsWithChecksumsAsync(S3User user, string key, ChecksumType type)
+    {
+        var upload = await user.InitiateMultipartUploadAsync(
+            new()
+            {
+                BucketName = Old,
+                Key = key,
+                ChecksumAlgorithm = ChecksumAlgorithm.CRC32,
+                ChecksumType = type,
+            }
+        );
+        var completion = new CompleteMultipartUploadRequest
+        {
+            BucketName = Old,
+            Key = key,
+            UploadId = upload.UploadId,
+            ChecksumType = type,
+            PartETags = [],
+        };
+        foreach (var (index, size) in new[] { (5 << 20) + 1, 7 }.Index())
+        {
+            var part = await user.UploadPartAsync(
+                new()
+                {
+                    BucketName = Old,
+                    Key = key,
+                    UploadId = upload.UploadId,
+                    PartNumber = index + 1,
+                    InputStream = new MemoryStream(new byte[size]),
+                    ChecksumAlgorithm = ChecksumAlgorithm.CRC32,
+                }
+            );
+            completion.PartETags.Add(new(index + 1, part.ETag) { ChecksumCRC32 = part.ChecksumCRC32 });
+        }
+
+        await user.CompleteMultipartUploadAsync(completion);
     }
 
     private static string PolicyOf(params string[] statements) =>
