@@ -177,7 +177,12 @@ internal static partial class PolicyValidator
     private static bool HasKey(string action, PolicyTargets target, string key)
     {
         if (key is "s3:prefix" or "s3:delimiter" or "s3:max-keys")
-            return target == PolicyTargets.Bucket;
+            return action.StartsWith("ListBucket", StringComparison.Ordinal)
+                || (
+                    key == "s3:prefix"
+                    && target == PolicyTargets.Bucket
+                    && action.StartsWith("Get", StringComparison.Ordinal)
+                );
         if (key.StartsWith(PolicyCondition.RequestTag, StringComparison.Ordinal))
             return action is "PutObject" or "PutObjectTagging" or "PutObjectVersionTagging";
         if (key.StartsWith(PolicyCondition.ExistingTag, StringComparison.Ordinal))

@@ -13,7 +13,7 @@ public sealed class CredentialPolicyProperties
     private static readonly PolicyCaller Ann = new(5, "ann", []);
 
     private static readonly string[] Buckets = ["b", "b2", "b*", "b/a", "?"],
-        Prefixes = ["", "a", "a/", "*", "a?", "${aws:username}", "${*}", "a/.sn", ".snap/s/"],
+        Prefixes = ["", "a", "a/", "*", "a?", "${aws:username}", "${*}", "a/.sn", ".snap/s/", ".snap/s"],
         Endings = ["", "a", "/x", "ann", "ap/s/x", ".snap/s/x"];
 
     [Fact]
@@ -130,6 +130,29 @@ public sealed class CredentialPolicyProperties
         Assert.Null(DenialOf(PolicyOf(statements), "GetObject", "b", ".snap/s/open/f"));
         Assert.NotNull(DenialOf(PolicyOf(statements), "GetObject", "b", ".snap/s/closed/f"));
         Assert.NotNull(DenialOf(PolicyOf(statements), "GetObject", "b", "closed/.snap/s/f"));
+    }
+
+    [Theory]
+    [InlineData("*/2026-*", ".snap/2026-01-05/closed", false)]
+    [InlineData("*/open/*", ".snap/s/open/f", false)]
+    [InlineData("*/open/*", ".snap/s/ann/open/f", true)]
+    [InlineData(".snap/*/open/*", ".snap/s/open/f", true)]
+    [InlineData("ann/*", "ann/.snap/s/f", true)]
+    [InlineData("ann/*", ".snap/s/ann/f", false)]
+    public void A_wildcard_opens_no_more_in_a_snapshot_than_outside(string pattern, string key, bool isAllowed)
+    {
+        var policy = PolicyOf(
+            $"'Effect':'Allow','Action':'s3:GetObject','Resource':'arn:aws:s3:::b/{pattern}'",
+            "'Effect':'Allow','Action':'s3:ListBucket','Resource':'arn:aws:s3:::b',"
+                + $"'Condition':{{'StringLike':{{'s3:prefix':'{pattern}'}}}}"
+        );
+        var listing = new PolicyRequest(["ListBucket"], null, NoOptions.Add("s3:prefix", key));
+
+        Assert.Equal(isAllowed, DenialOf(policy, "GetObject", "b", key) is null);
+        Assert.Equal(
+            isAllowed,
+            Authorization.FindCredentialDenial(CredentialPolicy.Parse("it", policy), Ann, "b", listing) is null
+        );
     }
 
     [Fact]

@@ -49,6 +49,10 @@ internal static partial class PolicyPattern
         return true;
     }
 
+    /// <summary>Checks that the pattern has no wildcard, apart from <c>*</c> at its end.</summary>
+    public static bool IsPrefix(string pattern) =>
+        !Escaped.Replace(pattern, "-").TrimEnd('*').AsSpan().ContainsAny("*?");
+
     /// <summary>Substitutes the variables. An unset variable becomes NUL, which matches no key.</summary>
     public static string Expand(string pattern, IReadOnlyDictionary<string, string> context) =>
         pattern

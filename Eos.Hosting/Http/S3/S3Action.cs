@@ -14,10 +14,16 @@ internal sealed record S3Action(string Name, string? Key)
     public string? Tags { get; init; }
 
     /// <summary>The version id, which is empty for the latest version, or null to use that of the query.</summary>
-    private string? Version { get; init; }
+    public string? Version { get; private init; }
 
-    private bool IsReading =>
+    public bool IsReading =>
         Name.StartsWith("Get", StringComparison.Ordinal) || Name.StartsWith("List", StringComparison.Ordinal);
+
+    /// <summary>The corresponding action without versions, or null if this one is not about versions.</summary>
+    private string? PlainName =>
+        Name == "ListBucketVersions" ? "ListBucket"
+        : Name.Contains("ObjectVersion", StringComparison.Ordinal) ? Name.Replace("ObjectVersion", "Object")
+        : null;
 
     /// <summary>Returns the action of a request that matched a route.</summary>
     /// <param name="part">The subresource in the query.</param>
@@ -40,31 +46,14 @@ internal sealed record S3Action(string Name, string? Key)
     public PolicyRequest ToRequest(S3Call call)
     {
         var (request, headers) = (call.Request, Headers ?? call.Request.Headers);
-        var tags = ObjectAttributes.ParseTags(Tags ?? headers.GetValueOrDefault("x-amz-tagging", "")).ToList();
+        var conditions = new ConditionValues(this, request);
         (string Key, string? Value)[] values =
         [
             ("aws:securetransport", call.Http.Request.IsHttps ? "true" : "false"),
             ("aws:referer", request.Header("referer")),
             ("aws:useragent", request.Header("user-agent")),
-            ("s3:prefix", Key is null ? request.Query("prefix") ?? "" : null),
-            ("s3:delimiter", request.Query("delimiter")),
-            ("s3:max-keys", request.Query("max-keys")),
-            ("s3:versionid", Version is "" ? null : Version ?? request.Query("versionId")),
             ($"s3:{ServerSideEncryption.Header}", IsEncryptedPart(call) ? ServerSideEncryption.Algorithm : null),
-            .. headers
-                .Where(one =>
-                    one.Key.StartsWith("x-amz-", StringComparison.Ordinal)
-                    && !one.Key.StartsWith("x-amz-meta-", StringComparison.Ordinal)
-                    && one.Key != SessionToken.Header
-                )
-                // Normalize the copy source: it has many spellings, and a Deny must match all of them.
-                .Select(one =>
-                    (
-                        $"s3:{one.Key}",
-                        one.Key == "x-amz-copy-source" ? S3Request.Decode(one.Value).TrimStart('/') : one.Value
-                    )
-                ),
-            .. tags.Select(tag => (PolicyCondition.RequestTag + tag.Key, tag.Value)),
+            .. conditions.Read(),
         ];
         var context = PolicyCondition.ContextOf(
             CallerCredentials.HostOf(call.Http.Connection.RemoteIpAddress!),
@@ -78,23 +67,24 @@ internal sealed record S3Action(string Name, string? Key)
             )
         )
         {
-            SideActions = [.. SideActionsOf(request, headers, hasTags: tags.Count > 0)],
+            SideActions = [.. SideActionsOf(call, headers, hasTags: conditions.Tags.Any())],
         };
     }
 
     /// <summary>
-    /// Describes the action for the policy of a key or session. Only a listing has the condition keys of a listing,
-    /// so that adding <c>prefix</c> to another request does not get it allowed.
+    /// Describes the action for the policy of a key or session. There, only listings have a prefix, and a Deny of an
+    /// action also covers its versions.
     /// </summary>
     public PolicyRequest ToCredentialRequest(S3Call call)
     {
         var request = ToRequest(call);
-        var isListing = Name.StartsWith("ListBucket", StringComparison.Ordinal) && call.Request.Method == "GET";
-        return isListing
+        if (PlainName is { } plain)
+            request = request with { SideActions = request.SideActions.Add(plain) };
+        return new ConditionValues(this, call.Request).IsListing
             ? request
             : request with
             {
-                Context = request.Context.RemoveRange(["s3:prefix", "s3:delimiter", "s3:max-keys"]),
+                Context = request.Context.Remove(ConditionValues.PrefixKey),
             };
     }
 
@@ -131,17 +121,16 @@ internal sealed record S3Action(string Name, string? Key)
         name.Length == 0 ? "" : char.ToUpperInvariant(name[0]) + name[1..];
 
     /// <inheritdoc cref="PolicyRequest.SideActions"/>
-    private IEnumerable<string> SideActionsOf(
-        S3Request request,
-        IReadOnlyDictionary<string, string> headers,
-        bool hasTags
-    )
+    private IEnumerable<string> SideActionsOf(S3Call call, IReadOnlyDictionary<string, string> headers, bool hasTags)
     {
+        // Without versioning, the version "null" is only another name of the object.
+        if (PlainName is { } plain && call.RequestedBucket is { Versioning: BucketVersioning.Off })
+            yield return plain;
         if (Name == "PutObject" && hasTags)
             yield return "PutObjectTagging";
         if (Name == "PutObject" && headers.GetValueOrDefault("x-amz-acl") is not (null or "" or "private"))
             yield return "PutObjectAcl";
-        if (Name is "GetObject" or "GetObjectVersion" && request.Has("attributes"))
+        if (Name is "GetObject" or "GetObjectVersion" && call.Request.Has("attributes"))
             yield return $"{Name}Attributes";
     }
 

@@ -33,11 +33,19 @@ public sealed class S3CatalogTests(OneNode one) : S3Test(one)
             $"'Effect':'Allow','Action':['s3:GetObject','s3:GetObjectVersion'],'Resource':'{Arn}/{Table}*'",
         ];
 
+    /// <summary>A reader's policy, if Polaris knows a region and the role has an account.</summary>
+    private string[] PolarisReader =>
+        [
+            "'Effect':'Allow','Action':['kms:DescribeKey','kms:Decrypt'],"
+                + "'Resource':'arn:aws:kms:us-east-1:123456789012:key/*'",
+            .. Polaris[1..],
+        ];
+
     private string[] Lakekeeper(string table) =>
         [
             "'Sid':'TableAccess','Effect':'Allow','Action':['s3:GetObject','s3:GetObjectVersion','s3:PutObject',"
                 + "'s3:DeleteObject','s3:AbortMultipartUpload','s3:ListMultipartUploadParts'],"
-                + $"'Resource':['{Arn}/{table}','{Arn}/{table}*']",
+                + $"'Resource':'{Arn}/{table}*'",
             .. Listing($"{table}*"),
         ];
 
@@ -45,6 +53,7 @@ public sealed class S3CatalogTests(OneNode one) : S3Test(one)
     private (string Name, string[] Policy, string Folder, string Allowed)[] Cases =>
         [
             ("polaris", Polaris, Table, "get version put multipart copy delete batch list location buckets"),
+            ("polaris, reader", PolarisReader, Table, "get version list location buckets"),
             ("polaris, other table", Polaris, "db/other/", "location buckets"),
             (
                 "lakekeeper",
@@ -66,6 +75,16 @@ public sealed class S3CatalogTests(OneNode one) : S3Test(one)
             ),
             ("escape, other table", Lakekeeper("db/${*}/"), Table, "location buckets"),
             ("get only", [$"'Effect':'Allow','Action':'s3:GetObject','Resource':'{Arn}/*'"], Table, "get buckets"),
+            (
+                "no reads",
+                [
+                    "'Effect':'Allow','Action':'s3:*','Resource':'arn:aws:s3:::*'",
+                    $"'Effect':'Deny','Action':['s3:GetObject','s3:DeleteObject'],'Resource':'{Arn}/*'",
+                    $"'Effect':'Deny','Action':'s3:ListBucket','Resource':'{Arn}'",
+                ],
+                Table,
+                "put multipart abort location buckets"
+            ),
             (
                 "no deletes",
                 [

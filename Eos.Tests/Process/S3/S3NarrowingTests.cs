@@ -20,7 +20,8 @@ public sealed class S3NarrowingTests(OneNode one) : S3Test(one)
         "* Get* GetObject GetObjectVersion PutObject Put* DeleteObject Delete* AbortMultipartUpload".Split(' ');
 
     /// <summary>A folder of a bucket, which has the object <c>f</c> and an open upload of <c>u</c>.</summary>
-    private sealed record Target(string Bucket, string Folder, string Version, string Upload)
+    /// <param name="Creator">The key that has stored both.</param>
+    private sealed record Target(string Bucket, string Folder, string Version, string Upload, AWSCredentials Creator)
     {
         public string File => Folder + "f";
     }
@@ -35,15 +36,24 @@ public sealed class S3NarrowingTests(OneNode one) : S3Test(one)
 
         public bool Applies(string action, Target target) =>
             IsListing == action.StartsWith("ListBucket", StringComparison.Ordinal)
-            && (Action.EndsWith('*') ? action.StartsWith(Action[..^1], StringComparison.Ordinal) : action == Action)
+            && (Names(action) || (!Allows && Names(action.Split("Version")[0])))
             && (Bucket == "*" || Bucket == target.Bucket)
-            && target.Folder.StartsWith(Folder, StringComparison.Ordinal);
+            && (target.Folder.StartsWith(Folder, StringComparison.Ordinal) || MatchesDeeper(target));
+
+        /// <summary>The wildcard for the bucket also matches <c>BUCKET/.snap/s</c>.</summary>
+        private bool MatchesDeeper(Target target) =>
+            !IsListing && Bucket == "*" && target.Folder.EndsWith($"/{Folder}", StringComparison.Ordinal);
+
+        private bool Names(string action) =>
+            Action.EndsWith('*') ? action.StartsWith(Action[..^1], StringComparison.Ordinal) : action == Action;
     }
 
     /// <param name="Send">Sends the request for a target, with the source of a copy.</param>
     private sealed record Route(string Name, string Action, Func<S3User, Target, Target, Task> Send)
     {
         public bool ReadsSource => Name.StartsWith("copy", StringComparison.Ordinal);
+
+        public bool IsInSnapshot => Name.StartsWith("snapshot", StringComparison.Ordinal);
     }
 
     private Route[] Routes =>
@@ -54,7 +64,16 @@ public sealed class S3NarrowingTests(OneNode one) : S3Test(one)
             new("tags", "GetObjectTagging", (s3, at, _) =>
                 s3.GetObjectTaggingAsync(new() { BucketName = at.Bucket, Key = at.File })
             ),
-            new("presigned", "GetObject", (s3, at, _) => GetPresignedAsync(s3, at)),
+            new("presigned", "GetObject", (s3, at, _) => SendPresignedAsync(s3, HttpVerb.GET, at.Bucket, at.File)),
+            new("presigned put", "PutObject", (s3, at, _) =>
+                SendPresignedAsync(s3, HttpVerb.PUT, at.Bucket, at.Folder + "w")
+            ),
+            new("snapshot", "GetObject", (s3, at, _) => s3.ReadAsync(at.Bucket, $".snap/s/{at.File}")),
+            new("snapshot list", "ListBucket", (s3, at, _) => s3.ListObjectsAsync(at.Bucket, $".snap/s/{at.Folder}")),
+            new("abort", "AbortMultipartUpload", (s3, at, _) => AbortNewUploadAsync(s3, at)),
+            new("purge", "DeleteObjectVersion", (s3, at, _) =>
+                s3.DeleteObjectAsync(at.Bucket, at.Folder + "w", "null")
+            ),
             new("put", "PutObject", (s3, at, _) => s3.PutAsync(at.Bucket, at.Folder + "w", "text")),
             new("form", "PutObject", (s3, at, _) => PostAsync(s3, at)),
             new("multipart", "PutObject", async (s3, at, _) =>
@@ -87,7 +106,7 @@ public sealed class S3NarrowingTests(OneNode one) : S3Test(one)
                 s3.ListMultipartUploadsAsync(at.Bucket, at.Folder)
             ),
             new("events", "ListBucket", (s3, at, _) =>
-                FetchAsync(s3.PresignBucket("GET", at.Bucket, $"events=s3:ObjectCreated:*&prefix={at.Folder}"))
+                SendAsync("GET", s3.PresignBucket("GET", at.Bucket, $"events=s3:ObjectCreated:*&prefix={at.Folder}"))
             ),
         ];
 
@@ -112,7 +131,11 @@ public sealed class S3NarrowingTests(OneNode one) : S3Test(one)
             {
                 var (at, source) = (targets[random.Next(targets.Count)], targets[random.Next(targets.Count)]);
                 var isWithin = policies.TrueForAll(policy =>
-                    Allows(policy, route.Action, at) && (!route.ReadsSource || Allows(policy, "GetObject", source))
+                    Allows(policy, route.Action, at)
+                    && (!route.ReadsSource || Allows(policy, "GetObject", source))
+                    && (
+                        !route.IsInSnapshot || Allows(policy, route.Action, at with { Folder = $".snap/s/{at.Folder}" })
+                    )
                 );
 
                 var ofOwner = await SucceedsAsync(route.Send(whole, at, source));
@@ -248,34 +271,50 @@ public sealed class S3NarrowingTests(OneNode one) : S3Test(one)
                 $"'Effect':'Allow','Principal':{{'AWS':'{member}'}},'Action':'s3:*','Resource':'arn:aws:s3:::{B}/a/*'"
             )
         );
-        using var ofTeam = new S3User(Node.Status.S3, await AddKeyAsync(Node, $"--team={team}"));
+        var ofTeam = await AddKeyAsync(Node, $"--team={team}");
         var targets = new List<Target>();
-        foreach (var (s3, bucket) in new[] { (Ann, B), (ofTeam, shared) })
+        foreach (var (key, bucket) in new[] { (new BasicAWSCredentials(Ann.Id, Ann.Secret), B), (ofTeam, shared) })
         foreach (var folder in Folders)
         {
+            using var s3 = new S3User(Node.Status.S3, key);
             var stored = await s3.PutAsync(bucket, folder + "f", "text");
             var upload = await s3.InitiateMultipartUploadAsync(bucket, folder + "u");
-            targets.Add(new(bucket, folder, stored.VersionId ?? "null", upload.UploadId));
+            targets.Add(new(bucket, folder, stored.VersionId ?? "null", upload.UploadId, key));
+        }
+
+        foreach (var path in (string[])[Folder, $"/eos/dev/teams/{team}/{shared}"])
+        {
+            await MustAsync("snapshot", "enable", path);
+            await MustAsync("snapshot", "create", path, "s");
         }
 
         return (["--user=2001", $"--user={member}", $"--team={team}", "--user=0"], targets);
     }
 
-    private async Task GetPresignedAsync(S3User s3, Target at)
+    private async Task AbortNewUploadAsync(S3User s3, Target at)
+    {
+        using var creator = new S3User(Node.Status.S3, at.Creator);
+        var upload = await creator.InitiateMultipartUploadAsync(at.Bucket, at.Folder + "w");
+        await s3.AbortMultipartUploadAsync(at.Bucket, at.Folder + "w", upload.UploadId);
+    }
+
+    private async Task SendPresignedAsync(S3User s3, HttpVerb verb, string bucket, string key)
     {
         var request = new GetPreSignedUrlRequest
         {
-            BucketName = at.Bucket,
-            Key = at.File,
+            BucketName = bucket,
+            Key = key,
+            Verb = verb,
             Protocol = Protocol.HTTP,
             Expires = DateTime.UtcNow.AddMinutes(10),
         };
-        await FetchAsync(await s3.GetPreSignedURLAsync(request));
+        await SendAsync($"{verb}", await s3.GetPreSignedURLAsync(request));
     }
 
-    private async Task FetchAsync(string url)
+    private async Task SendAsync(string method, string url)
     {
-        using var response = await Http.GetAsync(url, HttpCompletionOption.ResponseHeadersRead);
+        using var request = new HttpRequestMessage(new(method), url);
+        using var response = await Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
         response.EnsureSuccessStatusCode();
     }
 

@@ -239,6 +239,42 @@ public sealed class S3SessionTests(OneNode one) : S3Test(one)
     }
 
     [Fact]
+    public async Task Every_credential_of_a_member_loses_the_teams_data_when_the_member_leaves()
+    {
+        var (member, bucket) = ($"{Name}m", $"{B}-team");
+        await MustAsync("user", "add", member);
+        await MustAsync("team", "add", Name, member);
+        await MustAsync("s3", "bucket", "add", bucket, "--team", Name);
+        await using var web = await WebServer.StartAsync();
+        var key = await AddKeyAsync(Node, $"--user={member}", $"--policy-text={PolicyOf(Reading)}");
+        var ofGroup = await AddKeyAsync(Node, $"--user={member}", $"--group={Name}");
+        using var ofTeam = new S3User(Place, await AddKeyAsync(Node, $"--team={Name}"));
+        await ofTeam.PutAsync(bucket, "f", "text");
+        AWSCredentials[] credentials =
+        [
+            key,
+            ofGroup,
+            await AssumeAsync(Place, key),
+            await AssumeAsync(Place, ofGroup, PolicyOf(Reading)),
+            await ExchangeAsync(Token(await TrustAsync(web, $"--user={member}"))),
+        ];
+        foreach (var credential in credentials)
+            Assert.Equal("", await ReadAsync(credential));
+
+        await MustAsync("team", "leave", Name, member);
+
+        foreach (var credential in credentials)
+            await Eventually.Is(() => ReadAsync(credential), error => error == "AccessDenied", "the data is closed");
+        Assert.Equal("text", await ofTeam.ReadAsync(bucket, "f"));
+
+        async Task<string> ReadAsync(AWSCredentials credential)
+        {
+            using var s3 = new S3User(Place, credential);
+            return await ErrorOfAsync(s3.ReadAsync(bucket, "f"));
+        }
+    }
+
+    [Fact]
     public async Task A_write_only_key_uploads_and_does_nothing_else()
     {
         using var s3 = new S3User(

@@ -53,19 +53,48 @@ internal static class CredentialPolicyRules
         params string[] actions
     ) => policy.Statements.Any(one => one.Allows && actions.Any(one.Names) && one.Covers(caller.AddTo(request)));
 
-    /// <summary>What a policy denies or leaves out by a negation, it also keeps closed in snapshots.</summary>
+    /// <summary>
+    /// Keeps closed in snapshots what is closed outside them. A negation or an inner wildcard could otherwise match
+    /// <c>.snap/NAME</c>, so there only an Allow that is meant for snapshots opens more.
+    /// </summary>
     private static PolicyDecision Decide(BucketPolicy policy, PolicyCaller caller, PolicyRequest request)
     {
-        if (BucketAccessRules.LiveRequestOf(request) is { } live)
-        {
-            var decision = policy.Decide(caller, live);
-            var hasExceptions = policy.Statements.Any(one =>
-                one.Allows && (one.Resources.IsNegated || one.Conditions.Any(test => test.IsNegated))
-            );
-            if (decision.Effect == PolicyEffect.Deny || (decision.Effect == PolicyEffect.None && hasExceptions))
-                return decision;
-        }
+        if (BucketAccessRules.LiveRequestOf(request) is not { } live)
+            return policy.Decide(caller, request);
 
-        return policy.Decide(caller, request);
+        var decision = policy.Decide(caller, live);
+        if (decision.Effect == PolicyEffect.Deny)
+            return decision;
+
+        // The key of a snapshot itself names no object, but clients ask for it before they list.
+        var isListing = live.Key == request.Key;
+        if (decision.Effect == PolicyEffect.Allow || (!isListing && !live.Key!.Contains('/')))
+            return policy.Decide(caller, request);
+
+        var statements = policy.Statements.Select(one =>
+            !one.Allows ? one
+            : isListing ? one with { Conditions = [.. one.Conditions.Select(ForSnapshots)] }
+            : one with { Resources = ForSnapshots(one.Resources) }
+        );
+        return new BucketPolicy([.. statements]).Decide(caller, request);
+    }
+
+    private static PolicyCondition ForSnapshots(PolicyCondition test) =>
+        test.Key == PrefixKey
+            ? test with
+            {
+                Values = ForSnapshots(new PolicyList(test.Values, test.IsNegated)).Values,
+                IsNegated = false,
+            }
+            : test;
+
+    /// <summary>Keeps the patterns that are plain prefixes, or that name the directory of snapshots.</summary>
+    private static PolicyList ForSnapshots(PolicyList patterns)
+    {
+        var meant = patterns.Values.Where(pattern =>
+            PolicyPattern.IsPrefix(pattern)
+            || pattern.Contains(TreeSnapshotSettings.DirectoryName, StringComparison.Ordinal)
+        );
+        return new(patterns.IsNegated ? [] : [.. meant], IsNegated: false);
     }
 }
