@@ -8,7 +8,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>Puts salvaged files into the instance's lost+found. Each change returns an error message, or null.</summary>
+/// <summary>Puts salvaged files into lost+found. Each change returns an error message, or null.</summary>
 internal sealed class LostAndFound(Head head, VirtualIdentity who, OperationFacts facts, IOperationContext context)
     : DirectoryClient(head, who, facts, context)
 {
@@ -23,8 +23,10 @@ internal sealed class LostAndFound(Head head, VirtualIdentity who, OperationFact
     /// <summary>Gives a name to data that has none.</summary>
     public async Task<string?> AdoptAsync(FileRecord file)
     {
-        if ((await ReserveAsync(file.Owner.Uid) ?? await MakeFolderAsync()) is { } error)
-            return error;
+        if (await ReserveAsync(file.Owner.Uid) is { } reserveError)
+            return reserveError;
+        if (await MakeFolderAsync() is { } folderError)
+            return folderError;
         var reply = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.Adopt(
             _directory!.Value,
             call,
