@@ -18,6 +18,7 @@ internal sealed class Omissions
         Denials = "unmapped denials",
         PublicGrants = "public grants",
         Checksums = "stored checksums",
+        Attributes = "attributes",
         Owners = "owners";
 
     private readonly ConcurrentDictionary<string, long> _counts = [];

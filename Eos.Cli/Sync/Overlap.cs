@@ -8,7 +8,7 @@ namespace Eos.Cli.Sync;
 /// <summary>Detects that the other side of a sync is the same instance, reached by a mount, S3 or XRootD.</summary>
 internal static class Overlap
 {
-    /// <summary>Throws if a sync would copy its own target, or could remove its own source.</summary>
+    /// <summary>Throws if a sync would copy its own target, check it as its source, or remove its source.</summary>
     /// <param name="local">The path of the local tree, or null if the source is a server.</param>
     public static async Task RejectAsync(
         EosClient client,
@@ -34,7 +34,8 @@ internal static class Overlap
                 to != from
                 && RemotePath.IsWithin(to, from)
                 && !options.Excludes.Matches(to[from.TrimEnd('/').Length..], isDirectory: true);
-            if (isNested || (options.Deletes && RemotePath.IsWithin(from, to)))
+            var isSelfCheck = options.Checks && source is XRootDDirectory && from == to;
+            if (isNested || isSelfCheck || (options.Deletes && RemotePath.IsWithin(from, to)))
                 throw new EosException(
                     Errno.Invalid,
                     $"the source and the target overlap: they reach {from} and {to} of the same instance"

@@ -45,8 +45,14 @@ internal sealed class XRootDDirectory(XRootDDirectory.Server server, string path
     {
         if (!server.IsEos && name.Contains('?', StringComparison.Ordinal))
             throw new EosException(Errno.Invalid, $"{PathOf(name)}: skipped because its name cannot be used in a URL");
-        var (isDirectory, size, modified, _) = await CallAsync(name, Library.Stat, cancel);
-        return isDirectory ? server.Entries.Directory(name) : server.Entries.File(name, size, modified);
+        var status = await CallAsync(name, Library.Stat, cancel);
+        if (status.IsDirectory)
+            return server.Entries.Directory(name);
+
+        // A hard link of CERN's EOS looks empty until it is opened.
+        if (status.Size == 0 && await CallAsync(name, Library.StatOpened, cancel) is { Size: > 0 } opened)
+            status = opened;
+        return server.Entries.File(name, status.Size, status.Modified);
     }
 
     /// <summary>Returns the directory's id and its modification time in seconds.</summary>
@@ -59,10 +65,12 @@ internal sealed class XRootDDirectory(XRootDDirectory.Server server, string path
     public async Task<List<SyncEntry>> ListAsync(CancellationToken cancel)
     {
         await RejectCycleAsync(cancel);
+        var listed = await CallAsync("", ListNames, cancel);
+        if (listed.Any(EosNames.IsInternal) && await EosCommands.IsEosAsync(server, cancel))
+            listed.RemoveWhere(EosNames.IsInternal);
+
         var entries = new List<SyncEntry>();
-        foreach (
-            var names in (await CallAsync("", ListNames, cancel)).Order(StringComparer.Ordinal).Chunk(ParallelStats)
-        )
+        foreach (var names in listed.Order(StringComparer.Ordinal).Chunk(ParallelStats))
             entries.AddRange(await Task.WhenAll(names.Select(TryAsync)));
         return entries;
 
@@ -86,7 +94,8 @@ internal sealed class XRootDDirectory(XRootDDirectory.Server server, string path
 
     public async Task<Stream> ReadAsync(SyncEntry file, CancellationToken cancel)
     {
-        var checksum = await CallAsync(file.Name, Library.QueryChecksum, cancel);
+        var checksum =
+            file.Checksum == Checksum.None ? await CallAsync(file.Name, Library.QueryChecksum, cancel) : file.Checksum;
         var opened = await CallAsync(file.Name, Library.OpenToRead, cancel);
         return new CheckedStream(
             PathOf(file.Name),
@@ -189,6 +198,9 @@ internal sealed class XRootDDirectory(XRootDDirectory.Server server, string path
         /// <summary>Whether the server decodes paths, so that they can contain a question mark.</summary>
         public bool IsEos { get; init; }
 
+        /// <summary>The text that EOS replaces with an ampersand in a path that is not encoded.</summary>
+        public const string SealedAmpersand = "#AND#";
+
         /// <summary>Encodes a path for a request to EOS that has <c>eos.encodepath=1</c>.</summary>
         public static string Encode(string path) =>
             $"/#curl#{string.Join('/', path.Split('/').Select(Uri.EscapeDataString))}";
@@ -196,6 +208,7 @@ internal sealed class XRootDDirectory(XRootDDirectory.Server server, string path
         /// <summary>Returns the URL of a path with the query string.</summary>
         public string RequestOf(string path) =>
             path.Contains('?', StringComparison.Ordinal)
+            || (IsEos && (path.Contains(SealedAmpersand, StringComparison.Ordinal) || path.Any(char.IsControl)))
                 ? $"{UrlOf(Encode(path))}{(Query.Length > 0 ? $"{Query}&" : "?")}eos.encodepath=1"
                 : UrlOf(path) + Query;
 

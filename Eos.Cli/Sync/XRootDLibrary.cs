@@ -5,6 +5,8 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Sync;
 
+internal sealed record XRootDStatus(bool IsDirectory, long Size, DateTimeOffset Modified, ulong Id);
+
 /// <summary>
 /// Wraps the POSIX interface of the XRootD client library, which handles authentication and redirects. Calls block, and
 /// fail with an <see cref="EosException"/> whose message does not contain the URL.
@@ -12,6 +14,11 @@ namespace Eos.Cli.Sync;
 internal sealed unsafe partial class XRootDLibrary
 {
     private const string SymbolPrefix = "_ZN14XrdPosixXrootd";
+
+    private const int StatusSize = 256;
+
+    /// <summary>The latest time that an <see cref="Instant"/> can hold.</summary>
+    private const long MaxSeconds = long.MaxValue / 1_000_000_000;
 
     private static readonly Lazy<XRootDLibrary> Loaded = new(() => new XRootDLibrary());
 
@@ -40,25 +47,41 @@ internal sealed unsafe partial class XRootDLibrary
 
     public static XRootDLibrary Instance => Loaded.Value;
 
-    /// <summary>Returns the type, size, mtime and id, read from the <c>struct stat</c> of 64-bit Linux.</summary>
-    public (bool IsDirectory, long Size, DateTimeOffset Modified, ulong Id) Stat(string url)
+    /// <summary>Returns None unless the checksum is of a known type.</summary>
+    public static Checksum ParseChecksum(string name, string hex) =>
+        ChecksumNames.TryParse(name, out var type)
+        && type is ChecksumType.Adler32 or ChecksumType.Crc32C or ChecksumType.Md5
+        && hex.Length > 0
+            ? new Checksum(type, hex.ToLowerInvariant().PadLeft(8, '0'))
+            : Checksum.None;
+
+    public XRootDStatus Stat(string url)
     {
-        const int idAt = 8,
-            sizeAt = 48,
-            modifiedAt = 88;
-        var (status, modeAt) = (new byte[256], RuntimeInformation.ProcessArchitecture == Architecture.X64 ? 24 : 16);
+        var status = new byte[StatusSize];
         var stat = (delegate* unmanaged<byte*, byte*, int>)Export("4StatEPKcP4stat");
         fixed (
             byte* path = Terminated(url),
                 into = status
         )
             Check(stat(path, into));
-        return (
-            (LocalKind)(BitConverter.ToUInt16(status, modeAt) >> Modes.TypeShift) == LocalKind.Directory,
-            BitConverter.ToInt64(status, sizeAt),
-            DateTimeOffset.FromUnixTimeSeconds(BitConverter.ToInt64(status, modifiedAt)),
-            BitConverter.ToUInt64(status, idAt)
-        );
+        return ParseStatus(status);
+    }
+
+    /// <summary>Opens a file and returns its status. In CERN's EOS, only an open follows a hard link.</summary>
+    public XRootDStatus StatOpened(string url)
+    {
+        var status = new byte[StatusSize];
+        var file = OpenToRead(url);
+        try
+        {
+            fixed (byte* into = status)
+                Check(((delegate* unmanaged<int, byte*, int>)Export("5FstatEiP4stat"))(file, into));
+            return ParseStatus(status);
+        }
+        finally
+        {
+            Close(file);
+        }
     }
 
     public List<string> List(string url)
@@ -103,9 +126,7 @@ internal sealed unsafe partial class XRootDLibrary
         return
             Encoding.ASCII.GetString(answer).Split(['\0', ' ', '\n'], StringSplitOptions.RemoveEmptyEntries)
                 is [var name, var hex]
-            && ChecksumNames.TryParse(name, out var type)
-            && type is ChecksumType.Adler32 or ChecksumType.Crc32C or ChecksumType.Md5
-            ? new Checksum(type, hex.ToLowerInvariant().PadLeft(8, '0'))
+            ? ParseChecksum(name, hex)
             : Checksum.None;
     }
 
@@ -124,6 +145,22 @@ internal sealed unsafe partial class XRootDLibrary
     }
 
     public void Close(int file) => ((delegate* unmanaged<int, int>)Export("5CloseEi"))(file);
+
+    /// <summary>Reads the <c>struct stat</c> of 64-bit Linux.</summary>
+    private static XRootDStatus ParseStatus(byte[] status)
+    {
+        const int idAt = 8,
+            sizeAt = 48,
+            modifiedAt = 88;
+        var modeAt = RuntimeInformation.ProcessArchitecture == Architecture.X64 ? 24 : 16;
+        var seconds = Math.Clamp(BitConverter.ToInt64(status, modifiedAt), -MaxSeconds, MaxSeconds);
+        return new(
+            (LocalKind)(BitConverter.ToUInt16(status, modeAt) >> Modes.TypeShift) == LocalKind.Directory,
+            BitConverter.ToInt64(status, sizeAt),
+            DateTimeOffset.FromUnixTimeSeconds(seconds),
+            BitConverter.ToUInt64(status, idAt)
+        );
+    }
 
     private static byte[] Terminated(string text) => [.. Encoding.UTF8.GetBytes(text), 0];
 

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.RegularExpressions;
 using Eos.Api;
 using Eos.Cli.Copying;
@@ -10,18 +11,33 @@ namespace Eos.Cli.Sync;
 /// <param name="widens">Whether grants to everybody are kept.</param>
 internal sealed partial class EosAccessMap(OwnerMap owners, Owner defaultOwner, bool widens)
 {
-    private const string EvaluateKey = "sys.eval.useracl";
+    public const string EvaluateKey = "sys.eval.useracl",
+        MaskKey = "sys.mask";
+
+    /// <summary>The limits of Eos for an attribute. That of the value is in bytes.</summary>
+    private const int MaxKey = 255,
+        MaxValue = 64 << 10;
 
     public static readonly string[] AclKeys = [AttributeKeys.SysAcl, AttributeKeys.UserAcl, AttributeKeys.OwnerAcl];
 
     /// <summary>The prefixes of attributes in which a server keeps its own records.</summary>
     private static readonly string[] RecordPrefixes = (
         "sys.app.lock sys.clone sys.dav. sys.eos. sys.fs.tracking sys.fusex. sys.import. sys.mode. sys.posix. "
-        + "sys.share. sys.tmp. sys.utrace sys.vtrace user.fusex."
+        + "sys.cta.archive. sys.cta.objectstore. sys.archive.copy sys.archive.error sys.archive.file_id sys.dtrace "
+        + "sys.recycle.dtrace sys.recycle.version. sys.retrieve. sys.share. sys.tmp. "
+        + "sys.utrace sys.vtrace user.fusex."
     ).Split(' ');
 
     [GeneratedRegex("[!+]?(wo|.)")]
     private static partial Regex Flag { get; }
+
+    [GeneratedRegex(@"\A(wo|!?[rwxmiqcaAXpt]|[!+][du])+\z")]
+    private static partial Regex KnownFlags { get; }
+
+    public static bool IsValid(string key, string value) =>
+        key is { Length: <= MaxKey } and not "user."
+        && key.All(AttributeKeys.Allows)
+        && Encoding.UTF8.GetByteCount(value) <= MaxValue;
 
     /// <summary>Checks whether an import sets and removes an attribute.</summary>
     public static bool IsCopied(string key) => AttributeKeys.IsPlain(key) || IsAboutAccess(key);
@@ -58,9 +74,20 @@ internal sealed partial class EosAccessMap(OwnerMap owners, Owner defaultOwner, 
             .Attributes.Where(one => AclKeys.Contains(one.Key))
             .ToDictionary(
                 one => one.Key,
-                one => one.Value.Split(',', StringSplitOptions.RemoveEmptyEntries).SelectMany(MapRule).ToList()
+                one =>
+                    one.Value.Split(',', StringSplitOptions.RemoveEmptyEntries)
+                        .SelectMany(rule => MapRule(one.Key, rule))
+                        .ToList()
             );
         var attributes = entry.Attributes.RemoveRange(entry.Attributes.Keys.Where(key => !IsCopied(key)));
+        foreach (var (key, value) in attributes.Where(one => AttributeKeys.IsPlain(one.Key)))
+        {
+            if (IsValid(key, value))
+                continue;
+            attributes = attributes.Remove(key);
+            drop(new(Omissions.Attributes, $"dropped the attribute '{key}', whose name or value is not allowed"));
+        }
+
         foreach (var (key, rules) in acls)
         {
             var text = string.Join(
@@ -83,9 +110,12 @@ internal sealed partial class EosAccessMap(OwnerMap owners, Owner defaultOwner, 
             Attributes = attributes,
         };
 
-        IEnumerable<(string Subject, string Flags)> MapRule(string rule)
+        IEnumerable<(string Subject, string Flags)> MapRule(string key, string rule)
         {
             var (subject, flags) = (FindSubject(rule.Split(':')[..^1]), rule.Split(':')[^1]);
+            if (!KnownFlags.IsMatch(flags) || (key != AttributeKeys.SysAcl && flags.AsSpan().ContainsAny('p', 't')))
+                subject = null;
+
             var kept =
                 subject is null ? ""
                 : subject == "z" && !widens ? DenialsIn(flags)

@@ -45,6 +45,16 @@ internal sealed class EosTarget(EosClient client, CancellationToken cancel)
     public async Task<SyncEntry> RequireAsync(string path) =>
         await DescribeAsync(path) ?? throw new EosException(Errno.NoEntry, $"{path}: was removed during the sync");
 
+    public Task SetTimeAsync(string path, Instant modified) =>
+        client.AskAsync<Done>(head => new MountProtocol.ChangeTimes(head, path, null, modified), cancel);
+
+    /// <summary>Lists the names in a directory, without those of versions and uploads.</summary>
+    public IAsyncEnumerable<string> ListNamesAsync(string path) =>
+        client
+            .ListAsync(path, cancel: cancel)
+            .Select(entry => entry.Name)
+            .Where(name => EntryRoles.OfName(name).IsListed());
+
     public static bool Differs(SyncEntry wanted, SyncEntry existing) =>
         wanted.Owner != existing.Owner
         || (wanted.Kind != LocalKind.Link && (wanted.Mode != existing.Mode || !ChangesOf(wanted, existing).IsEmpty));

@@ -11,7 +11,7 @@ internal sealed class QuotaImport(ImportContext context, CancellationToken cance
 
     private const string ProjectGid = "99";
 
-    public async Task RunAsync(EosSource source, string from, string to)
+    public async Task RunAsync(EosCommands source, string from, string to)
     {
         var limits = (await source.ListQuotasAsync()).FindAll(limit => RemotePath.IsWithin(limit.Path, from));
         if (limits.Count == 0)

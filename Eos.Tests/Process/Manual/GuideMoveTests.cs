@@ -56,9 +56,11 @@ public sealed class GuideMoveTests(GuideNode node) : IClassFixture<GuideNode>
         SssClient.WriteKeytab(folder.Of("keytab"), new SssClient(1, new string('a', 64)).Line("eos", "root"));
         await old.StartAsync("--set", $"eos.root.authentication.sss-keytab={folder.Of("keytab")}");
         await File.WriteAllTextAsync(folder.Of("text"), "text\n");
+        await Child.RunAsync("sh", ["-ec", $"cd {folder.Path}; mkdir pair; cp text pair/a; ln pair/a pair/b"]);
         string[] commands =
         [
             "mkdir -p /eos/dev/old/closed",
+            $"sync {folder.Of("pair")} /eos/dev/old/pair",
             $"cp {folder.Of("text")} /eos/dev/old/a&b",
             $"cp {folder.Of("text")} /eos/dev/old/closed/f",
             "ln /eos/dev/old/link closed/f",
@@ -85,15 +87,18 @@ public sealed class GuideMoveTests(GuideNode node) : IClassFixture<GuideNode>
         (await old.CliAsync("file", "copy", "/eos/dev/old/closed/f", "/eos/dev/old/why?")).MustBe(Errno.None, "");
         await node.FollowAsync(Guide.MoveFromEos, "Copy the tree");
         Assert.Matches(
-            @"(?m)^eos attr set sys.lru.expire.empty=1d /eos/dev/lab\n(.*\n)*eos quota set -u 70000 -v \d+ -p /eos/dev/lab$",
+            @"(?m)^eos attr set -r sys.lru.expire.empty=1d /eos/dev/lab\n(.*\n)*eos quota set -u 70000 -v \d+ -p /eos/dev/lab$",
             await node.FollowAsync(Guide.MoveFromEos, "Set quotas and attributes")
         );
-        Assert.Contains(
-            "0 created, 0 replaced, 0 updated",
-            await node.FollowAsync(Guide.MoveFromEos, "Check the copy")
+        node.Capture(
+            "KINDS",
+            "attributes-that-act,quota-limits,hard-links,unmapped-grants,unmapped-denials,lost-access",
+            ".+"
         );
+        Assert.Contains("result: passed", await node.FollowAsync(Guide.MoveFromEos, "Check the copy"));
 
         Assert.Equal("text\n", await node.RunAsync("eos cat '/eos/dev/lab/a&b'"));
+        Assert.Equal("text\ntext\n", await node.RunAsync("eos cat /eos/dev/lab/pair/a; eos cat /eos/dev/lab/pair/b"));
         Assert.Contains("red", await node.RunAsync("eos attr get user.color '/eos/dev/lab/a&b'"));
         Assert.Matches(
             "(?s)drwx--S--[-+].* closed.* link -> closed/f",

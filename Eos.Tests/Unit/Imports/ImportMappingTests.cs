@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Amazon.S3.Model;
 using Eos.Api;
 using Eos.Cli.Copying;
@@ -25,6 +24,7 @@ public sealed class ImportMappingTests
     [InlineData("u:1:rw,u:5:r,k:key:r", "u:11:rw", "755", Omissions.Grants)]
     [InlineData("z:rx!d", "z:!d", "755", Omissions.PublicGrants)]
     [InlineData("u:1:rw!d,egroup:guests:!r", "u:11:!d", "700", Omissions.Denials)]
+    [InlineData("u:1:r?,g:2:r", "g:22:r", "755", Omissions.Grants)]
     [InlineData("u:5:wo", null, "700", Omissions.Denials)]
     public void An_ACL_gives_access_only_to_mapped_ids(string acl, string? mapped, string mode, string kind)
     {
@@ -139,33 +139,6 @@ public sealed class ImportMappingTests
         var plan = HistoryPlan.For([new("k", id, false, 1, new(time))], [new("k", copyId, false, 1, new(copy))]);
 
         Assert.Equal(conflicts, plan.Conflict is not null);
-    }
-
-    [Fact]
-    public void The_answers_of_EOS_are_parsed()
-    {
-        var directory = SourceEntry.Parse(
-            JsonNode.Parse(
-                """
-                {"name": "d", "uid": 1, "gid": 2, "mode": 17901, "treesize": 0, "nfiles": 2, "xattr": {"sys.acl": "z:r"},
-                 "children": [{"name": "l", "uid": 1, "target": "f"}, {"name": "s", "uid": 1, "treesize": 0, "nfiles": 1},
-                              {"name": "h", "uid": 1, "target": "9", "xattr": {"sys.eos.mdino": "9"}}]}
-                """
-            )!
-        );
-        var quota = Assert.Single(
-            SourceQuota.Parse(
-                "mgm.proc.stdout=quota=node uid=7 space=/eos/a b/ usedbytes=0 usedfiles=0 maxbytes=20 maxlogicalbytes=10 maxfiles=3 x\n"
-                    + "quota=node uid=ALL space=/eos/a b/ usedbytes=0 usedfiles=0 maxbytes=20 maxlogicalbytes=10 maxfiles=3 x\n"
-            )
-        );
-
-        Assert.Equal((Modes.Parse("755"), "z:r"), (directory.Entry.Mode, directory.Entry.Attributes["sys.acl"]));
-        Assert.Equal(
-            [LocalKind.Link, LocalKind.Directory, LocalKind.File],
-            directory.Children.Select(child => child.Entry.Kind)
-        );
-        Assert.Equal(new(true, "7", "/eos/a b", 20, 10, 3), quota);
     }
 
     [Theory]
