@@ -31,7 +31,10 @@ class Namespace:
     def find(self, path):
         """Raises KeyError for a missing entry. Follows no link."""
         kind, _, number = path.partition(":")
-        if kind in ("fid", "pid", "inode"):
+        if kind == "fid" and int(number) >= FIRST_GENERATED_ID:
+            directory = next(entry for entry in self.entries.values() if entry["generated"])
+            path = f"{directory['path']}/{generated_name(int(number) - FIRST_GENERATED_ID)}"
+        elif kind in ("fid", "pid", "inode"):
             return {entry["id"]: entry for entry in self.entries.values()}[int(number) & ~FILE_INODE]
         path = path.rstrip("/")
         parent, _, name = path.rpartition("/")
@@ -45,7 +48,7 @@ class Namespace:
     def names(self, directory):
         top = directory["path"]
         stored = [path.rpartition("/")[2] for path in self.entries if path.rpartition("/")[0] == top]
-        return sorted(stored) + [f"collisions-of-2026.{n:07}.root" for n in range(directory["generated"])]
+        return sorted(stored) + [generated_name(number) for number in range(directory["generated"])]
 
     def listed(self, directory):
         unlisted = {path for path, entry in self.entries.items() if entry["isUnlisted"]}
@@ -154,6 +157,10 @@ class Namespace:
             output = output or json.dumps({"errormsg": error, "retc": str(code)})
             return f"mgm.proc.json={output.replace('&', '#and#')}\n"
         return f"mgm.proc.stdout={output.replace('&', '#and#')}&mgm.proc.stderr={error}&mgm.proc.retc={code}\n"
+
+
+def generated_name(number):
+    return f"collisions-of-2026.{number:07}.root"
 
 
 def merged(key, own, space):
