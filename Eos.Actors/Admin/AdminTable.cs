@@ -53,6 +53,7 @@ public static class AdminTable
         FileVerbs.All,
         NsVerbs.All,
         RecycleVerbs.All,
+        PreviewVerbs.All,
         MotdVerbs.All,
         ServiceVerbs.All,
         HealthVerbs.All,

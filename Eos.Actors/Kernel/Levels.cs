@@ -76,6 +76,12 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     public const int SyncClientsFormat = 9;
 
     /// <summary>
+    /// The first format that records the notices of early purges, the bucket rules at a deletion, and which snapshots
+    /// hold the files of a home.
+    /// </summary>
+    public const int BinNoticesFormat = 9;
+
+    /// <summary>
     /// Each range runs from the highest level of the previous release to this build's own. An instance with an older
     /// format is converted to the lowest one before it serves.
     /// </summary>

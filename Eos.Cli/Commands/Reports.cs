@@ -38,17 +38,19 @@ internal static class Reports
     /// </summary>
     /// <param name="arguments">The positional arguments, in order. All of their values are sent.</param>
     /// <param name="flags">The options, which are sent by name without the leading dashes.</param>
+    /// <param name="preview">What is shown before the command is sent.</param>
     public static Command Verb(
         Session session,
         string noun,
         string verb,
         string description,
         Argument[]? arguments = null,
-        Option[]? flags = null
+        Option[]? flags = null,
+        Preview? preview = null
     )
     {
         var command = new Command(verb, description);
-        Configure(session, command, noun, verb, arguments ?? [], flags ?? []);
+        Configure(session, command, noun, verb, arguments ?? [], flags ?? [], preview: preview);
         return command;
     }
 
@@ -103,13 +105,15 @@ internal static class Reports
         string verb,
         Argument[] operands,
         Option[] flags,
-        Func<Report, bool>? isProvisional = null
+        Func<Report, bool>? isProvisional = null,
+        Preview? preview = null
     )
     {
         foreach (var arg in operands)
             command.Arguments.Add(arg);
         foreach (var flag in flags)
             command.Options.Add(flag);
+        preview?.AddTo(command);
         // If the command defines its own -m option, do not add the output format options.
         var printing = flags.Any(f => f.Name == "-m") ? new Printing() : Printing.OptionsOf(command);
         command.SetAction(
@@ -118,6 +122,9 @@ internal static class Reports
                 var form = printing.Form(parsed, session);
                 var arguments = ArgumentsOf(parsed, operands);
                 var options = OptionsOf(parsed, flags);
+                if (preview is not null && !await preview.ShowAsync(parsed, form, arguments, options, cancel))
+                    return 0;
+
                 var report = await session.Client.AdministerAsync(noun, verb, arguments, options, cancel);
                 for (var retries = 15; retries > 0 && isProvisional?.Invoke(report) == true; retries--)
                 {

@@ -25,6 +25,9 @@ internal sealed record CopyPlan(
     /// <summary>The directories that must be created with a restricted mode.</summary>
     public IReadOnlyList<PrivateDirectory> Private { get; init; } = [];
 
+    /// <summary>The named sources that are copied within Eos, each with the path of its copy.</summary>
+    public IReadOnlyList<(string From, string To)> WithinEos { get; init; } = [];
+
     /// <summary>The total size of the files in bytes, or null if any size is unknown.</summary>
     public long? Bytes => Files.Any(f => f.Size is null) ? null : Files.Sum(f => f.Size!.Value);
 }

@@ -19,6 +19,7 @@ internal sealed class CopyPlanner(
     private readonly List<PrivateDirectory> _private = [];
     private readonly List<FileCopy> _files = [];
     private readonly List<EosException> _skipped = [];
+    private readonly List<(string From, string To)> _withinEos = [];
 
     /// <summary>
     /// Plans to copy each source into the target if the target is a directory, and onto the target otherwise. As in
@@ -63,7 +64,7 @@ internal sealed class CopyPlanner(
                 _skipped.Add(problem); // Continue with the other sources.
             }
         }
-        return new(_directories, _files, _skipped) { Private = _private };
+        return new(_directories, _files, _skipped) { Private = _private, WithinEos = _withinEos };
     }
 
     private Task Stream(TransferPath source, TransferPath target, bool intoDirectory)
@@ -164,6 +165,11 @@ internal sealed class CopyPlanner(
     )
     {
         var entry = await client.StatForCopyAsync(source.Path, null, cancel);
+        var to = intoDirectory ? target.Below(source.Name) : target;
+        if (entry.Kind == EntryKind.Directory)
+            to = TargetRoot(source, target, intoDirectory);
+        if (to.Kind == TransferPathKind.Remote)
+            _withinEos.Add((source.Path, to.Path));
         if (entry.Kind != EntryKind.Directory)
         {
             Add(
@@ -173,11 +179,11 @@ internal sealed class CopyPlanner(
                 entry.Checksum,
                 entry.Attributes.Times.Modified,
                 entry.Attributes.Mode,
-                intoDirectory ? target.Below(source.Name) : target
+                to
             );
             return;
         }
-        await WalkAsync(source.Below(""), TargetRoot(source, target, intoDirectory), cancel);
+        await WalkAsync(source.Below(""), to, cancel);
     }
 
     /// <summary>Plans a remote tree with a single find query, regardless of the depth of the tree.</summary>

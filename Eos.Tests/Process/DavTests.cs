@@ -64,6 +64,25 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
     }
 
     [Fact]
+    public async Task Copies_and_moves_name_their_new_readers_or_refuse_them_on_request()
+    {
+        await _dav.MustAsync(201, "MKCOL", "drafts");
+        await _dav.MustAsync(201, "MKCOL", "published");
+        await _dav.MustAsync(201, "PUT", "drafts/f", "draft");
+        await MustAsync("chmod 700 /eos/dev/drafts", "chmod 755 /eos/dev/published");
+
+        var copied = await CliAsync("cp /eos/dev/drafts/f /eos/dev/published/by-cp");
+        Assert.Contains("warning: /eos/dev/published/by-cp can now also be read by", copied.Error);
+        foreach (var method in (string[])["COPY", "MOVE"])
+        {
+            var to = To($"published/{method}-%C3%A9");
+            await _dav.MustAsync(403, method, "drafts/f", null, to, "X-Eos-New-Readers: refuse");
+            var answer = await _dav.MustAsync(201, method, "drafts/f", null, to);
+            Assert.Contains($"{method}-%C3%A9 can now also be read by", answer.Headers["X-Eos-Warning"].Single());
+        }
+    }
+
+    [Fact]
     public async Task Copy_or_move_onto_an_ancestor_or_descendant_is_rejected_even_through_a_symlink()
     {
         await _dav.MustAsync(201, "MKCOL", "top");

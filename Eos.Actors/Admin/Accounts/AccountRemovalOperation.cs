@@ -76,6 +76,10 @@ internal sealed class AccountRemovalOperation(
         _lines.AddRange(report.Lines.Where(AffectedKeys.IsNote));
         if (top is null)
             _lines.Add($"{source} was already moved or deleted");
+
+        // The entries that the successor gets must not fall under a notice from before their arrival.
+        if (successor is not null)
+            await new BinNoticeRows(Facts, Context).WriteAsync(AccountBin.OfUser(successor.Uid), BinNotices.None);
         var failure = await TransferBinAsync() ?? await HandOverAsync(top, buckets);
         foreach (var tree in moved)
             failure ??= await MoveAsync(tree, target);

@@ -21,15 +21,7 @@ internal static class UserVerbs
     public static readonly AdminVerb[] All =
     [
         ManagementVerb("user", "add", f => FullNames.Admit(f, Add(f))),
-        ManagementVerb("user", "set", f =>
-            FullNames.Admit(
-                f,
-                Change(
-                    now => Revise(f, now, user => user with { FullName = FullNames.Of(f) }),
-                    $"success: {(FullNames.Of(f) is null ? "removed" : "set")} the full name of {f.Word(0)}"
-                )
-            )
-        ),
+        ManagementVerb("user", "set", Set),
         ManagementVerb("user", "invite", f => WithUser(f, user => Invite(f, user))),
         ManagementVerb("user", "disable", f =>
             AffectedKeys.OfDisabledUser(f, Update(f, user => user with { IsDisabled = true, AwaitsPromotion = false }))
@@ -281,6 +273,21 @@ internal static class UserVerbs
         );
     }
 
+    /// <summary>Without any option, the command removes the full name.</summary>
+    private static AdminVerdict Set(AdminFacts f)
+    {
+        var naming = FullNames.Admit(
+            f,
+            Change(
+                now => Revise(f, now, user => user with { FullName = FullNames.Of(f) }),
+                $"success: {(FullNames.Of(f) is null ? "removed" : "set")} the full name of {f.Word(0)}"
+            )
+        );
+        return HomeLimits.AreGiven(f)
+            ? HomeLimits.Set(f, isPreview: false, f.Has(FullNames.Key) ? naming : null)
+            : naming;
+    }
+
     private static AdminVerdict Update(AdminFacts f, Func<Account, Account> change) =>
         Change(now => Revise(f, now, change), $"success: {f.Request.Verb}d user {f.Word(0)}");
 
@@ -327,7 +334,7 @@ internal static class UserVerbs
             record = record.Add(FullNames.Key, fullName);
         if (f.Who.IsSudoer || f.Who.Uid == user.Uid)
             record = SignOnRecords.AddDates(f, record.Add("email", user.Email), user);
-        return Rows([record], record.Pairs.Select(pair => $"{pair.Key + ':', -7} {pair.Value}".TrimEnd()));
+        return HomeLimits.Show(f, user, record);
     }
 
     private static AdminVerdict WithUser(AdminFacts f, Func<Account, AdminVerdict> decide) =>

@@ -57,7 +57,9 @@ internal sealed class QuotaLeftOperation(AdminFacts admin, OperationFacts facts)
         if (await AskAsync(Lookup(place.Directory, "")) is not DirectoryProtocol.Found { Tree: var tree })
             return Refuse(Errno.NoEntry, $"{path}: no such directory");
 
-        var left = await Quota.MeasureAsync(place);
+        // No limit applies to root, who asks about that of the home's user or of the team.
+        var holder = Quota.HolderOf($"{place.DeepestQuotaPath}");
+        var left = await Quota.MeasureAsync(place, Who.IsRoot ? holder?.Owner : null);
         if (left.HasHiddenLimits)
             return Refuse(Errno.AccessDenied, $"{path}: its quota is that of another user or team");
 
@@ -72,49 +74,43 @@ internal sealed class QuotaLeftOperation(AdminFacts admin, OperationFacts facts)
                 $"snapshots hold {ByteCount.Format(history.Held)} of changed and deleted files; "
                     + $"the allowance is {ByteCount.Format(history.Allowed)}"
             );
-        var bin = await MeasureBinAsync($"{place.DeepestQuotaPath}");
+        var maySeeBin = holder is not null && (Who.IsRoot || BinSummary.HoldersOf(Who.Uid, Facts).Contains(holder));
+        var bin = maySeeBin ? await BinSummary.ReadAsync(holder!, Facts, Context) : BinSummary.Empty;
         var charged = left.Bytes?.Bin ?? default;
-        if (bin > 0)
-            _lines.Add(DescribeBin(bin, charged));
-        _records.Add(
-            AdminRecord
-                .Empty.Add("kind", kind)
-                .Add("name", name)
-                .Add("path", $"{path}")
-                .Add("used", left.Bytes?.Used ?? tree.Bytes)
-                .Add("limit", left.Bytes?.Max ?? 0)
-                .Add("left", left.Writable)
-                .Add("files", left.Files?.Used ?? tree.Files)
-                .Add("maxfiles", left.Files?.Max ?? 0)
-                .Add("buckets", left.Bytes?.InBuckets ?? 0)
-                .Add("history", history.Held)
-                .Add("excess", history.Excess)
-                .Add("bin", bin)
-                .Add("binallowance", charged.Allowed)
-                .Add("binexcess", charged.Excess)
-        );
+        if (bin.Bytes > 0)
+            _lines.Add(DescribeBin(bin.Bytes, charged));
+        _lines.AddRange(bin.Lines);
+        var advice =
+            holder is not null && left.Bytes is { Max: > 0 } use ? await AdviseAsync(holder, place, use) : null;
+        if (advice is not null)
+            _lines.Add(advice);
+        var record = AdminRecord
+            .Empty.Add("kind", kind)
+            .Add("name", name)
+            .Add("path", $"{path}")
+            .Add("used", left.Bytes?.Used ?? tree.Bytes)
+            .Add("limit", left.Bytes?.Max ?? 0)
+            .Add("left", left.Writable)
+            .Add("files", left.Files?.Used ?? tree.Files)
+            .Add("maxfiles", left.Files?.Max ?? 0)
+            .Add("buckets", left.Bytes?.InBuckets ?? 0)
+            .Add("history", history.Held)
+            .Add("excess", history.Excess)
+            .Add("bin", bin.Bytes)
+            .Add("binallowance", charged.Allowed)
+            .Add("binexcess", charged.Excess);
+        _records.Add(bin.AddTo(record).Add("advice", advice ?? ""));
         return null;
     }
 
-    /// <summary>Returns the size of the files in the bin of the caller's home or team at a path, or else 0.</summary>
-    private async Task<ulong> MeasureBinAsync(string path)
+    private async Task<string?> AdviseAsync(HistoryHolder holder, KnownPlace place, QuotaUse use)
     {
-        var accounts = admin.Users.Accounts;
-        var own = accounts.TeamsOf(Who.Uid).Select(gid => HistoryHolder.Of(accounts.Team(gid)!)).ToList();
-        if (accounts.User(Who.Uid) is { } user)
-            own.Add(HistoryHolder.Of(user));
-        if (own.Find(one => one.Path == path) is not { } holder)
-            return 0;
-
-        var usage = await new BinMeter(Facts, Context).MeasureAsync(holder);
-        return usage?.Logical ?? 0;
+        var advice = Quota.AdviceFor(holder, place);
+        return use.Left == 0 ? await advice.ForBytesAsync(use, 0) : await advice.DescribeReleaseAsync(use);
     }
 
-    private string DescribeBin(ulong bytes, HistoryUse charged)
-    {
-        var lifetime = RecycleBin.PolicyOf(admin.Instance).Lifetime;
-        var time = lifetime.Days >= 2 ? $"{lifetime.Days} days" : $"{(long)lifetime.TotalMinutes} min";
-        return $"the recycle bin holds {ByteCount.Format(bytes)}; entries expire after {time}"
-            + (charged.Held > 0 ? $", or earlier beyond the allowance of {ByteCount.Format(charged.Allowed)}" : "");
-    }
+    private string DescribeBin(ulong bytes, HistoryUse charged) =>
+        $"the recycle bin holds {ByteCount.Format(bytes)}; entries expire after "
+        + BinSummary.DescribeLifetime(RecycleBin.PolicyOf(admin.Instance))
+        + (charged.Held > 0 ? $", or earlier beyond the allowance of {ByteCount.Format(charged.Allowed)}" : "");
 }

@@ -77,7 +77,7 @@ internal static class QuotaVerbs
         );
     }
 
-    private static AdminVerdict ChangeLimits(AdminFacts f, bool isRemoval)
+    public static AdminVerdict ChangeLimits(AdminFacts f, bool isRemoval, bool isPreview = false)
     {
         var path = f.Has("p") ? f.Option("p") : f.Word(0);
         if (path.Length == 0 || f.Request.Arguments.Length > (f.Has("p") ? 0 : 1))
@@ -102,6 +102,11 @@ internal static class QuotaVerbs
         }
         if (volume.Value is null && inodes.Value is null)
             return Refuse(Errno.Invalid, "specify a volume limit (-v), an inode limit (-i) or both");
+        if (isPreview)
+            return LimitPreviewOperation.Start(f, preview =>
+                preview.AddLimitsAsync(path, subject, volume.Value, inodes.Value, f.Who.Caller)
+            );
+
         string[] args =
         [
             .. volume.Value is null ? [] : new[] { "volume" },

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
 using Eos.Identity;
+using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Operations;
 using static Eos.Gateway.GatewayProtocol;
@@ -26,7 +27,11 @@ internal sealed class RecycleListOperation(
         + $"{"RESTORE-PATH", -64} DTRACE";
 
     private readonly long _lifetime = (long)RecycleBin.PolicyOf(admin.Instance).Lifetime.TotalSeconds;
+    private readonly Dictionary<AccountBin, BinNotices> _notices = [];
     private bool _hasShares;
+    private bool _hasEarlyPurges;
+
+    private bool IsReadable => AdminContext.Has("readable");
 
     private ReportPage Page => field ??= new(AdminContext.Request);
 
@@ -38,7 +43,7 @@ internal sealed class RecycleListOperation(
         var ofShares = IsDefault ? FindBinsOfShares().ToList() : [];
         _hasShares = ofShares.Count > 0;
 
-        Page.AddHeading(Heading);
+        Page.AddHeading(IsReadable ? ReadableLine("DELETED", "EXPIRES", "SIZE", "BY", "RESTORE-KEY", "PATH") : Heading);
         var pager = new RecyclePager(date, Page.After, TakeAsync, Facts, Context)
         {
             Locates = true,
@@ -46,8 +51,21 @@ internal sealed class RecycleListOperation(
         };
         if (await pager.RunAsync(bins?.Concat(ofShares)) is { } refused)
             return refused with { Op = Op };
-        return (IFinal?)RejectIfNoAccess(Page.Count > 0 || Page.IsFull) ?? Page.ToReport();
+        var warning =
+            _hasEarlyPurges && Page.After.Length == 0 && !IsReadable
+                ? "a bin is over its allowance, and entries will be purged early; 'eos recycle ls -H' shows when"
+                : "";
+        return (IFinal?)RejectIfNoAccess(Page.Count > 0 || Page.IsFull) ?? Page.ToReport() with { Warning = warning };
     }
+
+    private static string ReadableLine(
+        string deleted,
+        string expiry,
+        string size,
+        string by,
+        string key,
+        string path
+    ) => $"{deleted, -20}  {expiry, -28}  {size, 8}  {by, -10}  {key, -21}  {path}";
 
     /// <summary>Adds an item to the part if it is selected. Returns false if the part has ended.</summary>
     private async Task<bool> TakeAsync(string position, RecycleItem item)
@@ -55,7 +73,7 @@ internal sealed class RecycleListOperation(
         var remover = item.Origin.Remover is { } uid ? AdminContext.Users.User((uint)uid) : "";
         var isSelected =
             ReportPage.Matches(AdminContext.Request, item.Path, remover)
-            && (IsAccessible(item) || (_hasShares && await MayUndoAsRecipientAsync(item.Origin)));
+            && (IsAccessible(item.Origin) || (_hasShares && await MayUndoAsRecipientAsync(item.Origin)));
 
         // For a client of an earlier release, each part collects the whole listing.
         if (isSelected && !AdminContext.Request.AcceptsCursor && Page.Count >= RecycleBin.MostListed)
@@ -64,8 +82,43 @@ internal sealed class RecycleListOperation(
             return false;
         }
 
-        Page.Add(position, isSelected ? Record(item) : null, isSelected ? Line(item) : null);
+        if (isSelected)
+            Add(position, item, remover, await FindEarlyPurgeAsync(item));
+        else
+            Page.Add(position, null);
         return !Page.IsFull && (limit == 0 || Page.Count < limit);
+    }
+
+    private void Add(string position, RecycleItem item, string remover, long? earlyPurge)
+    {
+        var expiry = earlyPurge ?? item.Deleted + _lifetime;
+        var line = IsReadable
+            ? ReadableLine(
+                UtcTime.Format(item.Deleted),
+                UtcTime.Format(expiry) + (earlyPurge is null ? "" : " (early)"),
+                ByteCount.Format(item.Bytes),
+                remover,
+                $"{item.Key}",
+                item.Key.IsTree ? $"{item.Path}/" : item.Path
+            )
+            : Line(item);
+        _hasEarlyPurges |= earlyPurge is not null;
+        Page.Add(
+            position,
+            Record(item).Add("expiry-time", (ulong)expiry).Add("early", earlyPurge is null ? 0 : 1ul),
+            line
+        );
+    }
+
+    /// <summary>Returns the announced time of an item's purge if that is before its expiry, or else null.</summary>
+    private async Task<long?> FindEarlyPurgeAsync(RecycleItem item)
+    {
+        if (AccountBin.Parse(item.Folder.Bin) is not { } bin)
+            return null;
+        if (!_notices.TryGetValue(bin, out var notices))
+            _notices[bin] = notices = await new BinNoticeRows(Facts, Context).ReadNoticesAsync(bin);
+        var due = notices.DueOf(item.Bytes, item.Deleted, item.Key.Id);
+        return due < item.Deleted + _lifetime ? due : null;
     }
 
     /// <summary>Returns the bins that can hold what the caller has deleted in received shares.</summary>
@@ -102,8 +155,7 @@ internal sealed class RecycleListOperation(
             .Add("dtrace", item.Trace)
             .Add("bin", BinOf(item).Kind)
             .Add("bin-name", BinOf(item).Name)
-            .Add("may-purge", MayPurge(item) ? "1" : "0")
-            .Add("expiry-time", (ulong)(item.Deleted + _lifetime));
+            .Add("may-purge", MayPurge(item) ? "1" : "0");
 
     private (string Kind, string Name) BinOf(RecycleItem item) =>
         item.Origin.Bin switch

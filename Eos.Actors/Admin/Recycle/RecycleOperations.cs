@@ -1,5 +1,5 @@
-using System.Collections.Immutable;
 using System.Globalization;
+using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
@@ -28,15 +28,15 @@ internal abstract class RecycleBinsOperation(AdminFacts admin, RecycleSelection 
     private bool HasFullAccess => !IsDefault && (Who.IsRoot || Caller.IsAdmin);
 
     /// <summary>Checks whether an item is selected, and the caller may access it.</summary>
-    protected bool IsAccessible(RecycleItem item)
+    protected bool IsAccessible(BinEntry entry)
     {
-        if (admin.Has("path") && !Scopes.IsWithin(admin.Option("path"), item.Path))
+        if (admin.Has("path") && !Scopes.IsWithin(admin.Option("path"), entry.Path))
             return false;
-        if (item.Origin.Bin is not { } bin)
-            return !_isOwnOnly || RecycleBin.IsOwn(Who, item.Owner);
-        if (selection.Account is { } wanted && !(IsSameAccount(bin, wanted) && item.Origin.IsFromAccountDirectory))
+        if (entry.Bin is not { } bin)
+            return !_isOwnOnly || RecycleBin.IsOwn(Who, entry.Owner);
+        if (selection.Account is { } wanted && !(IsSameAccount(bin, wanted) && entry.IsFromAccountDirectory))
             return false;
-        return HasFullAccess || RecycleAccess.MayRestore(Caller, Accounts, item.Origin);
+        return HasFullAccess || RecycleAccess.MayRestore(Caller, Accounts, entry);
     }
 
     /// <summary>Checks whether the caller may purge an accessible item. A project's bin has its own check.</summary>
@@ -129,6 +129,9 @@ internal sealed class RecycleStatusOperation(Administer request, VirtualIdentity
             .Add("inodeusage", $"{share}%")
             .Add("lifetime", life)
             .Add("ratio", ratio);
+        if (request.Options.ContainsKey("readable"))
+            return new Report(Op, [record], [.. await DescribeAsync(used)]);
+
         const string Rule = "# _______________________________________________________________________________";
         return new Report(
             Op,
@@ -142,64 +145,30 @@ internal sealed class RecycleStatusOperation(Administer request, VirtualIdentity
         );
     }
 
+    private async Task<List<string>> DescribeAsync(TreeCounts used)
+    {
+        var lines = new List<string>();
+        foreach (var holder in Who.Caller.Token is null ? BinSummary.HoldersOf(Who.Uid, Facts) : [])
+        {
+            var bin = await BinSummary.ReadAsync(holder, Facts, Context);
+            lines.Add($"the recycle bin of {holder} holds {ByteCount.Format(bin.Bytes)}");
+            lines.AddRange(bin.Lines.Select(line => $"  {line}"));
+        }
+
+        var limit = Policy.Size > 0 ? $"of {ByteCount.Format(Policy.Size)}" : "without a limit";
+        var allowance = Policy.Allowance switch
+        {
+            null => "",
+            { Percent: > 0 } share => $", or earlier if a bin holds more than {share} of its quota",
+            var size => $", or earlier if a bin takes more than {ByteCount.Format(size.Bytes)} on the disks",
+        };
+        lines.Add($"all recycle bins hold {ByteCount.Format(used.Bytes)} {limit}; files: {used.Files}");
+        lines.Add($"entries expire after {BinSummary.DescribeLifetime(Policy)}{allowance}");
+        return lines;
+    }
+
     private static string Percent(ulong part, ulong whole) =>
         (whole == 0 ? 0 : 100.0 * part / whole).ToString("0.00", CultureInfo.InvariantCulture);
-}
-
-/// <summary>Implements <c>recycle purge</c>, which permanently deletes items from a bin.</summary>
-internal sealed class RecyclePurgeOperation(
-    AdminFacts admin,
-    RecycleSelection selection,
-    ImmutableArray<string> date,
-    RecycleKey? key,
-    OperationFacts facts
-) : RecycleBinsOperation(admin, selection, facts)
-{
-    protected override async Task<IFinal> RunAsync()
-    {
-        var (bins, end) = await SelectBinsAsync(EntryAction.Delete);
-        if (end is not null)
-            return end;
-        var isProtected = false;
-        var place = key is { } indexed ? await FindPathAsync(indexed) : null;
-        var purge = new RecyclePurge(name => bins?.Contains(name) ?? true, date, IsMeant, Facts, Context)
-        {
-            Locates = !IsOfAllBins,
-            Only = key is { } only ? new(only, Call with { Caller = Caller.Root }, HasIndexes, WayInBin(place)) : null,
-        };
-        var refused = await purge.RunAsync();
-        var hasFound = purge.Trees + purge.Files + purge.FailedCount > 0;
-        if (RejectIfNoAccess(hasFound) is { } stranger)
-            return stranger;
-        if (refused is not null)
-            return refused with { Op = Op };
-        if (key is not null && isProtected)
-            return Refuse(
-                Errno.NotPermitted,
-                $"{key}: others may need this entry; it stays until it expires or an administrator purges it"
-            );
-        if (key is { } wanted && !hasFound)
-            return Refuse(Errno.NoEntry, $"{wanted}: there is no such key in this bin");
-        return new Report(Op, [], [Summary(purge), .. purge.Errors.Select(left => $"error: {left.Text}")]);
-
-        bool IsMeant(RecycleItem item)
-        {
-            if ((key is not null && item.Key != key) || !IsAccessible(item))
-                return false;
-            if (key is null && IsDefault)
-                return item.Origin.Bin == AccountBin.OfUser(Who.Uid);
-            isProtected = !MayPurge(item);
-            return !isProtected;
-        }
-    }
-
-    private static string Summary(RecyclePurge purge)
-    {
-        var counts = $"purged {purge.Trees} bulk deletions and {purge.Files} individual files from the recycle bin";
-        return purge.FailedCount == 0
-            ? $"success: {counts}!"
-            : $"{counts}, {purge.FailedCount} entries could not be removed";
-    }
 }
 
 /// <summary>
@@ -221,6 +190,8 @@ internal sealed class RecycleCleanOperation(AdminFacts admin, OperationFacts fac
         };
         if (purge.MaxBytes is not 0 && await purge.RunAsync() is { } refused)
             return refused with { Op = Op };
+        if (!isDry)
+            await new BinNoticeRows(Facts, Context).RemoveExpiredLossesAsync();
         return new Report(
             Op,
             [

@@ -33,7 +33,10 @@ internal static class RecycleVerbs
             Run(facts => new RecycleStatusOperation(f.Request, f.Who, facts))
         ),
         new("recycle", "ls", AdminRight.Everybody, List),
-        new("recycle", "purge", AdminRight.Everybody, Purge),
+        new("recycle", "purge", AdminRight.Everybody, f => Purge(f, isPreview: false)),
+        new("recycle", "purged", AdminRight.Everybody, f =>
+            WithSelection(f, (bins, _) => Run(facts => new RecycleLossesOperation(f, bins, facts)))
+        ),
         new("recycle", "restore", AdminRight.Everybody, Restore),
         new("recycle", "keep", AdminRight.Everybody, f =>
             f.Who.Caller.Token is null ? Run(facts => new RecycleKeepOperation(f, facts)) : RejectToken()
@@ -91,7 +94,7 @@ internal static class RecycleVerbs
             : Refuse(Errno.NotPermitted, $"only members of {team.Name} can access its recycle bin");
     }
 
-    private static AdminVerdict Purge(AdminFacts f)
+    public static AdminVerdict Purge(AdminFacts f, bool isPreview)
     {
         if (f.Has("key") && RecycleKey.Parse(f.Option("key")) is null)
             return Refuse(Errno.Invalid, $"'{f.Option("key")}' is not a valid restore key");
@@ -102,7 +105,10 @@ internal static class RecycleVerbs
                 date,
                 f.Has("key") ? RecycleKey.Parse(f.Option("key")) : null,
                 facts
-            ))
+            )
+            {
+                IsPreview = isPreview,
+            })
         );
     }
 

@@ -98,7 +98,7 @@ internal sealed record HealthReport(
     public IEnumerable<string> Lines =>
         [
             $"health: {NameOf(Level)}",
-            .. Problems.Select(problem => $"{NameOf(problem.Level)}: {problem.Text}. {problem.Advice}"),
+            .. Problems.Select(problem => $"{LabelOf(problem)}: {problem.Text}. {problem.Advice}"),
         ];
 
     public IEnumerable<AdminRecord> Records =>
@@ -128,6 +128,10 @@ internal sealed record HealthReport(
     public ServiceStatus? Find(string service) => Services.FirstOrDefault(status => status.Name == service);
 
     private static string More(int count, string thing) => $"{count} more {thing}{(count == 1 ? "" : "s")}";
+
+    /// <summary>A full home leaves the status of the instance OK, but is not OK itself.</summary>
+    private static string LabelOf(HealthProblem problem) =>
+        problem is { Level: HealthLevel.Ok, Section: "quota" } ? "NOTE" : NameOf(problem.Level);
 
     private static string NameOf(HealthLevel level) => level.ToString().ToUpperInvariant();
 }

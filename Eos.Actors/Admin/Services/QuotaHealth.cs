@@ -23,15 +23,16 @@ internal static class QuotaHealth
             HealthLevel.Ok,
             QuotaCensus.FullRow,
             "homes or team directories are full or nearly full",
-            "See 'eos quota ls --charged'. Have files deleted, or raise the limit with 'eos quota set'."
+            "See what fills one with 'eos quota left PATH', or raise its limit with 'eos user set NAME --quota SIZE' "
+                + "or 'eos quota set'."
         );
         if (hasAllowance)
             Add(
                 HealthLevel.Ok,
                 QuotaCensus.OversizedRow,
                 "recycle bins exceed their allowance, and the excess counts against the quota",
-                "Entries are purged once they are a day old. Purge them now with 'eos recycle purge', "
-                    + "or raise the limit with 'eos recycle config --allowance'."
+                "Entries are purged after a day's notice. Raise the limit with 'eos recycle config --allowance' "
+                    + "to keep them."
             );
         else
             Add(

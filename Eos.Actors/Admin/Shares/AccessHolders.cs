@@ -107,7 +107,7 @@ internal sealed class AccessHolders(
         var isServed = facts.Vid.AllowsPublicBuckets || probe.CheckAccount(probe.Anonymous) is null;
         if (isServed && await TryClassAsync(HolderKind.Anonymous, "", probe.Anonymous) is { } anonymous)
             yield return anonymous;
-        if (probe.Statements.Any(statement => statement.Conditions.Any(VariesByRequest)))
+        if (probe.Statements.Any(BucketSite.VariesByRequest))
             yield return AccessHolder.Unknown("policy");
         await foreach (var row in ListSharesAsync())
             yield return Add(row);
@@ -153,11 +153,6 @@ internal sealed class AccessHolders(
             yield return AccessHolder.Of(share, isOff ? default : trial.All, Users);
         }
     }
-
-    /// <summary>Checks for a condition that one trial cannot settle, such as an address or a header.</summary>
-    private static bool VariesByRequest(PolicyCondition condition) =>
-        condition.Key is not ("aws:userid" or "aws:username" or "aws:securetransport" or "s3:prefix")
-        && !condition.Key.StartsWith(PolicyCondition.ExistingTag, StringComparison.Ordinal);
 
     private AccessHolder Add(AccessHolder row)
     {
@@ -295,20 +290,9 @@ internal sealed class AccessHolders(
         ImmutableSortedDictionary<string, string> attributes
     )
     {
-        var policy = attributes.TryGetValue(BucketPolicy.Key, out var text) ? BucketPolicy.ParseStored(text) : null;
-        var isGroup = (policy?.Statements ?? [])
-            .SelectMany(statement => statement.Principals.Values)
-            .ToLookup(name => name.StartsWith("group/", StringComparison.Ordinal), name => name.Split('/', 2)[^1]);
-        var users = new[] { GrantRules.BucketKey, ObjectAttributes.Grants }
-            .SelectMany(key => GrantRules.Parse(attributes.GetValueOrDefault(key, "")))
-            .Select(grant => grant.Grantee)
-            .Concat(isGroup[false])
-            .Append(attributes.GetValueOrDefault(AttributeKeys.ShareOwner, ""));
-        return
-        [
-            .. EntryComparison.SubjectsOf(owner, attributes),
-            .. users.Select(Users.Uid).OfType<uint>().Select(uid => (AclSubject.User, uid, "")),
-            .. isGroup[true].Select(name => (AclSubject.EGroup, 0u, name)),
-        ];
+        var subjects = EntryComparison.SubjectsOf(owner, attributes).Concat(BucketSite.SubjectsOf(attributes, Users));
+        return Users.Uid(attributes.GetValueOrDefault(AttributeKeys.ShareOwner, "")) is { } sharer
+            ? subjects.Append((AclSubject.User, sharer, ""))
+            : subjects;
     }
 }

@@ -11,13 +11,13 @@ namespace Eos.Admin;
 /// <param name="IsOnName">Whether the action changes the entry's name in its parent, not the entry.</param>
 internal sealed record ProbedAction(string Name, EntryAction Action, bool IsOnName = false)
 {
-    public static readonly ProbedAction Read = new("read", EntryAction.Read) { S3 = ("GetObject", S3Right.READ) },
-        Write = new("write", EntryAction.Write) { S3 = ("PutObject", S3Right.WRITE) },
-        List = new("list", EntryAction.List) { S3 = ("ListBucket", S3Right.READ) },
-        Create = new("create", EntryAction.Create) { S3 = ("PutObject", S3Right.WRITE) };
+    public static readonly ProbedAction Read = new("read", EntryAction.Read) { S3 = S3Action.Get },
+        Write = new("write", EntryAction.Write) { S3 = S3Action.Put },
+        List = new("list", EntryAction.List) { S3 = S3Action.List },
+        Create = new("create", EntryAction.Create) { S3 = S3Action.Put };
 
-    /// <summary>The equivalent S3 action and the grant that allows it, or null if there is none.</summary>
-    public (string Action, S3Right Right)? S3 { get; init; }
+    /// <summary>The equivalent S3 action, or null if there is none.</summary>
+    public S3Action? S3 { get; init; }
 }
 
 /// <summary>Tries actions on one entry as other users, with the checks of real requests. It changes nothing.</summary>
@@ -89,20 +89,14 @@ internal sealed class AccessProbe(AdminFacts admin, OperationFacts facts, IOpera
     /// <summary>Returns the verdict for S3 if a bucket policy or grant decides, or else null.</summary>
     public async Task<Verdict?> DecideForS3Async(VirtualIdentity user, ProbedAction probed)
     {
-        if (probed.S3 is null || Directories.Count == 1)
+        if (probed.S3 is null)
             return null;
 
-        // A bucket can be inside another, and a request is checked only against the one that it names.
-        var buckets = Enumerable
-            .Range(0, Directories.Count)
-            .Where(depth =>
-                Directories[depth].Attributes.Keys.Any(key => key is BucketPolicy.Key or GrantRules.BucketKey)
-            )
-            .DefaultIfEmpty(Directories.Count - 1);
+        // A request is checked only against the bucket that it names.
         var verdict = default(Verdict?);
-        foreach (var depth in buckets)
+        foreach (var bucket in BucketSite.Find(Directories, Real.Names, File is not null))
         {
-            verdict = await DecideInBucketAsync(user, probed, depth) ?? verdict;
+            verdict = await DecideInBucketAsync(user, probed, bucket) ?? verdict;
             if (verdict is { IsAllowed: true })
                 break;
         }
@@ -110,33 +104,12 @@ internal sealed class AccessProbe(AdminFacts admin, OperationFacts facts, IOpera
         return verdict;
     }
 
-    private async Task<Verdict?> DecideInBucketAsync(VirtualIdentity user, ProbedAction probed, int depth)
+    private async Task<Verdict?> DecideInBucketAsync(VirtualIdentity user, ProbedAction probed, BucketSite bucket)
     {
-        var (action, right) = probed.S3!.Value;
-        var bucket = Directories[depth];
-        if (NeedsPublicBucket(user) && !(facts.Vid.AllowsPublicBuckets && PublicBuckets.AdmitsAnonymous(bucket)))
-            return null;
-        var key = string.Concat(Real.Names[depth..].Select(name => $"{name}/"));
-        key = File is null ? key : key.TrimEnd('/');
-        var values = PolicyCondition.ContextOf(user.Host, facts.Now).Add("aws:securetransport", "true");
-        var (isListing, isOfObject) = (action == "ListBucket", action == "GetObject");
-        var query = new GrantQuery(new($"{Real.Above(depth)}", bucket.Id, key), right, isOfObject ? "" : null)
-        {
-            Policy = isListing ? new([action], null, values.Add("s3:prefix", key)) : new([action], key, values),
-        };
-        var (verdict, grant) = Authorization.FindGrant(
-            user.ToPolicyCaller(),
-            query,
-            bucket,
-            isOfObject ? new(admin.Request.Head.Op, "", File) : null
-        );
+        var (verdict, grantee) = bucket.Decide(user, probed.S3!, File, facts);
         if (!verdict.IsAllowed)
             return verdict;
-        if (
-            grant is null
-            || bucket.IsOwnedBy(user.Uid, user.Gids)
-            || GrantOperation.GranteeOf(user, bucket, verdict.Rule, grant, facts) is not { } grantee
-        )
+        if (grantee is null)
             return await DecideWithoutGrantAsync(user, probed);
 
         var obstacle = NeedsPublicBucket(user) ? ViewOf(grantee).FindObstacleAsync(Real) : FindObstacleAsync(grantee);
@@ -145,7 +118,7 @@ internal sealed class AccessProbe(AdminFacts admin, OperationFacts facts, IOpera
             return verdict;
 
         // An object that the bucket's owner cannot find is read with the caller's own permissions.
-        return isOfObject ? await DecideWithoutGrantAsync(user, probed) ?? ofGrantee : ofGrantee;
+        return probed.S3 == S3Action.Get ? await DecideWithoutGrantAsync(user, probed) ?? ofGrantee : ofGrantee;
     }
 
     /// <summary>Returns a verdict if only a Deny that S3 does not check, of another bucket, stops a user.</summary>

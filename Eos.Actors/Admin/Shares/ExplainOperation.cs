@@ -21,13 +21,16 @@ internal sealed class ExplainOperation(AdminFacts admin, OperationFacts facts) :
         UserVerbs.ReadOnlyVerb("permissions", "who", f =>
             AdminVerdict.Run(facts => new ListHoldersOperation(f, facts))
         ),
+        new("permissions", "compare", AdminRight.Everybody, f =>
+            AdminVerdict.Run(facts => new CompareReadersOperation(f, facts))
+        ),
     ];
 
     private static readonly ProbedAction[] OfFile =
     [
         ProbedAction.Read,
         ProbedAction.Write,
-        new("delete", EntryAction.Delete, IsOnName: true) { S3 = ("DeleteObject", S3Right.WRITE) },
+        new("delete", EntryAction.Delete, IsOnName: true) { S3 = S3Action.Delete },
         new("rename", EntryAction.MoveOut, IsOnName: true),
         new("chmod", EntryAction.ChangeMode),
         new("share", EntryAction.AddShare),

@@ -17,7 +17,8 @@ internal sealed class ListHoldersOperation(AdminFacts admin, OperationFacts fact
     /// <summary>The max number of hard links that a summary tries, since the console asks for whole pages.</summary>
     private const int MaxSummarizedNames = 8;
 
-    private static readonly ProbedAction Chmod = new("chmod", EntryAction.ChangeMode);
+    private static readonly ProbedAction Chmod = new("chmod", EntryAction.ChangeMode),
+        GetFiles = ProbedAction.List with { S3 = S3Action.Get };
 
     protected override async Task<IFinal> RunAsync()
     {
@@ -75,6 +76,9 @@ internal sealed class ListHoldersOperation(AdminFacts admin, OperationFacts fact
     /// <summary>An entry is unshared if only its owner has access, or only the caller.</summary>
     private async Task<string> FindVisibilityAsync(AccessProbe probe)
     {
+        if (probe.File is null && await probe.DecideForS3Async(probe.Anonymous, GetFiles) is { IsAllowed: true })
+            return "public";
+
         List<string> soleUsers = [Admin.Users.User(probe.Owner.Uid), Admin.Users.User(Requester.Uid)];
         var isUnknown = false;
         await foreach (var holder in Finder.ListAsync(probe, MaxSummarizedNames))

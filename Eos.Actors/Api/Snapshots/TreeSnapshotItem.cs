@@ -15,6 +15,9 @@ internal sealed record TreeSnapshotItem(DirectoryId Mark)
     /// </summary>
     public ImmutableArray<DirectoryRecord> Directories { get; init; } = [];
 
+    /// <summary>A directory's attributes of that time, if its record shows today's bucket policy instead.</summary>
+    public ImmutableSortedDictionary<string, string>? PastAttributes { get; init; }
+
     /// <summary>Today's records of a file, which must allow the same action.</summary>
     public ImmutableArray<FileRecord> Files { get; init; } = [];
 

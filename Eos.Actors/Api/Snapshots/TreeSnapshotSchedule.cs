@@ -26,10 +26,10 @@ internal sealed record TreeSnapshotSchedule(int Hourly, int Daily, int Weekly, i
     private IEnumerable<Period> Periods =>
         new Period[]
         {
-            new("hourly", Hourly, Hour, time => time / Hour),
-            new("daily", Daily, Day, time => time / Day),
-            new("weekly", Weekly, 7 * Day, time => ((time / Day) + 3) / 7),
-            new("monthly", Monthly, 28 * Day, MonthOf),
+            new("hourly", Hourly, Hour, time => time / Hour, index => index * Hour),
+            new("daily", Daily, Day, time => time / Day, index => index * Day),
+            new("weekly", Weekly, 7 * Day, time => ((time / Day) + 3) / 7, index => ((index * 7) - 3) * Day),
+            new("monthly", Monthly, 28 * Day, MonthOf, StartOfMonth),
         }.Where(period => period.Count > 0);
 
     /// <summary>Parses arguments such as <c>hourly=24</c>, or the single argument <c>off</c>.</summary>
@@ -91,6 +91,27 @@ internal sealed record TreeSnapshotSchedule(int Hourly, int Daily, int Weekly, i
         return scheduled.Except(kept);
     }
 
+    /// <summary>Returns when a snapshot will expire if the schedule keeps running, or null if it will not.</summary>
+    /// <param name="snapshots">All snapshots of the tree, oldest first.</param>
+    public long? ForecastExpiry(TreeSnapshot snapshot, IEnumerable<TreeSnapshot> snapshots, long now)
+    {
+        if (!snapshot.IsScheduled || !Periods.Any())
+            return null;
+
+        var times = snapshots.Where(one => one.IsScheduled).Select(one => one.CreatedAt).ToList();
+        var expiry = Math.Max(now, snapshot.EarliestExpiry);
+        foreach (var period in Periods)
+        {
+            var kept = period.Latest(times).ToList();
+            if (kept.IndexOf(snapshot.CreatedAt) is not (>= 0 and var position))
+                continue;
+
+            var next = Math.Max(period.Index(now), period.Index(kept[^1]) + 1);
+            expiry = Math.Max(expiry, period.Start(next + period.Count - (kept.Count - position)));
+        }
+        return expiry;
+    }
+
     /// <summary>Returns the ascending times without those that can no longer affect an expiry.</summary>
     public List<long> Trim(IReadOnlyList<long> times) =>
         [.. times.Intersect(Periods.SelectMany(period => period.Latest(times)))];
@@ -104,8 +125,26 @@ internal sealed record TreeSnapshotSchedule(int Hourly, int Daily, int Weekly, i
         return (date.Year * 12) + date.Month;
     }
 
+    private static long StartOfMonth(long index) =>
+        new DateTimeOffset(
+            (int)((index - 1) / 12),
+            (int)((index - 1) % 12) + 1,
+            1,
+            0,
+            0,
+            0,
+            default
+        ).ToUnixTimeSeconds();
+
     /// <param name="Index">Returns the number of the period that contains a time.</param>
-    private sealed record Period(string Name, int Count, long MinSeconds, Func<long, long> Index)
+    /// <param name="Start">Returns the time at which the period with a number begins.</param>
+    private sealed record Period(
+        string Name,
+        int Count,
+        long MinSeconds,
+        Func<long, long> Index,
+        Func<long, long> Start
+    )
     {
         /// <summary>Returns the first time in each of the periods that are kept.</summary>
         public IEnumerable<long> Latest(IEnumerable<long> times) => times.DistinctBy(Index).TakeLast(Count);

@@ -25,9 +25,12 @@ internal static class PosixCreation
     ];
 
     /// <param name="wanted">The mode, or null for a default that the directory's writers can write.</param>
-    public static uint FileMode(DirectoryRecord directory, string name, uint? wanted, Facts facts)
+    public static uint FileMode(DirectoryRecord directory, string name, uint? wanted, Facts facts) =>
+        FileMode(directory, name, wanted, (uint)facts.Settings.FileMode);
+
+    /// <summary>Returns the mode of a new file, given the default of the instance.</summary>
+    public static uint FileMode(DirectoryRecord directory, string name, uint? wanted, uint standard)
     {
-        var standard = (uint)facts.Settings.FileMode;
         if (!directory.IsPosix())
             return wanted ?? standard;
         if (wanted is null && (directory.HoldsParts() || EntryRoles.OfName(name).IsUnfinished()))

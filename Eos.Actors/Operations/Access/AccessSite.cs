@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Identity;
+using Eos.Kernel;
 using Eos.Namespace;
 
 namespace Eos.Operations;
@@ -16,6 +17,9 @@ internal sealed record AccessSite(
 {
     /// <summary>The shares and links that open the entry. They count only where they have been added.</summary>
     public ImmutableArray<Share> Shares { get; init; } = [];
+
+    /// <summary>The buckets whose rules apply to the entry. They count only where they have been added.</summary>
+    public ImmutableArray<BucketSite> Buckets { get; init; } = [];
 
     /// <summary>Returns the shares and links that open the last directory of a path, or a file in it.</summary>
     /// <param name="path">The directories, from the top down.</param>
@@ -43,11 +47,20 @@ internal sealed record AccessSite(
             Shares = SharesOf([.. Way.Select(step => step.Directory), Directory], File, facts),
         };
 
+    /// <summary>Adds the buckets of a live entry that has, or would have, a path.</summary>
+    public AccessSite WithBuckets(EosPath path) =>
+        this with
+        {
+            Buckets = BucketSite.Find([.. Way.Select(step => step.Directory), Directory], path.Names, File is not null),
+        };
+
     /// <summary>
-    /// Adds those of today's shares and links that opened an entry when its snapshot was taken, unless the owner has
-    /// moved the entry out of their reach since. A share from the same second may be newer, so it does not count.
+    /// Adds the buckets, and those of today's shares and links, that opened an entry when its snapshot was taken,
+    /// unless the owner has moved the entry out of their reach since. A share from the same second may be newer, so it
+    /// does not count.
     /// </summary>
-    public AccessSite WithPastShares(OperationFacts facts)
+    /// <param name="path">The entry's path in the snapshot.</param>
+    public AccessSite WithPastGrants(EosPath path, OperationFacts facts)
     {
         var slot = TreeSnapshotIds.SlotOf(Directory.Id.Value);
         var snapshot = facts.Snapshots[Directory.InSnapshot!.Mark]?.Snapshots.FirstOrDefault(one => one.Slot == slot);
@@ -57,13 +70,28 @@ internal sealed record AccessSite(
         [
             .. Way.Select(step => step.Directory).Where(one => one.InSnapshot is null && one.Snapshots == default),
         ];
-        var shares = SharesOf([.. Way.SelectMany(PastOf), Directory], File, facts);
-        return this with { Shares = [.. shares.Where(share => share.Created < snapshot?.CreatedAt && Follows(share))] };
+        List<DirectoryRecord> past = [.. Way.SelectMany(PastOf), Directory];
+        var shares = SharesOf(past, File, facts).Where(share => share.Created < snapshot?.CreatedAt);
+        var at = Math.Max(0, path.Names.IndexOf(TreeSnapshotSettings.DirectoryName));
+        var names = path.Names.Take(at).Concat(path.Names.Skip(at + 2));
+        var buckets = BucketSite.Find(past.ConvertAll(AsItWas), names, File is not null);
+        return this with
+        {
+            Shares = [.. shares.Where(share => IsStillBelow(share.Entry.Id))],
+            Buckets = [.. buckets.Where(one => IsStillBelow(TreeSnapshotIds.Real(one.Bucket.Id).Value))],
+        };
 
-        bool Follows(Share share) =>
+        bool IsStillBelow(ulong id) =>
             moves.TrueForAll(move =>
-                outside.Concat(move.Select(limit => limit.Directory!)).Any(one => one.Id.Value == share.Entry.Id)
+                outside.Concat(move.Select(limit => limit.Directory!)).Any(one => one.Id.Value == id)
             );
+
+        static DirectoryRecord AsItWas(DirectoryRecord one) =>
+            one with
+            {
+                InSnapshot = null,
+                Attributes = one.InSnapshot?.PastAttributes ?? one.Attributes,
+            };
 
         // The live directories that lead to a snapshot need not have been its ancestors.
         static IEnumerable<DirectoryRecord> PastOf((DirectoryRecord Directory, DirectoryEntry? Entry) step) =>

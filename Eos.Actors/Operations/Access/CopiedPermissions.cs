@@ -27,24 +27,76 @@ internal sealed class CopiedPermissions(Head head, VirtualIdentity who, Operatio
         if (await ParseAsync(text) is not ({ } path, null))
             return plan;
         var (found, _) = await StatEntryAsync(path, follow: true);
-        if (found is not FoundFile { Above: { } above, Record: var source } || !PosixRules.IsPrivate(above, source))
+        if (found is not FoundFile { Above: { } above, Record: var source })
             return plan;
+        return Find(Caller, above, source, target) is var (mode, marks)
+            ? plan with
+            {
+                Mode = mode,
+                Headers = (plan.Headers ?? NoOptions).SetItems(marks),
+            }
+            : plan;
+    }
 
+    /// <summary>Returns the record that a file's copy would have, as far as it decides on access.</summary>
+    /// <param name="replaced">The file that has the name of the copy, or null.</param>
+    public static FileRecord PredictFile(Caller caller, AccessSite source, DirectoryRecord target, FileRecord? replaced)
+    {
+        var copy = source.File! with
+        {
+            Owner = OwnershipRules.OwnerOfNew(caller, target),
+            Mode = PosixCreation.FileMode(target, "", null, Modes.OwnerReadWrite | Modes.AllRead),
+            Attributes = NoOptions,
+            InSnapshot = null,
+        };
+        return Find(caller, source.Directory, source.File!, target) is var (mode, marks)
+            ? copy with
+            {
+                Mode = mode,
+                Attributes = marks,
+            }
+            : replaced ?? PosixCreation.WithAcl(target, copy);
+    }
+
+    /// <summary>Returns the record that a directory's copy would have, as far as it decides on access.</summary>
+    public static DirectoryRecord PredictDirectory(
+        Caller caller,
+        DirectoryRecord source,
+        DirectoryRecord parent,
+        string name
+    )
+    {
+        var attributes = AttributeRules.Inherited(parent, name).SetItem(PrivateEntries.InheritedKey, "1");
+        var owner = OwnershipRules.OwnerOfNew(caller, parent);
+        var copy = new DirectoryRecord(default, parent.Id, owner, parent.Mode, parent.Times, attributes);
+        if ((source.Mode & Modes.OthersRead) != 0)
+            return PosixCreation.Directory(parent, copy, null);
+
+        var mode = Modes.OwnerBits | ModeAccess.ModeOfCopy(source.Owner, source.Mode, null, owner.Gid);
+        if (PrivateEntries.IsPrivate(source))
+            return copy with { Mode = mode, Attributes = attributes.Remove(PrivateEntries.InheritedKey) };
+        return copy with { Mode = TeamDirectory.Is(parent) ? PrivateEntries.ForTeam(mode) : mode };
+    }
+
+    /// <summary>Returns the mode and the attributes that keep a copy closed, or null if it needs none.</summary>
+    private static (uint Mode, ImmutableSortedDictionary<string, string> Marks)? Find(
+        Caller caller,
+        DirectoryRecord above,
+        FileRecord source,
+        DirectoryRecord target
+    )
+    {
         var isInherited = !PrivateEntries.IsPrivate(source.Mode, source.Attributes);
-        if (isInherited && TeamDirectory.Is(target))
-            return plan;
+        if (!PosixRules.IsPrivate(above, source) || (isInherited && TeamDirectory.Is(target)))
+            return null;
 
-        var gid = OwnershipRules.OwnerOfNew(Caller, target).Gid;
+        var gid = OwnershipRules.OwnerOfNew(caller, target).Gid;
         var defaultAcl = target.Attributes.GetValueOrDefault(PosixAcl.DefaultKey);
         var mode = ModeAccess.ModeOfCopy(source.Owner, source.Mode, source.Attributes, gid, defaultAcl);
-        var headers = (plan.Headers ?? NoOptions).SetItem(PosixRules.Key, PosixRules.Posix);
-        return plan with
-        {
-            Mode = mode,
-            Headers =
-                isInherited && PrivateEntries.IsPrivate(mode)
-                    ? headers.SetItem(PrivateEntries.InheritedKey, "1")
-                    : headers,
-        };
+        var marks = NoOptions.Add(PosixRules.Key, PosixRules.Posix);
+        return (
+            mode,
+            isInherited && PrivateEntries.IsPrivate(mode) ? marks.Add(PrivateEntries.InheritedKey, "1") : marks
+        );
     }
 }

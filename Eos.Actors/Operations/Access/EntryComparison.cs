@@ -6,23 +6,43 @@ using Eos.Namespace;
 
 namespace Eos.Operations;
 
-/// <summary>Compares access to entries in Eos by <see cref="Authorization"/>, their shares and their links.</summary>
+/// <summary>Compares access to entries by <see cref="Authorization"/>, their shares, links and buckets.</summary>
 internal sealed class EntryComparison(Caller caller, OperationFacts facts) : AccessComparison<AccessSite, EntryAction>
 {
+    /// <summary>The name of the widest class of readers, which includes all others.</summary>
+    public const string Anyone = "anyone, even without a login";
+
+    private static readonly VirtualIdentity Anonymous = VirtualIdentity.Nobody("", "");
+
     private static readonly EntryAction[] FileActions = [EntryAction.Inspect, EntryAction.Write.WithoutLocks],
         DirectoryActions = [EntryAction.Enter, EntryAction.List, EntryAction.Create.WithoutLocks];
 
+    private readonly BucketReaders _buckets = new(facts);
+
+    /// <summary>Returns the actions of reading an entry. A policy can open files without their directory.</summary>
+    public static EntryAction[] ReadingOf(AccessSite site) =>
+        site.File is null
+            ? [EntryAction.List, BucketReaders.ReadAllFiles, BucketReaders.ReadSomeFiles]
+            : [EntryAction.Inspect];
+
     public IEnumerable<string> NameGains(AccessSite changed, IReadOnlyList<AccessSite> earlier, EntryAction[] actions)
     {
+        var reading = actions.Intersect(ReadingOf(changed));
+        if (reading.Any(action => AllowsAnyone(changed, action) && !earlier.Any(site => AllowsAnyone(site, action))))
+            return [Anyone];
+
         var names = FindGains(changed, earlier, actions).Select(NameOf);
-        return changed.Shares.Except(earlier.SelectMany(site => site.Shares)).Any(share => share.Kind == ShareKind.Link)
-            ? names.Prepend("anyone with a link")
-            : names;
+        if (LinksOf(changed).Except(earlier.SelectMany(LinksOf)).Any())
+            names = names.Prepend("anyone with a link");
+        var policies = _buckets
+            .FindUncertainPolicies(changed)
+            .Except(earlier.SelectMany(_buckets.FindUncertainPolicies));
+        return policies.Any() ? names.Append("others whom the bucket policy admits") : names;
     }
 
     /// <summary>Checks that nobody gains any kind of access.</summary>
     public bool IsNoWider(AccessSite restored, IReadOnlyList<AccessSite> earlier) =>
-        !NameGains(restored, earlier, ActionsOf(restored)).Any();
+        !NameGains(restored, earlier, [.. ActionsOf(restored).Union(ReadingOf(restored))]).Any();
 
     /// <summary>Checks that whoever may use the new entry has the last permissions of its original.</summary>
     public bool IsWithin(AccessSite restored, ImmutableArray<HistoryLimit> limits) =>
@@ -126,8 +146,35 @@ internal sealed class EntryComparison(Caller caller, OperationFacts facts) : Acc
         return uid == caller.Uid ? [] : [new(uid, [user.Gid, .. user.Gids], user.Groups)];
     }
 
-    protected override bool Allows(AccessSite site, TrialUser probe, EntryAction action, bool withChmod) =>
-        IsShared(site, CallerOf(probe), action) || Allows(site, CallerOf(probe), action, withChmod);
+    protected override bool Allows(AccessSite site, TrialUser probe, EntryAction action, bool withChmod)
+    {
+        var (user, own) = (IdentityOf(probe), BucketReaders.OwnActionOf(site, action));
+        var isPermitted = IsShared(site, user.Caller, own) || Allows(site, CallerOf(probe), own, withChmod);
+        return (isPermitted && !_buckets.IsDenied(site, user, action)) || _buckets.IsGranted(site, user, action);
+    }
+
+    private bool AllowsAnyone(AccessSite site, EntryAction action) =>
+        _buckets.IsGranted(site, Anonymous, action)
+        || (
+            !facts.Vid.RefusesAnonymous
+            && site.Way.Length < facts.PublicAccessLevel
+            && Allows(site, Anonymous.Caller, BucketReaders.OwnActionOf(site, action), withChmod: false)
+            && facts.CheckAccount(Anonymous) is null
+            && !_buckets.IsDenied(site, Anonymous, action)
+        );
+
+    private IEnumerable<Share> LinksOf(AccessSite site) =>
+        site.Shares.Where(share =>
+            share.Kind == ShareKind.Link && !_buckets.IsDenied(site, Anonymous, BucketReaders.ReadAllFiles)
+        );
+
+    /// <summary>A bucket policy knows groups by their names.</summary>
+    private VirtualIdentity IdentityOf(TrialUser probe)
+    {
+        var users = facts.Users();
+        var named = probe with { Groups = [.. probe.Groups.Union(probe.Gids.Select(users.Group))] };
+        return new(CallerOf(named), users.User(probe.Uid), "", Proof.AccessKey);
+    }
 
     private bool Allows(AccessSite site, Caller probe, EntryAction action, bool withChmod)
     {
@@ -180,7 +227,7 @@ internal sealed class EntryComparison(Caller caller, OperationFacts facts) : Acc
         return caller.As(new(probe.Uid, gid, probe.Gids, probe.Groups)) with { Key = probe.Key };
     }
 
-    private static Subjects FindSubjects(AccessSite[] sites, ImmutableArray<HistoryLimit> limits)
+    private Subjects FindSubjects(AccessSite[] sites, ImmutableArray<HistoryLimit> limits)
     {
         var directories = sites
             .SelectMany(site => RecordsOf(site).Directories.Concat(site.Way.Select(step => step.Directory)))
@@ -203,6 +250,7 @@ internal sealed class EntryComparison(Caller caller, OperationFacts facts) : Acc
                     Name: ""
                 )
             )
+            .Concat(sites.SelectMany(_buckets.SubjectsOf))
             .Distinct()
             .ToLookup(subject => subject.Kind);
         return new(

@@ -8,8 +8,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Names those who can read an entry only after it is moved, or restored from the recycle bin. It reads as root,
-/// because a recipient cannot see the directories above a share.
+/// Names those who can read an entry only after it is moved, copied or restored from the recycle bin. It reads as
+/// root, because a recipient cannot see the directories above a share.
 /// </summary>
 /// <param name="user">The caller who moves the entry.</param>
 internal sealed class NewReaders(Head head, Caller user, OperationFacts facts, IOperationContext context)
@@ -20,17 +20,12 @@ internal sealed class NewReaders(Head head, Caller user, OperationFacts facts, I
     /// <summary>Runs a move, unless the policy rejects it.</summary>
     public async Task<IFinal> GuardMoveAsync(NewReaderPolicy policy, EosPath from, EosPath to, Func<Task<IFinal>> move)
     {
-        if (policy == NewReaderPolicy.Ignore || from.Parent.Names.AsSpan().SequenceEqual(to.Parent.Names.AsSpan()))
+        if (policy == NewReaderPolicy.Ignore)
             return await move();
 
-        var (before, end) = await ReadSiteAsync(from, from);
+        var (readers, end) = await FindForMoveAsync(from, to);
         if (end is not null)
             return end;
-        (var after, end) = await ReadSiteAsync(from, to);
-        if (end is not null)
-            return end;
-
-        var readers = before is null || after is null ? null : Describe(AsMoved(after, before), before);
         if (readers is not null && policy == NewReaderPolicy.Refuse)
             return Reject(to, readers);
         var answer = await move();
@@ -42,12 +37,58 @@ internal sealed class NewReaders(Head head, Caller user, OperationFacts facts, I
             : answer;
     }
 
+    /// <summary>Names those who could read an entry only at another path. Returns null if there is nobody.</summary>
+    public async Task<Result<string?>> FindForMoveAsync(EosPath from, EosPath to)
+    {
+        if (from.Parent.Names.AsSpan().SequenceEqual(to.Parent.Names.AsSpan()) && !await IsBelowPolicyAsync(from))
+            return new(Value: null, End: null);
+
+        var (before, end) = await ReadSiteAsync(from, from);
+        if (before is null)
+            return new(Value: null, End: end);
+        (var after, end) = await ReadSiteAsync(from, to);
+        return after is null
+            ? new(Value: null, End: end)
+            : new(Describe(AsMoved(after, before).WithBuckets(to), before.WithBuckets(from)), null);
+    }
+
+    /// <summary>Names those who could read a copy, but not its original. Returns null if there is nobody.</summary>
+    /// <param name="to">The path of the copy. A file there is overwritten, and a directory is filled.</param>
+    public async Task<Result<string?>> FindForCopyAsync(EosPath from, EosPath to)
+    {
+        var (before, end) = await ReadSiteAsync(from, from);
+        if (before is { Directory.InSnapshot: not null })
+            (before, end) = await new RestorePlanner(new(Op, 0, Claim.Nobody), Who, Facts, Context).ReadSourceAsync(
+                $"{from}"
+            );
+        else
+            before = before?.WithBuckets(from);
+        if (before is null)
+            return new(Value: null, End: end);
+        (var after, end) = await ReadSiteAsync(from, to);
+        if (after is null)
+            return new(Value: null, End: end);
+
+        var (existing, _) = await ReadSiteAsync(to, to);
+        var parent = ParentOf(after);
+        if (before.File is not null)
+            after = after with { File = CopiedPermissions.PredictFile(user, before, parent, existing?.File) };
+        else if (existing is { File: null })
+            after = existing;
+        else
+            after = after with
+            {
+                Directory = CopiedPermissions.PredictDirectory(user, before.Directory, parent, to.Name),
+            };
+        return new(Describe(after.WithShares(Facts).WithBuckets(to), before), null);
+    }
+
     /// <summary>Returns an error if an entry in the bin would have new readers at its original path, or null.</summary>
     /// <param name="trace">The record of the entry's deletion.</param>
     public async Task<IFinal?> CheckRestoreAsync(EosPath recycled, EosPath original, string trace)
     {
         var (site, end) = await ReadSiteAsync(recycled, original);
-        return end ?? (DescribeRestored(site, trace) is { } readers ? Reject(original, readers) : null);
+        return end ?? (DescribeRestored(site, original, trace) is { } readers ? Reject(original, readers) : null);
     }
 
     /// <summary>Returns the warning for an entry that has come back from the bin, or an empty string.</summary>
@@ -56,10 +97,10 @@ internal sealed class NewReaders(Head head, Caller user, OperationFacts facts, I
         if (ShareTable.Of(Facts.Instance()).IsEmpty && PastParents.Read(trace).Length == 0)
             return "";
         var (site, _) = await ReadSiteAsync(path, path);
-        return DescribeRestored(site, trace) is { } readers ? WarningOf(path, readers) : "";
+        return DescribeRestored(site, path, trace) is { } readers ? WarningOf(path, readers) : "";
     }
 
-    private static string WarningOf(EosPath path, string readers) =>
+    public static string WarningOf(EosPath path, string readers) =>
         PlainText.OneLine($"{path} can now also be read by {readers}");
 
     private static DirectoryRecord ParentOf(AccessSite site) =>
@@ -87,26 +128,46 @@ internal sealed class NewReaders(Head head, Caller user, OperationFacts facts, I
             Reason = ErrorReason.NewReaders,
         };
 
-    private string? DescribeRestored(AccessSite? site, string trace)
+    /// <summary>A policy can name keys, so even a rename within a directory can open an entry.</summary>
+    private async Task<bool> IsBelowPolicyAsync(EosPath path)
+    {
+        for (var depth = 1; depth < path.Names.Length; depth++)
+        {
+            var (above, _) = await GetCachedDirectoryAsync(path.Above(depth));
+            if (above is not null && above.Record.Attributes.ContainsKey(BucketPolicy.Key))
+                return true;
+        }
+
+        return false;
+    }
+
+    private string? DescribeRestored(AccessSite? site, EosPath path, string trace)
     {
         if (site is null)
             return null;
         var recorded = OpenParents.SharesIn(trace);
         var own = site.File is null ? new SharedEntry(IsFile: false, site.Directory.Id.Value) : default;
         var earlier = site.Shares.Where(one => one.Entry.IsFile || one.Entry == own || recorded.Contains(one.Id));
-        return Describe(site, PastParents.Apply(trace, site) with { Shares = [.. earlier] });
+        var before = (PastParents.Apply(trace, site) with { Shares = [.. earlier] }).WithBuckets(path);
+
+        // Buckets whose rules have changed since the deletion count as closed.
+        var ancestors = site.Way.Select(step => step.Directory).Concat(site.File is null ? [] : [site.Directory]);
+        if (PastParents.FormatBuckets(ancestors, Facts.Vid) != RecycleBin.Read<string>(trace, PastParents.BucketsField))
+            before = before with { Buckets = [] };
+        return Describe(site.WithBuckets(path), before);
     }
 
     /// <returns>Null if nobody gains access.</returns>
     private string? Describe(AccessSite after, AccessSite before)
     {
-        var action = after.File is null ? EntryAction.List : EntryAction.Inspect;
         var names = new EntryComparison(user, Facts)
-            .NameGains(after, [before], [action])
+            .NameGains(after, [before], EntryComparison.ReadingOf(after))
             .Except([Facts.Users().User(user.Uid)])
             .ToList();
         if (names.Count == 0)
             return null;
+        if (names is [EntryComparison.Anyone])
+            return EntryComparison.Anyone;
 
         // Only those who can share a directory may know who has access to it.
         var parent = ParentOf(after);

@@ -72,7 +72,7 @@ internal sealed class QuotaRequests(DirectorySession session)
             }
             if (said is { Refusal.Length: > 0 })
             {
-                var text = await ExplainAsync(charge, owner, ChooseLayout(place).Layout, volume) ?? said.Refusal;
+                var text = await ExplainAsync(charge, owner, place, volume) ?? said.Refusal;
                 return (new Refusal(Errno.QuotaExceeded, text), null);
             }
             left = Min(left, said?.Left);
@@ -120,13 +120,15 @@ internal sealed class QuotaRequests(DirectorySession session)
     }
 
     /// <summary>Returns what the caller can still store in a directory, given its effective attributes.</summary>
-    public async Task<SpaceLeft> MeasureAsync(KnownPlace place)
+    /// <param name="standIn">The owner whose limits to report instead of the caller's.</param>
+    public async Task<SpaceLeft> MeasureAsync(KnownPlace place, Owner? standIn = null)
     {
         var choice = ChooseLayout(place);
-        var owner = OwnershipRules.OwnerOfNew(session.Caller, place.Record);
+        var owner = standIn ?? OwnershipRules.OwnerOfNew(session.Caller, place.Record);
+        var isExempt = session.Who.Uid == 0 && standIn is null;
         var uses = new List<(QuotaUse? Bytes, QuotaUse? Files)>();
         var isHidden = false;
-        foreach (var charge in session.Who.Uid == 0 ? [] : await FindChargesAsync(place, choice.Space, owner))
+        foreach (var charge in isExempt ? [] : await FindChargesAsync(place, choice.Space, owner))
         {
             if (await ReadUseAsync(charge, owner, choice.Layout) is { } use)
                 uses.Add(use);
@@ -143,6 +145,15 @@ internal sealed class QuotaRequests(DirectorySession session)
             HasHiddenLimits = isHidden,
         };
     }
+
+    /// <summary>Returns the home or team that a quota node's path belongs to, or null.</summary>
+    public HistoryHolder? HolderOf(string path) =>
+        Accounts.UserOfHome(path) is { } user ? HistoryHolder.Of(user)
+        : Accounts.TeamOfDirectory(path) is { } team ? HistoryHolder.Of(team)
+        : null;
+
+    public QuotaAdvice AdviceFor(HistoryHolder holder, KnownPlace place) =>
+        new(holder, place.Record.Snapshots, ChooseLayout(place).Layout, Facts, session.Context);
 
     /// <inheritdoc cref="HistoryQuota.IsOverAllowanceAsync"/>
     public Task<bool> IsOverAllowanceAsync(KnownPlace place) =>
@@ -245,32 +256,26 @@ internal sealed class QuotaRequests(DirectorySession session)
     }
 
     /// <summary>Describes the exceeded limit of a home or team directory. Returns null for other nodes.</summary>
-    private async Task<string?> ExplainAsync(Charge charge, Owner owner, LayoutId layout, ulong volume)
+    private async Task<string?> ExplainAsync(Charge charge, Owner owner, KnownPlace place, ulong volume)
     {
-        var user = Accounts.UserOfHome(charge.Path);
-        var team = Accounts.TeamOfDirectory(charge.Path);
-        if (user is null && team is null)
+        if (HolderOf(charge.Path) is not { } holder)
             return null;
 
-        var name = user is null ? $"the directory of team {team!.Name}" : $"the home of {user.Name}";
+        var layout = ChooseLayout(place).Layout;
         if (await ReadUseAsync(charge, owner, layout) is not var (bytes, files))
-            return $"{name} does not have enough space left";
+            return $"{holder} does not have enough space left";
 
         var size = layout.LogicalOf(volume);
-        var use = (bytes, files) switch
+        if (bytes is { Max: > 0 } && bytes.Left <= size)
         {
-            ({ Max: > 0 } full, _) when full.Left <= size => full.DescribeBytes()
-                + (full.Left > 0 ? $", and this file needs {ByteCount.Format(size)}" : ""),
-            (_, { Max: > 0, Left: <= 1 } full) => $"{full.Used} of {full.Max} files used",
-            _ => null,
-        };
-        var advice = bytes switch
-        {
-            { Bin.Excess: > 0 } => "purge deleted files with 'eos recycle purge'",
-            { History.Excess: > 0 } => "delete files and wait for snapshots to expire",
-            _ => "delete files",
-        };
-        return use is null ? null : $"{name} is full: {use}; {advice}, or ask an administrator for a larger quota";
+            var needs = bytes.Left > 0 ? $", and this file needs {ByteCount.Format(size)}" : "";
+            var advice = await AdviceFor(holder, place).ForBytesAsync(bytes, size);
+            return $"{holder} is full: {bytes.DescribeBytes()}{needs}; {advice}";
+        }
+
+        return files is { Max: > 0, Left: <= 1 }
+            ? $"{holder} is full: {files.Used} of {files.Max} files used; {QuotaAdvice.ForFiles}"
+            : null;
     }
 
     /// <summary>Returns the quota node whose limits apply in a directory, or null.</summary>

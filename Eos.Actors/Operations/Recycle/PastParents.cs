@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Eos.Api;
+using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
 
@@ -12,7 +13,8 @@ namespace Eos.Operations;
 /// </summary>
 internal static class PastParents
 {
-    public const string Field = "parents";
+    public const string Field = "parents",
+        BucketsField = "buckets";
 
     private static readonly string[] AclKeys =
     [
@@ -30,6 +32,18 @@ internal static class PastParents
             ',',
             ancestors.Select(one => $"{Convert.ToString(one.Mode & Modes.Permissions, 8)}:{DigestOf(one)}")
         );
+
+    /// <summary>Returns a digest of all that decides whom the buckets admit, or null if none has rules.</summary>
+    public static string? FormatBuckets(IEnumerable<DirectoryRecord> ancestors, VidBook vid)
+    {
+        var rules = ancestors
+            .Where(BucketSite.HasRules)
+            .SelectMany(bucket => BucketSite.RuleKeys.Select(key => bucket.Attributes.GetValueOrDefault(key)))
+            .ToList();
+        return rules.Count == 0
+            ? null
+            : DigestOf($"{vid.AllowsPublicBuckets || !vid.RefusesAnonymous}\n{string.Join('\n', rules)}");
+    }
 
     public static string[] Read(string trace) => RecycleBin.Read<string>(trace, Field)?.Split(',') ?? [];
 
@@ -64,7 +78,9 @@ internal static class PastParents
     private static string DigestOf(DirectoryRecord directory)
     {
         var acls = string.Join('\n', AclKeys.Select(key => directory.Attributes.GetValueOrDefault(key)));
-        var text = $"{directory.Owner.Uid}:{directory.Owner.Gid}\n{acls}";
-        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 4);
+        return DigestOf($"{directory.Owner.Uid}:{directory.Owner.Gid}\n{acls}");
     }
+
+    private static string DigestOf(string text) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 4);
 }

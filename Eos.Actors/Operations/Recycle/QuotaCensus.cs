@@ -33,6 +33,7 @@ internal sealed class QuotaCensus
     private static readonly TimeSpan RecheckInterval = TimeSpan.FromMinutes(5);
 
     private readonly ChildReports _bins = new();
+    private readonly BinNoticeSweep _notices = new();
     private readonly Dictionary<string, ChildReports> _parents = [];
     private readonly Queue<HistoryHolder> _queue = new();
     private readonly HashSet<HistoryHolder> _queued = [];
@@ -78,8 +79,11 @@ internal sealed class QuotaCensus
         }
 
         await StoreNodeRowsAsync(finder);
-        if (_rows is not null || _queue.Count == 0)
-            await StoreAsync(context, FindUnlimited(policy, facts));
+        if (_rows is null && _queue.Count > 0)
+            return;
+
+        await StoreAsync(context, FindUnlimited(policy, facts));
+        await _notices.RunAsync(policy is { Allowance: not null, DryRun: false } ? Oversized : [], facts, context);
     }
 
     private static IEnumerable<HistoryHolder> Named(HashSet<HistoryHolder> holders) =>

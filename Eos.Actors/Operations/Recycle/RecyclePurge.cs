@@ -46,6 +46,9 @@ internal class RecyclePurge(
 
     public PurgeTarget? Only { get; init; }
 
+    /// <summary>A callback for each item that was removed or, in a dry run, would be.</summary>
+    public Func<RecycleItem, Task> ObserveAsync { get; init; } = _ => Task.CompletedTask;
+
     public ulong Trees { get; private set; }
     public ulong Files { get; private set; }
     public ulong Bytes { get; private set; }
@@ -73,7 +76,7 @@ internal class RecyclePurge(
         {
             var items = WithinLimit(await ItemsOfAsync(folder, page.Self, page.Entries));
             foreach (var item in IsDry ? items : await RemoveItemsAsync(page.Directory, items))
-                Count(item.Key, item.Bytes);
+                await CountAsync(item);
             IsDone = MaxBytes <= Bytes;
         }
     }
@@ -108,6 +111,12 @@ internal class RecyclePurge(
         return selected;
     }
 
+    private Task CountAsync(RecycleItem item)
+    {
+        Count(item.Key, item.Bytes);
+        return ObserveAsync(item);
+    }
+
     private void Count(RecycleKey key, ulong bytes)
     {
         Bytes += bytes;
@@ -128,8 +137,8 @@ internal class RecyclePurge(
         {
             if (await ItemsOfAsync(folder, found.Self, [entry]) is not [var item] || !fits(item))
                 return;
-            if (await RemoveItemAsync(item, target.Call, MaxConcurrentSiblings))
-                Count(item.Key, item.Bytes);
+            if (IsDry || await RemoveItemAsync(item, target.Call, MaxConcurrentSiblings))
+                await CountAsync(item);
         }
         else if (found.Earlier is DirectoryProtocol.Done)
             Count(target.Key, 0);

@@ -250,7 +250,8 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
                 && (live.Mode & wanted.Mode & Modes.OwnerBits) != Modes.OwnerBits,
             Widens =
                 (live is not null && Properties.IsWider(wanted, live))
-                || (!stays && Properties.IsWiderThanOriginal(wanted, past)),
+                || (!stays && Properties.IsWiderThanOriginal(wanted, past))
+                || (past.IsDirectory && BucketSite.HasOtherRules(wanted.Directory, past.Directory)),
             Size = past.File?.Content.Size ?? 0,
             Holes = past.File?.Holes ?? "",
             Changes = changes,

@@ -48,6 +48,7 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
         )
             return (null, denied);
 
+        var path = directory.Path.Child(name);
         var way = await ReadWayAsync(directory.Path);
         var file = Properties.ForNew(new(source.Directory, original), found.Self, name).File!;
         file = file with { Attributes = Allowed(file.Attributes, existing?.Attributes ?? NoOptions) };
@@ -72,12 +73,17 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
             candidates.Insert(1, file with { Owner = owner, Mode = existing.Mode, Attributes = kept });
         }
         // If the original has been given to another user, its copy gets the old owner, but no permissions.
-        else if (Comparison.IsNoWider(new(way, found.Self, closed), [source with { File = file }]))
+        else if (
+            Comparison.IsNoWider(
+                new AccessSite(way, found.Self, closed).WithBuckets(path),
+                [source with { File = file }]
+            )
+        )
             candidates.Insert(2, closed with { Mode = 0 });
         AccessSite[] earlier = existing is null
             ? [source]
-            : [source, new AccessSite(way, found.Self, existing).WithShares(Facts)];
-        var chosen = candidates.Find(one => IsSafe(new(way, found.Self, one), earlier));
+            : [source, new AccessSite(way, found.Self, existing).WithShares(Facts).WithBuckets(path)];
+        var chosen = candidates.Find(one => IsSafe(new AccessSite(way, found.Self, one).WithBuckets(path), earlier));
         if (chosen is null)
             return (null, WideningError);
 
@@ -129,9 +135,15 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
         if (source is null)
             return false;
         var way = await ReadWayAsync(target);
-        var shares = AccessSite.SharesOf([.. way.Select(step => step.Directory)], null, Facts);
+        var above = way.Select(step => step.Directory).ToList();
+        var shares = AccessSite.SharesOf(above, null, Facts);
         var isPrivate = PrivateEntries.IsPrivate(source.Directory, source.File);
-        var restored = source with { Way = way, Shares = isPrivate ? [] : shares };
+        var restored = source with
+        {
+            Way = way,
+            Shares = isPrivate ? [] : shares,
+            Buckets = BucketSite.Find(above, target.Names, source.File is not null),
+        };
         return !Comparison.IsNoWider(restored, [source]);
     }
 
@@ -165,7 +177,8 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
             inherited
         );
 
-    private async Task<Result<AccessSite?>> ReadSourceAsync(string text)
+    /// <summary>Reads an entry of a snapshot, with the readers that it had.</summary>
+    public async Task<Result<AccessSite?>> ReadSourceAsync(string text)
     {
         var (path, end) = await ParseAsync(text);
         (var found, end) = end is null ? await StatEntryAsync(path) : new(end);
@@ -182,7 +195,7 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
         )
             return Refuse(denied, path);
         var way = await ReadWayAsync(file is null ? found.Path : found.Path.Parent);
-        return new AccessSite(way, directory, file?.Record).WithPastShares(Facts);
+        return new AccessSite(way, directory, file?.Record).WithPastGrants(found.Path, Facts);
     }
 
     /// <summary>Reads the directories above one that the caller has reached.</summary>

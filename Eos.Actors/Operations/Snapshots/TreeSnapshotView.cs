@@ -113,6 +113,7 @@ internal sealed class TreeSnapshotView(
             item with
             {
                 Directories = [today],
+                PastAttributes = directory.Record.Attributes,
             }
         );
     }

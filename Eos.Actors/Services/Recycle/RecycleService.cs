@@ -10,8 +10,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Services;
 
 /// <summary>
-/// Purges expired entries from the recycle bin, at the intervals set by <c>recycle config</c>, and the oldest entries
-/// of the bins that exceed their allowance.
+/// Purges expired entries from the recycle bin, at the intervals set by <c>recycle config</c>, and trims the
+/// bins that exceed their allowance.
 /// </summary>
 /// <param name="interval">How often to check whether a purge is due.</param>
 internal sealed class RecycleService(TimeSpan interval, OversizedBins oversized, IClock clock) : IService
@@ -20,6 +20,8 @@ internal sealed class RecycleService(TimeSpan interval, OversizedBins oversized,
 
     /// <summary>The time in which the totals of a trimmed bin reach the census.</summary>
     private static readonly TimeSpan TotalsLag = TimeSpan.FromSeconds(30);
+
+    private static readonly TimeSpan DelayPerRead = TimeSpan.FromSeconds(1);
 
     /// <summary>The time until a move of entries to the bins of teams and homes is retried after a timeout.</summary>
     private static readonly TimeSpan SortInterval = TimeSpan.FromMinutes(1);
@@ -95,12 +97,21 @@ internal sealed class RecycleService(TimeSpan interval, OversizedBins oversized,
         {
             Ended = answer =>
             {
-                // A bin that still does not fit has only young entries left.
                 if (answer is Report report)
                     foreach (var (holder, record) in due.Zip(report.Records))
-                        _nextTrim[holder] = clock.Now + (record["fits"] == "1" ? TotalsLag : policy.RemoveInterval);
+                        _nextTrim[holder] = clock.Now + DelayAfter(record, policy);
             },
         };
+    }
+
+    /// <summary>A small bin is checked often, so that its notices follow new deletions promptly.</summary>
+    private static TimeSpan DelayAfter(AdminRecord trim, RecyclePolicy policy)
+    {
+        if (trim["fits"] == "1")
+            return TotalsLag;
+        return int.TryParse(trim["reads"], out var reads) && TotalsLag + (reads * DelayPerRead) < policy.RemoveInterval
+            ? TotalsLag + (reads * DelayPerRead)
+            : policy.RemoveInterval;
     }
 
     /// <summary>A refused run counts too, because it has removed all that it could read.</summary>

@@ -34,7 +34,19 @@ internal static class UserCommand
                 [Email()]
             ),
             Reports.Verb(session, "user", "ls", "List the users.", [], [Flag("--full-names", "Add the full names.")]),
-            Reports.Verb(session, "user", "set", "Set or remove a user's full name.", [User()], [FullName()]),
+            Reports.Verb(
+                session,
+                "user",
+                "set",
+                "Set a user's full name or quota. Without options, remove the full name.",
+                [User()],
+                [
+                    FullName(),
+                    Value("--quota", "The limit of the home in bytes on disk, including all replicas.", "size"),
+                    Value("--files", "The file count limit of the home.", "number"),
+                ],
+                Preview.OfLimits(session, "home")
+            ),
             Reports.Verb(session, "user", "show", "Show a user.", [OptionalUser()]),
             Reports.Verb(session, "user", "disable", "Refuse all credentials of a user.", [User()]),
             Reports.Verb(session, "user", "enable", "Accept the credentials of a disabled user again.", [User()]),
@@ -44,7 +56,8 @@ internal static class UserCommand
                 "rm",
                 "Remove a user and all of the user's credentials. The files are kept.",
                 [User()],
-                RemovalOptions("the home, buckets and recycle bin")
+                RemovalOptions("the home, buckets and recycle bin"),
+                Preview.OfLimits(session, "handover")
             ),
             Reports.Verb(
                 session,
@@ -118,7 +131,8 @@ internal static class UserCommand
                 "rm",
                 "Remove a team. Its directory is kept.",
                 [TeamName()],
-                RemovalOptions("the directory and recycle bin")
+                RemovalOptions("the directory and recycle bin"),
+                Preview.OfLimits(session, "handover")
             ),
         };
 

@@ -53,6 +53,7 @@ internal static class CpCommand
         var append = Flag("Append to the target. A target in Eos is rewritten in full.", "-a", "--append");
         var debug = Flag("Write debug output for each file to standard error. -d=LEVEL is also accepted.", "-d");
         var totals = Flag("Accepted for compatibility with CERN EOS; the summary is always printed.", "-S");
+        var newReaders = NewReadersOption.Create();
         var places = new Argument<string[]>("source… target")
         {
             Arity = new ArgumentArity(2, 100_000),
@@ -77,6 +78,7 @@ internal static class CpCommand
             append,
             debug,
             totals,
+            newReaders,
             places,
         };
         command.SetAction(
@@ -113,6 +115,8 @@ internal static class CpCommand
                     heard
                 ).PlanAsync(sources, target, cancel);
                 looking.Clear();
+                var readers = new CopyReaders(session, NewReadersOption.PolicyOf(parsed.GetValue(newReaders)));
+                await readers.CheckAsync(plan.WithinEos, cancel);
                 var rules = new FileCopyOptions(!parsed.GetValue(keep), parsed.GetValue(preserve))
                 {
                     Streams = parsed.GetValue(streams),
@@ -138,6 +142,8 @@ internal static class CpCommand
                     await CopyProgress.ShowAsync(work, tally, plan.Bytes);
                 else
                     await work;
+                if (tally.Copied > 0)
+                    readers.PrintWarnings();
                 if (!quiet && !toTerminal)
                     session.Out.WriteLine(
                         Summary(session.Options.Form, tally, TimeProvider.System.GetElapsedTime(started))

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Eos.Api;
 using Eos.Cli.Copying;
 using Eos.Client;
 using Eos.Kernel;
@@ -35,11 +36,14 @@ internal static class FileCopyCommand
                     entry.Checksum,
                     entry.Attributes.Times.Modified
                 );
+                var readers = new CopyReaders(session, NewReaderPolicy.Warn);
+                await readers.CheckAsync([(from, to)], cancel);
                 await new FileCopier(
                     session.Client,
                     session.Terminal,
                     new FileCopyOptions(parsed.GetValue(force), parsed.GetValue(clone))
                 ).CopyAsync(copy, new Progress<long>(), cancel);
+                readers.PrintWarnings();
                 if (!parsed.GetValue(silent))
                     session.Out.WriteLine($"success: copy done '{from}'=>'{to}'");
                 return 0;

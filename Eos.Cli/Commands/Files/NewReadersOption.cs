@@ -3,7 +3,7 @@ using Eos.Api;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>The option <c>--new-readers</c> of the commands that move an entry.</summary>
+/// <summary>The option <c>--new-readers</c> of the commands that move or copy an entry.</summary>
 internal static class NewReadersOption
 {
     public static Option<string> Create() =>

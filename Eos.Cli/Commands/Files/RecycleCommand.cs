@@ -21,7 +21,7 @@ internal static class RecycleCommand
                 "ls",
                 "List deleted entries in the recycle bin (by default, yours and those of your teams).",
                 [Date(), Limit()],
-                SelectionOptions()
+                [.. SelectionOptions(), Readable("Show dates, sizes and when each entry expires, without its trace.")]
             ),
             Reports.Verb(
                 session,
@@ -32,13 +32,22 @@ internal static class RecycleCommand
                 [
                     .. SelectionOptions(),
                     new Option<string>("--key", "-k") { Description = "Purge only the entry with this restore key." },
-                ]
+                ],
+                Preview.OfPurge(session)
+            ),
+            Reports.Verb(
+                session,
+                "recycle",
+                "purged",
+                "List the entries that were purged early, because their bin was over its allowance.",
+                [],
+                AccountOptions()
             ),
             RecycleRestoreCommand.Build(session),
             ProjectVerb(session),
             Config(session),
         };
-        Reports.Configure(session, command, "recycle", "", [], []);
+        Reports.Configure(session, command, "recycle", "", [], [Readable("Describe your bins in sentences.")]);
         return command;
     }
 
@@ -48,11 +57,18 @@ internal static class RecycleCommand
     private static Argument<string?> Limit() =>
         new("limit") { Arity = ArgumentArity.ZeroOrOne, Description = "The maximum number of entries to list." };
 
-    private static Option[] SelectionOptions() =>
+    private static Option<bool> Readable(string description) => Flag("--readable", "-H", description);
+
+    private static Option[] AccountOptions() =>
         [
             Flag("--all", "Select the entries of all users (root and administrators only)."),
             Value("--team", "Select the entries that were deleted in this team's directory."),
             Value("--home", "Select the entries that were deleted in this user's home.", "user"),
+        ];
+
+    private static Option[] SelectionOptions() =>
+        [
+            .. AccountOptions(),
             Value("--rid", "Select the entries of the project with this id."),
             Value("--project", "Select the entries of the project that contains this directory."),
         ];
@@ -128,18 +144,15 @@ internal static class RecycleCommand
         var command = new Command("config", "Configure the recycle bin (root only).") { add, remove };
         foreach (var setting in settings)
             command.Add(setting);
+        var preview = Preview.OfLimits(session, "allowance");
+        preview.AddTo(command);
         Printing.SetAction(command, session, async (parsed, form, cancel) =>
         {
+            var given = Reports.OptionsOf(parsed, settings).ToList();
+            if (!await preview.ShowAsync(parsed, form, [], given, cancel))
+                return 0;
             if (parsed.GetValue(add) is null && parsed.GetValue(remove) is null)
             {
-                var given = settings
-                    .Where(s => parsed.GetResult(s) is { Implicit: false })
-                    .Select(s =>
-                        KeyValuePair.Create(
-                            s.Name.TrimStart('-'),
-                            parsed.GetResult(s)!.Tokens is [var value, ..] ? value.Value : ""
-                        )
-                    );
                 Reports.Print(
                     session,
                     form,

@@ -71,7 +71,8 @@ internal static class QuotaCommand
                         "--enforce",
                         "Enforce the limits of this quota node, even if the space does not enforce quota."
                     ),
-                ]
+                ],
+                Preview.OfLimits(session, "quota")
             ),
             Reports.Verb(
                 session,

@@ -59,6 +59,7 @@ internal static class ConsoleAdministrators
     /// <summary>An upload needs a length, so that it fails if the first attempt has read a part of the body.</summary>
     private static bool MayRepeat(ConsoleCall call, EosException error) =>
         error is { Why: Errno.AccessDenied or Errno.NotPermitted, RejectsCredentials: false }
+        && error.Reason != ErrorReason.NewReaders
         && !call.Http.Response.HasStarted
         && (call.Route.Method != ConsoleRoutes.Put || call.Http.Request.ContentLength is not null);
 

@@ -89,6 +89,7 @@ internal static class ConsoleFiles
     public static async Task CopyAsync(ConsoleCall call)
     {
         var to = NamespaceCall.TrimTrailingSlash(call["to"]);
+        call.Http.Request.Headers[DavReaders.PolicyHeader] = call["readers"];
         if (await DavTrees.CopyToNewAsync(TransferOf(call), to) is [var first, ..] failures)
             throw new EosException(
                 first.Error.Why,

@@ -208,15 +208,34 @@ internal static class ConsoleRoutes
             },
             new(Post, "bins/purge", "Delete permanently", "recycle purge")
             {
-                Options = "--all --key={key}",
+                Options = "--all --yes --key={key}",
                 RightOverride = AdminRight.Root,
                 Warning = "The owner will no longer be able to restore it.",
             },
             new(Post, "bin/restore", "Restore", "recycle restore", "{key}") { Options = "-p --new-readers={readers?}" },
             new(Post, "bin/purge", "Delete permanently", "recycle purge")
             {
-                Options = "--key={key}",
+                Options = "--yes --key={key}",
                 Warning = "This cannot be undone.",
+            },
+            new(Post, "bin/empty", "Empty the bin", "recycle purge")
+            {
+                Options = "--yes",
+                Warning = "All entries of your own bin are deleted permanently. Those of your teams stay.",
+            },
+            new(Get, "bin/purged", "List the entries that were purged early", "recycle purged"),
+            new(Get, "bin/empty/preview", "Get what emptying the bin would free", "recycle purge")
+            {
+                Options = "--preview",
+            },
+            new(Get, "bin/purge/preview", "Get what a purge would free", "recycle purge")
+            {
+                Options = "--preview --key={key}",
+            },
+            new(Get, "bins/purge/preview", "Get what a purge in any bin would free", "recycle purge")
+            {
+                Options = "--preview --all --key={key}",
+                RightOverride = AdminRight.Root,
             },
         ];
 
@@ -242,6 +261,10 @@ internal static class ConsoleRoutes
                 Options = "--to={heir?}",
                 Warning = "All credentials of the user are revoked. The home directory and its files are kept.",
             },
+            new(Get, "users/remove/preview", "Get what a user's files would cost their heir", "user rm", "{name}")
+            {
+                Options = "--preview --to={heir?}",
+            },
             new(Post, "users/archive", "Remove the user and archive the files", "user rm", "{name}")
             {
                 Options = "--archive",
@@ -263,6 +286,10 @@ internal static class ConsoleRoutes
             new(Post, "teams/add", "Add a team", "team add", "{name} {members?}") { Options = "--quota={quota?}" },
             new(Post, "teams/join", "Add members", "team join", "{name} {members}"),
             new(Post, "teams/leave", "Remove members", "team leave", "{name} {members}"),
+            new(Get, "teams/remove/preview", "Get what a team's files would cost their heir", "team rm", "{name}")
+            {
+                Options = "--preview --to={heir?}",
+            },
             new(Post, "teams/remove", "Remove the team", "team rm", "{name}")
             {
                 Options = "--to={heir?}",
@@ -302,6 +329,10 @@ internal static class ConsoleRoutes
             new(Post, "quota/set", "Set a quota", "quota set")
             {
                 Options = "-p={path} -u={user?} -g={group?} -v={bytes?} -i={files?} --enforce",
+            },
+            new(Get, "quota/set/preview", "Get whom a quota would lock out", "quota set")
+            {
+                Options = "--preview -p={path} -u={user?} -g={group?} -v={bytes?} -i={files?} --enforce",
             },
             new(Post, "quota/remove", "Remove the quota", "quota rm")
             {

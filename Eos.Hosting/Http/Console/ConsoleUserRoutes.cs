@@ -47,7 +47,7 @@ internal static class ConsoleUserRoutes
             },
             new(Post, "files/copy", "Copy to a path that is not in use", "cp", "{path} {to}")
             {
-                Options = "-r -k",
+                Options = "-r -k --new-readers={readers?}",
                 Handler = ConsoleFiles.CopyAsync,
             },
             new(Get, "session/clients", "Get the addresses for S3, WebDAV and mounts", "")

@@ -205,6 +205,7 @@ internal static class DavTrees
                 Errno.Exists,
                 $"{to} already exists"
             );
+        await DavReaders.CheckAsync(call, to);
         return (source, to, target);
     }
 

@@ -164,6 +164,7 @@ internal static class ClientOnly
                 "user show",
                 "vid anonymous",
                 "recycle project",
+                "recycle purged",
                 "s3 bucket add",
                 "s3 bucket ls",
                 "s3 key add",

@@ -53,6 +53,7 @@ public sealed class BinAllowanceTests
     public void Only_as_many_of_the_oldest_entries_are_purged_as_needed()
     {
         Churn("d", "c", "b", "a");
+        Assert.Equal("0", Trim());
         Wait(TimeSpan.FromHours(23));
         Assert.Equal("0", Trim());
         Assert.Equal(4, _lab.Listed(Dora).Length);
@@ -62,6 +63,25 @@ public sealed class BinAllowanceTests
         Assert.Equal("1", Trim());
         Assert.Equal("1", Trim());
         Assert.Equal([$"{Home}/a", $"{Home}/b"], _lab.Listed(Dora));
+    }
+
+    [Fact]
+    public void An_older_format_stores_no_notice_and_purges_entries_that_are_a_day_old()
+    {
+        Churn("a", "b", "c");
+        TrimInFormat8();
+        Assert.Equal(["0", "0", "0"], _lab.Run(Dora, "recycle ls").Records.Select(item => item["early"]));
+
+        Wait(TimeSpan.FromHours(25));
+        TrimInFormat8();
+        Assert.Equal([$"{Home}/b", $"{Home}/c"], _lab.Listed(Dora));
+        Assert.Empty(_lab.Run(Dora, "recycle purged").Records);
+
+        void TrimInFormat8()
+        {
+            var facts = Memory.Facts with { Roster = () => new(0, [], []) { Format = 8 } };
+            Memory.Do(new RecycleTrimOperation(Memory.Head(), _census.Oversized, facts).RunAsync);
+        }
     }
 
     [Fact]
@@ -76,6 +96,7 @@ public sealed class BinAllowanceTests
             Measure();
         }
 
+        Assert.Equal("0", Trim());
         Wait(TimeSpan.FromDays(2));
         Assert.Equal("1", Trim());
         Assert.Equal([$"{Lab}/new"], _lab.Listed(Ann));
@@ -85,6 +106,7 @@ public sealed class BinAllowanceTests
     public void Nothing_is_purged_in_a_dry_run_or_while_deletion_is_paused()
     {
         Churn("a", "b", "c");
+        Trim();
         Wait(TimeSpan.FromDays(2));
 
         _lab.Run(Root, "recycle config --dry-run=yes");
@@ -135,6 +157,7 @@ public sealed class BinAllowanceTests
         Measure();
         Assert.EndsWith("full: dora", Assert.Single(Warnings()));
         Assert.Equal(HealthLevel.Ok, Assert.Single(Problems()).Level);
+        Assert.StartsWith("NOTE: homes", new HealthReport(default, [], [.. Problems()]).Lines.Last());
         var key = Assert.Single(_lab.Run(Dora, "recycle ls").Records)["restore-key"];
 
         Assert.Equal(Errno.QuotaExceeded, _lab.Fails(Dora, $"recycle restore {key}"));

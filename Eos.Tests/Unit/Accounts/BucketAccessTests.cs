@@ -35,7 +35,7 @@ public sealed class BucketAccessTests
         _lab.Mkdir(Bob, $"{LabInMemory.Lab}/notes");
 
         Assert.Equal(new Owner(0, Gid), _lab.OwnerOf(Results));
-        Assert.True(TeamDirectory.Is(RecordOf(Results)));
+        Assert.True(TeamDirectory.Is(S3.RecordOf(Results)));
         Assert.Equal(Errno.NotPermitted, _lab.Fails(Cem, "s3 bucket add more --team=lab"));
         Assert.Equal(Errno.Exists, _lab.Fails(Bob, "s3 bucket add photos --team=lab"));
         Assert.Equal(Errno.Exists, _lab.Fails(Bob, "s3 bucket add notes --team=lab"));
@@ -45,12 +45,12 @@ public sealed class BucketAccessTests
     [Fact]
     public void All_members_configure_a_team_bucket_until_they_leave()
     {
-        Assert.IsType<Done>(Set(Bob, Results, ObjectAttributes.Versioning, "Enabled"));
-        Assert.IsType<Refused>(Set(Cem, Results, ObjectAttributes.Versioning, "Suspended"));
+        Assert.IsType<Done>(S3.Set(Bob, Results, ObjectAttributes.Versioning, "Enabled"));
+        Assert.IsType<Refused>(S3.Set(Cem, Results, ObjectAttributes.Versioning, "Suspended"));
 
         _lab.Run(Root, "team leave lab bob");
 
-        Assert.IsType<Refused>(Set(Bob, Results, ObjectAttributes.Versioning, "Suspended"));
+        Assert.IsType<Refused>(S3.Set(Bob, Results, ObjectAttributes.Versioning, "Suspended"));
         Assert.Empty(Listed(Bob));
     }
 
@@ -60,12 +60,12 @@ public sealed class BucketAccessTests
         _lab.Put(Bob, $"{Results}/f");
         var grants = NoOptions.Add(ObjectAttributes.Grants, $"{Bob}:FULL_CONTROL,{Cem}:READ");
         _lab.Eos.Must(head => new ChangeAttributes(head, $"{Results}/f", grants, "", false));
-        Assert.True(Gets(Bob, Results, "f"));
+        Assert.True(S3.Gets(Bob, Results, "f"));
 
         _lab.Run(Root, "team leave lab bob");
 
-        Assert.False(Gets(Bob, Results, "f"));
-        Assert.True(Gets(Cem, Results, "f"));
+        Assert.False(S3.Gets(Bob, Results, "f"));
+        Assert.True(S3.Gets(Cem, Results, "f"));
     }
 
     [Fact]
@@ -75,10 +75,10 @@ public sealed class BucketAccessTests
         _lab.Mkdir(Bob, $"{Results}/private", "700");
         _lab.Put(Bob, $"{Results}/private/f", "644");
 
-        Assert.IsType<Done>(Allow(Ann, Results, "arn:aws:iam:::user/cem"));
+        Assert.IsType<Done>(S3.Allow(Ann, Results, "arn:aws:iam:::user/cem"));
 
-        Assert.True(Gets(Cem, Results, "f"));
-        Assert.False(Gets(Cem, Results, "private/f"));
+        Assert.True(S3.Gets(Cem, Results, "f"));
+        Assert.False(S3.Gets(Cem, Results, "private/f"));
     }
 
     [Fact]
@@ -88,12 +88,12 @@ public sealed class BucketAccessTests
         Assert.Equal(["results"], Listed(Bob));
         Assert.Empty(Listed(Cem));
 
-        Assert.IsType<Done>(Allow(Ann, Photos, "arn:aws:iam:::group/lab"));
-        Assert.IsType<Done>(Set(Ann, Results, GrantRules.BucketKey, $"{Cem}:READ"));
+        Assert.IsType<Done>(S3.Allow(Ann, Photos, "arn:aws:iam:::group/lab"));
+        Assert.IsType<Done>(S3.Set(Ann, Results, GrantRules.BucketKey, $"{Cem}:READ"));
         Assert.Equal(["photos", "results"], Listed(Bob));
         Assert.Equal(["results"], Listed(Cem));
 
-        Assert.IsType<Done>(Allow(Ann, Photos, "arn:aws:iam:::user/cem"));
+        Assert.IsType<Done>(S3.Allow(Ann, Photos, "arn:aws:iam:::user/cem"));
         Assert.Equal(["results"], Listed(Bob));
         Assert.Equal(["photos", "results"], Listed(Cem));
         Assert.Equal(2, _lab.Eos.Rows.Scan(GranteeIndex.Name, default, default, 10).Rows.Length);
@@ -121,16 +121,16 @@ public sealed class BucketAccessTests
     {
         _lab.Run(Root, "vid anonymous off");
 
-        Assert.Contains(PublicBuckets.Switch, Assert.IsType<Refused>(Allow(Ann, Photos, "*")).Text);
-        Assert.IsType<Refused>(Set(Ann, Photos, GrantRules.BucketKey, "AllUsers:READ"));
-        Assert.IsType<Done>(Set(Ann, Photos, GrantRules.BucketKey, "AuthenticatedUsers:READ"));
-        Assert.IsType<Done>(Allow(Ann, Photos, "*", "${aws:username}/*"));
+        Assert.Contains(PublicBuckets.Switch, Assert.IsType<Refused>(S3.Allow(Ann, Photos, "*")).Text);
+        Assert.IsType<Refused>(S3.Set(Ann, Photos, GrantRules.BucketKey, "AllUsers:READ"));
+        Assert.IsType<Done>(S3.Set(Ann, Photos, GrantRules.BucketKey, "AuthenticatedUsers:READ"));
+        Assert.IsType<Done>(S3.Allow(Ann, Photos, "*", "${aws:username}/*"));
     }
 
     [Fact]
     public void The_switch_names_what_it_publishes_and_opens_nothing_else()
     {
-        Assert.IsType<Done>(Allow(Ann, Photos, "*", "f"));
+        Assert.IsType<Done>(S3.Allow(Ann, Photos, "*", "f"));
         _lab.Put(Ann, $"{Photos}/other", "644");
         _lab.Put(Ann, $"{Results}/f");
         var grants = NoOptions.Add(ObjectAttributes.Grants, "AllUsers:READ");
@@ -139,24 +139,24 @@ public sealed class BucketAccessTests
         _lab.Run(Root, "vid anonymous off");
 
         Assert.Contains("photos (of ann);", Assert.IsType<Refused>(_lab.Try(Root, "s3 public on")).Text);
-        Assert.False(Gets(Nobody, Photos, "f"));
+        Assert.False(S3.Gets(Nobody, Photos, "f"));
 
         _lab.Run(Root, "s3 public on --yes");
-        Assert.True(Gets(Nobody, Photos, "f"));
-        Assert.False(Gets(Nobody, Photos, "other"));
-        Assert.False(Gets(Nobody, Results, "f"));
+        Assert.True(S3.Gets(Nobody, Photos, "f"));
+        Assert.False(S3.Gets(Nobody, Photos, "other"));
+        Assert.False(S3.Gets(Nobody, Results, "f"));
         Assert.Contains(_lab.Run(Ann, $"permissions who {Photos}/f").Records, row => row["kind"] == "anonymous");
 
         _lab.Run(Root, "s3 public off");
-        Assert.False(Gets(Nobody, Photos, "f"));
+        Assert.False(S3.Gets(Nobody, Photos, "f"));
     }
 
     [Fact]
     public void The_switch_admits_only_requests_that_name_a_grant()
     {
         var book = new VidBook { RefusesAnonymous = true, AllowsPublicBuckets = true };
-        var caller = new Mapped(WithKey(Nobody), ClaimRules.AnonymousError);
-        var head = HeadFor(Nobody, new(new(Photos, RecordOf(Photos).Id, "f"), S3Right.READ, ""));
+        var caller = new Mapped(S3.WithKey(Nobody), ClaimRules.AnonymousError);
+        var head = S3.HeadFor(Nobody, new(new(Photos, S3.RecordOf(Photos).Id, "f"), S3Right.READ, ""));
 
         Assert.True(Admits(new OpenRead(head, $"{Photos}/f"), book));
         Assert.False(Admits(new OpenRead(head, $"{Photos}/f"), book with { AllowsPublicBuckets = false }));
@@ -169,47 +169,5 @@ public sealed class BucketAccessTests
 
     private string[] Listed(uint uid) => [.. _lab.Run(uid, "s3 bucket ls").Records.Select(row => row["name"]!)];
 
-    private DirectoryRecord RecordOf(string path) =>
-        Assert.IsType<DirectoryInformation>(_lab.Eos.Do(head => new Inform(head, path))).Directory;
-
-    private VirtualIdentity WithKey(uint uid)
-    {
-        var facts = _lab.Eos.Facts;
-        var credentials = new Credentials(Proof.AccessKey, uid, uid, facts.Users().User(uid), "h", "");
-        return Mapping.Map(credentials, facts.Vid, facts.Users(), facts.OpenToken).Who;
-    }
-
-    private Head HeadFor(uint uid, GrantQuery query)
-    {
-        var head = _lab.Eos.Head(uid);
-        return head with { Claim = head.Claim with { Grant = query } };
-    }
-
-    private IFinal Send(uint uid, IRequest request)
-    {
-        var facts = _lab.Eos.Facts with { Vid = VidBook.Parse(_lab.Eos.Instance.State.Section(VidBook.Section)) };
-        return _lab.Eos.Do(Routes.FindOperation(request, WithKey(uid), facts)!.RunAsync);
-    }
-
-    private IFinal Set(uint uid, string bucket, string key, string value) =>
-        Send(uid, new ChangeAttributes(_lab.Eos.Head(uid), bucket, NoOptions.Add(key, value), "", false));
-
-    private IFinal Allow(uint uid, string bucket, string principal, string keys = "*") =>
-        Set(
-            uid,
-            bucket,
-            BucketPolicy.Key,
-            $$"""
-            {"Statement":[{"Effect":"Allow","Principal":{"AWS":"{{principal}}"},"Action":"s3:GetObject",
-            "Resource":"arn:aws:s3:::{{bucket.Split('/')[^1]}}/{{keys}}"}]}
-            """
-        );
-
-    private bool Gets(uint uid, string bucket, string key)
-    {
-        var at = new KeyAddress(bucket, RecordOf(bucket).Id, key);
-        var policy = new PolicyRequest(["GetObject"], key, PolicyCondition.ContextOf("h", _lab.Eos.Now));
-        var head = HeadFor(uid, new(at, S3Right.READ, "") { Policy = policy });
-        return Send(uid, new KeyProtocol.FindKey(head, at, "")) is KeyProtocol.KeyFound { File: not null };
-    }
+    private BucketsInMemory S3 => new(_lab.Eos);
 }

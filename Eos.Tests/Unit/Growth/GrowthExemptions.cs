@@ -87,6 +87,8 @@ internal static class GrowthExemptions
         mirror check
         motd
         ns behaviour, mutex
+        permissions compare
+        preview handover, home, quota
         route ls
         s3 trust
         share link
@@ -106,11 +108,13 @@ internal static class GrowthExemptions
     private const string ReportPages = """
         /backups /bans /busiest /disks /health /health/files /health/log /load/day /load/hour /mappings /members
         /mirrors /s3/trust /services /services/status /session /session/clients /session/methods /spaces /upgrade
+        /bin/empty/preview /bin/purged
         """;
 
     /// <summary>These pages read one entry or directory, or the tree that the caller names.</summary>
     private const string EntryPages = """
         /files/archive /files/contents /files/info /files/object-versions /files/search /files/versions
+        /bin/purge/preview /bins/purge/preview /quota/set/preview /teams/remove/preview /users/remove/preview
         """;
 
     /// <summary>These services work disk by disk; <c>LargeViewTests</c> measures how they plan.</summary>

@@ -135,7 +135,7 @@ public sealed class AccessHolderTests
         Assert.Equal("unknown", VisibilityOf($"{Top}/f"));
 
         _lab.SetPolicy(Top, allow);
-        Assert.Equal(("unknown", "public"), (VisibilityOf(Top), VisibilityOf($"{Top}/f")));
+        Assert.Equal(("public", "public"), (VisibilityOf(Top), VisibilityOf($"{Top}/f")));
     }
 
     [Fact]

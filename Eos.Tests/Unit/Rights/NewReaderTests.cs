@@ -6,7 +6,7 @@ using static Eos.Tests.Support.LabInMemory;
 
 namespace Eos.Tests.Unit.Rights;
 
-/// <summary>Tests that a move and a restore from the recycle bin name those who gain access.</summary>
+/// <summary>Tests that a move, a copy and a restore from the recycle bin name those who gain access.</summary>
 public sealed class NewReaderTests
 {
     private const string Home = $"{Homes}/ann",
@@ -113,7 +113,55 @@ public sealed class NewReaderTests
 
         var warning = _lab.Run(Ann, $"recycle restore {key}").Warning;
 
-        Assert.Equal(warns ? $"{Top}/f can now also be read by all users" : "", warning);
+        Assert.Equal(warns ? $"{Top}/f can now also be read by anyone, even without a login" : "", warning);
+    }
+
+    [Theory]
+    [InlineData("*", "*", "anyone, even without a login")]
+    [InlineData("*", "other/*", "team lab")]
+    [InlineData("arn:aws:iam:::user/cem", "f", "cem")]
+    public void A_move_into_a_bucket_names_those_whom_its_policy_admits(string principal, string keys, string readers)
+    {
+        _lab.Run(Root, "vid anonymous off");
+        _lab.Run(Root, "s3 public on");
+        _lab.Run(Ann, "s3 bucket add site --team=lab");
+        Assert.IsType<Done>(new BucketsInMemory(Eos).Allow(Ann, $"{Lab}/site", principal, keys));
+        Eos.ClearPathCache();
+
+        Assert.Contains(readers, Assert.IsType<Refused>(Move(Doc, $"{Lab}/site/f", NewReaderPolicy.Refuse)).Text);
+        Assert.Contains(readers, _lab.Run(Ann, $"permissions compare {Doc} {Lab}/site/f").Lines[0]);
+    }
+
+    [Fact]
+    public void A_directory_that_enters_a_public_bucket_is_named_and_marked_as_public()
+    {
+        _lab.Run(Ann, "s3 bucket add site --team=lab");
+        Assert.IsType<Done>(new BucketsInMemory(Eos).Allow(Ann, $"{Lab}/site", "*"));
+        Eos.ClearPathCache();
+
+        var done = Assert.IsType<Done>(Move(Top, $"{Lab}/site/top", NewReaderPolicy.Warn));
+
+        Assert.Contains("without a login", done.Warning);
+        Assert.Equal("public", _lab.Run(Ann, $"permissions who {Lab}/site/top --summary").Lines[0]);
+    }
+
+    [Fact]
+    public async Task A_copy_with_new_readers_can_be_refused_before_it_begins()
+    {
+        _lab.Run(Ann, $"share add {Top} --link");
+
+        var output = await _lab.CliAsync(Ann, $"cp --new-readers refuse {Doc} {Top}/", Errno.NotPermitted);
+
+        Assert.Contains($"{Top}/f: could then also be read by anyone with a link", output);
+        Assert.Empty(Eos.Ls(Top));
+    }
+
+    [Fact]
+    public void A_comparison_says_nothing_about_entries_that_the_caller_cannot_reach()
+    {
+        Assert.Equal(Errno.AccessDenied, _lab.Fails(Cem, $"permissions compare {Doc} {Homes}/cem/f"));
+        _lab.Put(Cem, $"{Homes}/cem/f");
+        Assert.Equal(Errno.AccessDenied, _lab.Fails(Cem, $"permissions compare {Homes}/cem/f {Top}/f"));
     }
 
     private IFinal Move(string from, string to, NewReaderPolicy policy, uint uid = Ann) =>

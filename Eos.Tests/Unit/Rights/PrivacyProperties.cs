@@ -1,5 +1,6 @@
 using Eos.Api;
 using Eos.Cli;
+using Eos.Identity;
 using Eos.Kernel;
 using Eos.Tests.Support;
 using static Eos.Gateway.GatewayProtocol;
@@ -7,14 +8,20 @@ using static Eos.Tests.Support.LabInMemory;
 
 namespace Eos.Tests.Unit.Rights;
 
-/// <summary>Runs random sequences of shares, moves, copies, syncs, WebDAV saves, deletions and restores.</summary>
+/// <summary>Runs random shares, bucket rules, moves, copies, syncs, saves, deletions and restores.</summary>
 public sealed class PrivacyProperties
 {
     private const string Home = $"{Homes}/ann",
-        Inner = $"{Home}/a/inner";
+        Inner = $"{Home}/a/inner",
+        TeamBucket = $"{Lab}/site",
+        OwnBucket = "/eos/dev/s3/own",
+        ByOwnBucket = " by her bucket";
+
+    private const uint Nobody = VirtualIdentity.NobodyId;
 
     private static readonly string[] Shareable = [$"{Home}/a", $"{Home}/b", $"{Lab}/t"],
-        Folders = [.. Shareable, Home, Inner];
+        Buckets = [TeamBucket, OwnBucket],
+        Folders = [.. Shareable, Home, Inner, .. Buckets, $"{TeamBucket}/pub", $"{OwnBucket}/pub"];
 
     [Fact]
     public Task What_is_private_stays_closed_and_no_entry_gets_readers_silently() => Seeds.ForAllAsync(30, async seed =>
@@ -52,23 +59,28 @@ public sealed class PrivacyProperties
             _tree = new SnapshotsInMemory(Eos, "/eos/dev").Enable();
             Eos.HasRoster = false;
             _lab.Run(Root, "space config default space.token.generation=1");
-            foreach (var folder in Folders.Except([Home]))
+            _lab.Run(Ann, "s3 bucket add site --team=lab");
+            _lab.Mkdir(Ann, OwnBucket, "700");
+            foreach (var folder in Folders.Except([Home, .. Buckets]))
                 _lab.Mkdir(Ann, folder);
+            ChangeBucketRules();
         }
 
         private NamespaceInMemory Eos => _lab.Eos;
+
+        private BucketsInMemory S3 => new(Eos);
 
         public async Task StepAsync(int step)
         {
             var fresh = $"{Pick(Folders)}/n{step}";
             var path = _files.Count > 0 ? Pick([.. _files.Keys]) : "";
-            var choice = step < 6 || path == "" ? 0 : _random.Next(19);
+            var choice = step < 6 || path == "" ? 0 : _random.Next(24);
             _log.Add($"{step}: choice {choice}, {path}, {fresh}");
             if (step % 12 == 7)
                 TakeSnapshot($"s{step}");
             else if (choice is 12 or 13 or 14 && _inSnapshots.Count > 0)
                 await (choice == 14 ? RestoreExactlyAsync(Pick(_inSnapshots)) : RestoreAsync(Pick(_inSnapshots)));
-            else if (choice == 15)
+            else if (choice == 15 && BucketOf(path) is null)
                 await SyncAsync(path, $"{Home}/source{step}");
             else
                 Change(choice, path, fresh);
@@ -78,8 +90,16 @@ public sealed class PrivacyProperties
             foreach (var (one, document) in _files)
             {
                 var isClosed = document.IsPrivate || (_isInnerPrivate && RemotePath.Parent(one) == Inner);
-                Require(!isClosed || ReadersOf(one).Length == 0, $"{one} is private, but can be read");
+
+                // A bucket lends its owner's permissions, so her own bucket can open her private files.
+                Require(
+                    !isClosed || ReadersOf(one).All(reader => reader.EndsWith(ByOwnBucket, StringComparison.Ordinal)),
+                    $"{one} is private, but can be read"
+                );
             }
+
+            if (_files.Count > 0)
+                RequireTrueMark(Pick([.. _files.Keys]));
         }
 
         private void Change(int choice, string path, string fresh)
@@ -89,6 +109,9 @@ public sealed class PrivacyProperties
                 case 0:
                     _lab.Put(Ann, fresh);
                     _files[fresh] = new();
+                    break;
+                case 1 or 2 or 3 or 16 or 17 when BucketOf(path) == OwnBucket:
+                    // The objects of a bucket outside of homes and teams have no permissions of their own.
                     break;
                 case 1 or 2 or 3:
                     _lab.Run(Ann, $"share {(choice == 3 ? "open" : "close")} {path}");
@@ -107,16 +130,17 @@ public sealed class PrivacyProperties
                     _lab.Put(Ann, $"{folder}/open");
                     Require(_lab.Reads(_links[^1], $"{folder}/open"), "a new link reads nothing");
                     break;
-                case 6 or 7:
+                case 6 or 7 or 19:
                     Move(path, fresh);
                     break;
-                case 8:
+                case 8 or 20:
                     Copy(path, fresh);
                     _files[fresh] = new() { IsPrivate = _files[path].IsPrivate };
                     break;
                 case 9 or 10:
                     var readers = ReadersOf(path);
-                    _inBin.Add(new(_lab.Remove(Ann, path), path, _files[path], readers));
+                    if (_lab.Remove(Ann, path) is { Length: > 0 } key)
+                        _inBin.Add(new(key, path, _files[path], readers));
                     _files.Remove(path);
                     break;
                 case 11 when _inBin.FindAll(one => !_files.ContainsKey(one.Path)) is [_, ..] restorable:
@@ -128,7 +152,38 @@ public sealed class PrivacyProperties
                 case 18:
                     SaveInner($"{Inner}.sb-{_log.Count}");
                     break;
+                case 21 or 22:
+                    ChangeBucketRules();
+                    break;
+                case 23:
+                    Move(path, $"{RemotePath.Parent(path)}/pub-{RemotePath.Name(fresh)}");
+                    break;
             }
+        }
+
+        private void ChangeBucketRules()
+        {
+            var (bucket, principal) = (Pick(Buckets), Pick(["*", "arn:aws:iam:::user/cem", "arn:aws:iam:::group/lab"]));
+            var (keys, grant) = (Pick(["*", "pub*", "pub/*", "none"]), Pick([$"{Cem}:READ", $"{Bob}:READ"]));
+            _log.Add($"{bucket}: {principal} gets {keys}, or the grant {grant}");
+            Assert.IsType<Done>(
+                _random.Next(4) == 0
+                    ? S3.Set(Ann, bucket, GrantRules.BucketKey, grant)
+                    : S3.Allow(Ann, bucket, principal, keys)
+            );
+        }
+
+        /// <summary>Compares the mark that the console shows with real reads.</summary>
+        private void RequireTrueMark(string path)
+        {
+            var readers = ReadersOf(path);
+            var mark = _lab.Run(Ann, $"permissions who {path} --summary").Lines[0];
+            var isPublic = readers.Any(reader => _links.Contains(reader) || reader.Split(' ')[0] == $"{Nobody}");
+            var isTrue =
+                isPublic ? mark == "public"
+                : readers.Length > 0 ? mark == "shared"
+                : mark != "public";
+            Require(isTrue, $"{path} is marked as {mark}, and has the readers [{string.Join(", ", readers)}]");
         }
 
         private void TakeSnapshot(string name)
@@ -172,12 +227,16 @@ public sealed class PrivacyProperties
             if (output.Contains("0 entries restored, 1 unchanged"))
                 return;
 
+            // No mode keeps a file from those whom its owner's bucket admits.
+            if (!output.Contains("1 entries restored") && BucketOf(kept.Path) is not null)
+                return;
+
             Require(output.Contains("1 entries restored"), "the restore has failed");
             _files[kept.Path] = new() { IsPrivate = kept.Document.IsPrivate || replaced is { IsPrivate: true } };
 
             // The new file takes the place of the replaced one, so opening it opens that one's history too.
             replaced?.IsPrivate = false;
-            Require(!ReadersOf(kept.Path).Except(allowed).Any(), $"{kept.Path} has new readers");
+            Require(FindGains(kept.Path, allowed).Length == 0, $"{kept.Path} has new readers");
         }
 
         /// <summary>Confirms every second plan. Only one that says so may open a private file.</summary>
@@ -252,9 +311,11 @@ public sealed class PrivacyProperties
 
         private void Copy(string from, string to)
         {
+            var warning = _lab.Run(Ann, $"permissions compare {from} {to}").Lines.FirstOrDefault("");
             var options = NoOptions.Add(CopyOptions.Source, from);
             var opened = Eos.Do(head => new OpenWrite(head, to, 3, true, null) { Options = options }, Ann);
             Eos.Commit(Assert.IsType<Redirect>(opened), 3);
+            RequireWarning(to, ReadersOf(from), warning);
         }
 
         private string[] ReadersOf(string path)
@@ -264,14 +325,36 @@ public sealed class PrivacyProperties
             [
                 .. ((uint[])[Bob, Cem]).Where(uid => _lab.Reads(uid, path)).Select(uid => $"{uid}"),
                 .. _links.Where(token => _lab.Reads(token, path)),
+                .. from uid in (uint[])[Bob, Cem, Nobody]
+                let bucket = BucketOf(path)
+                where bucket is not null && S3.Gets(uid, bucket, path[(bucket.Length + 1)..])
+                select bucket == OwnBucket ? $"{uid}{ByOwnBucket}" : $"{uid}",
             ];
         }
 
-        private void RequireWarning(string path, string[] before, string warning) =>
+        private static string? BucketOf(string path) =>
+            Buckets.FirstOrDefault(bucket => path.StartsWith($"{bucket}/", StringComparison.Ordinal));
+
+        /// <summary>Returns the new readers of a file. A file that anybody could read has none.</summary>
+        private string[] FindGains(string path, string[] before)
+        {
+            var earlier = before.Select(reader => reader.Split(' ')[0]).ToList();
+            return earlier.Contains($"{Nobody}")
+                ? []
+                : [.. ReadersOf(path).Select(reader => reader.Split(' ')[0]).Except(earlier)];
+        }
+
+        private void RequireWarning(string path, string[] before, string warning)
+        {
+            var gains = FindGains(path, before);
+            var isPublic = ReadersOf(path).Any(reader => reader.Split(' ')[0] == $"{Nobody}");
             Require(
-                warning.Contains("can now also be read") || !ReadersOf(path).Except(before).Any(),
-                $"{path} has new readers, but the warning is '{warning}'"
+                (gains.Length == 0 || warning.Contains("can now also be read"))
+                    && (!gains.Contains($"{Nobody}") || warning.Contains("without a login"))
+                    && (isPublic || !warning.Contains("without a login")),
+                $"{path} has the new readers [{string.Join(", ", gains)}], but the warning is '{warning}'"
             );
+        }
 
         private void Require(bool holds, string problem)
         {

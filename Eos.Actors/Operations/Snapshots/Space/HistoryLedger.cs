@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using System.Text.Json.Serialization;
 using Eos.Api;
 using Eos.Kernel;
 using static Eos.Kv.SystemProtocol;
@@ -8,7 +9,12 @@ namespace Eos.Operations;
 
 /// <summary>What a preserved file has added to the totals of the <see cref="HistoryLedger"/>.</summary>
 /// <param name="Holder">The key of its holder.</param>
-internal sealed record CountedFile(string Holder, ulong Bytes, ulong Physical, ulong OnlyEpoch);
+internal sealed record CountedFile(string Holder, ulong Bytes, ulong Physical, ulong OnlyEpoch)
+{
+    /// <summary>Its key in <see cref="HeldHistory.Spans"/>, or null if it is not counted there.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Span { get; init; }
+}
 
 /// <summary>
 /// Keeps the totals of a tree's preserved files up to date, one file at a time. An instance collects the changes of one
@@ -23,7 +29,8 @@ internal sealed record CountedFile(string Holder, ulong Bytes, ulong Physical, u
 /// </summary>
 internal sealed class HistoryLedger(DirectoryId mark, OperationFacts facts, IOperationContext context)
 {
-    private const int ChargesPerStep = 32;
+    private const int ChargesPerStep = 32,
+        MaxSpans = 500;
 
     private readonly List<IndexOp> _files = [];
     private readonly Dictionary<string, HeldHistory> _totals = [];
@@ -48,7 +55,10 @@ internal sealed class HistoryLedger(DirectoryId mark, OperationFacts facts, IOpe
     {
         var after = now is null
             ? null
-            : new CountedFile(IdOf(now.Holder), now.Usage.Logical, now.Usage.Physical, now.OnlyEpoch);
+            : new CountedFile(IdOf(now.Holder), now.Usage.Logical, now.Usage.Physical, now.OnlyEpoch)
+            {
+                Span = await HasSpaceForSpanAsync(now) ? now.Span : null,
+            };
         if (after == before)
             return;
 
@@ -63,6 +73,9 @@ internal sealed class HistoryLedger(DirectoryId mark, OperationFacts facts, IOpe
                     Subtract(old.Bytes, before.Bytes),
                     Subtract(old.Physical, before.Physical)
                 )
+                {
+                    Spans = ChangeSpan(old, before.Span, bytes => Subtract(bytes, before.Physical)),
+                }
             );
             SetExclusive(before.OnlyEpoch, bytes => Subtract(bytes, before.Bytes));
         }
@@ -71,10 +84,17 @@ internal sealed class HistoryLedger(DirectoryId mark, OperationFacts facts, IOpe
         {
             var holder = now!.Holder;
             var sum = await ReadTotalsAsync(after.Holder) ?? new(holder, 0, 0, 0);
-            SetTotals(new(holder, sum.Files + 1, sum.Bytes + after.Bytes, sum.Physical + after.Physical));
+            SetTotals(
+                new(holder, sum.Files + 1, sum.Bytes + after.Bytes, sum.Physical + after.Physical)
+                {
+                    Spans = ChangeSpan(sum, after.Span, bytes => bytes + after.Physical),
+                }
+            );
             SetExclusive(after.OnlyEpoch, bytes => bytes + after.Bytes);
         }
     }
+
+    public Task<HeldHistory?> ReadTotalsAsync(HistoryHolder holder) => ReadTotalsAsync(IdOf(holder));
 
     public void RequireCharge(HistoryHolder holder) => _uncharged[IdOf(holder)] = holder;
 
@@ -103,7 +123,7 @@ internal sealed class HistoryLedger(DirectoryId mark, OperationFacts facts, IOpe
         foreach (var holder in page.Rows.Select(ServiceRows.Decode<HistoryHolder>))
         {
             var totals = await ReadTotalsAsync(IdOf(holder)) ?? new(holder, 0, 0, 0);
-            lines[IdOf(holder)] = await quota.ChargeAsync(totals with { Holder = holder }, allowance);
+            lines[IdOf(holder)] = await quota.ChargeAsync(totals with { Holder = holder, Spans = null }, allowance);
             changes.Add(TreeRows.Write<HistoryHolder>(Key(TreeRows.Uncharged, IdOf(holder)), null));
         }
 
@@ -117,6 +137,26 @@ internal sealed class HistoryLedger(DirectoryId mark, OperationFacts facts, IOpe
 
     /// <summary>A damaged total must not turn into a huge charge.</summary>
     private static ulong Subtract(ulong total, ulong part) => total - Math.Min(total, part);
+
+    private static ImmutableDictionary<string, ulong>? ChangeSpan(
+        HeldHistory held,
+        string? span,
+        Func<ulong, ulong> change
+    )
+    {
+        if (span is null)
+            return held.Spans;
+
+        var spans = held.Spans ?? ImmutableDictionary<string, ulong>.Empty;
+        return change(spans.GetValueOrDefault(span)) is > 0 and var bytes
+            ? spans.SetItem(span, bytes)
+            : spans.Remove(span);
+    }
+
+    private async Task<bool> HasSpaceForSpanAsync(MeasuredFile file) =>
+        facts.Format >= Levels.BinNoticesFormat
+        && file.Span is { } span
+        && ((await ReadTotalsAsync(file.Holder))?.Spans is not { Count: >= MaxSpans } full || full.ContainsKey(span));
 
     private byte[] Key(char kind, string holder = "") =>
         [.. TreeRows.Key(mark, kind), .. Encoding.UTF8.GetBytes(holder)];

@@ -6,7 +6,11 @@ using Eos.Namespace;
 namespace Eos.Operations;
 
 /// <param name="OnlyEpoch">The only snapshot that shows the file, or 0 if there is not exactly one.</param>
-internal sealed record MeasuredFile(HistoryHolder Holder, Usage Usage, ulong OnlyEpoch);
+internal sealed record MeasuredFile(HistoryHolder Holder, Usage Usage, ulong OnlyEpoch)
+{
+    /// <summary>The snapshots that can show the file, as a key of <see cref="HeldHistory.Spans"/>, or null.</summary>
+    public string? Span { get; init; }
+}
 
 /// <summary>
 /// Finds the snapshots that show preserved files. A file counts for the home or team that had it in the latest of them,
@@ -37,7 +41,14 @@ internal sealed class HistoryMeter(DirectoryId mark, OperationFacts facts, IOper
         // A copy belongs to root, so only the row has the file's owner.
         var owner = isCopy ? await ReadOwnerAsync(latest) : entry.File.Owner;
         var holder = await FindHolderAsync(latest.At.Directory, LastUpTo(epochs, latest.Epoch), owner);
-        return new(holder, usage, await FindOnlyEpochAsync(references, epochs));
+        var only = await FindOnlyEpochAsync(references, epochs);
+        var last = LastUpTo(epochs, latest.Epoch);
+
+        // A copy is younger than its contents.
+        var born = isCopy ? 0 : entry.File.Times.Born.Seconds;
+        var first =
+            only > 0 ? only : facts.Snapshots[mark]?.Snapshots.FirstOrDefault(one => one.CreatedAt >= born)?.Epoch;
+        return new(holder, usage, only) { Span = HistoryRelease.SpanOf(Math.Min(first ?? 0, last), last) };
     }
 
     /// <summary>Returns the holder that an update has charged for a copy, or null if there is none to find.</summary>

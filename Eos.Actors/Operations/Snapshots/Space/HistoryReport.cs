@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
@@ -27,6 +28,10 @@ internal sealed record HeldHistory(HistoryHolder Holder, ulong Files, ulong Byte
 
     /// <summary>The id of the holder's quota node, or 0 if it was not charged.</summary>
     public ulong Node { get; init; }
+
+    /// <summary>The physical bytes by the range of snapshots that can show them. Some files may be in none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ImmutableDictionary<string, ulong>? Spans { get; init; }
 }
 
 /// <summary>The space that a tree's snapshots hold.</summary>

@@ -1,6 +1,6 @@
 // Action dialogs are generated from a route's OpenAPI description and show the equivalent command.
-import { NEW_READERS, act, commandOf, may, routeOf } from "./api.js";
-import { h, name, update } from "./dom.js";
+import { NEW_READERS, act, commandOf, may, previewOf, routeOf } from "./api.js";
+import { h, name, sentences, update } from "./dom.js";
 import { refreshPanels } from "./panels.js";
 
 const NOTICE_MS = 6000;
@@ -81,13 +81,27 @@ export function ask(route, { title, about, given = {}, fields = {}, warning, kee
     const values = () => ({ ...given, ...Object.fromEntries(inputs.map((input) => input.read())) });
     const command = h("code.command", commandOf(route, values()));
     title ??= description.summary;
+    const cost = h("p.cost", { role: "status" });
+
+    /** Shows what the action would cost. Resolves to whether that is harmful, and was not shown before. */
+    async function showCost() {
+        const preview = await previewOf(route, values());
+        const text = preview && (preview.harmful || inputs.length === 0) ? sentences(preview.text) : "";
+        const isNew = text !== cost.textContent;
+        update(cost, text);
+        cost.classList.toggle("caution", !!preview?.harmful);
+        return isNew && !!preview?.harmful;
+    }
+
+    if (inputs.length === 0) showCost();
 
     const dialog = confirm({
         title,
         warning: warning ?? description["x-eos-warning"],
         about,
-        content: [inputs, description["x-eos-command"] && command],
+        content: [inputs, cost, description["x-eos-command"] && command],
         run: async () => {
+            if (inputs.length > 0 && (await showCost())) throw new Error(`Choose "${title}" again to go on.`);
             const { message } = await askingAct()(route, values());
             if (keep) showToCopy(keep, extract?.(message) ?? message);
             else notifyOutcome(message, `${title}: ${outcome}`);

@@ -38,6 +38,15 @@ export async function loadRoutes() {
 
 export const routeOf = (route) => paths[`/${route}`].get ?? paths[`/${route}`].post;
 
+/**
+ * Returns what an action would cost, or null if the route has no preview or the preview fails.
+ * @returns {Promise<Record<string, any> | null>}
+ */
+export async function previewOf(route, values) {
+    if (!paths[`/${route}/preview`]) return null;
+    return (await read(`${route}/preview`, values).catch(() => null))?.records[0] ?? null;
+}
+
 /** This only decides what the UI shows. The node authorizes every request itself. */
 export const may = (route) => RIGHTS.indexOf(session.caller.right) >= RIGHTS.indexOf(routeOf(route)["x-eos-right"]);
 

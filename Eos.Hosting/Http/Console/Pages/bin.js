@@ -1,8 +1,8 @@
 // The recycle bins of the user and of the user's teams. Root sees those of everybody.
 import { action, askingAct, confirm, notify } from "./actions.js";
-import { may, read, routeOf } from "./api.js";
-import { button, bytes, count, go, h, link, name, number, table, time, update } from "./dom.js";
-import { panel, refreshPanels } from "./panels.js";
+import { hasAccount, may, previewOf, read, routeOf } from "./api.js";
+import { badge, button, bytes, count, go, h, link, name, number, sum, table, time, update } from "./dom.js";
+import { panel, refreshPanels, watch } from "./panels.js";
 import { baseName, isWithin, parentOf } from "./paths.js";
 import { placeOf, stepsTo, withSidebar } from "./places.js";
 
@@ -11,6 +11,9 @@ import { placeOf, stepsTo, withSidebar } from "./places.js";
 
 const PAGE_SIZE = 200;
 const PAUSE_MS = 15_000;
+
+/** The largest selection for which the node is asked what snapshots keep, with one request for each entry. */
+const MAX_PREVIEWS = 20;
 
 /** @param {Deleted} item @returns {string} */
 const keyOf = (item) => item["restore-key"];
@@ -48,15 +51,20 @@ export function bin(query) {
         /** @type {[unknown, (item: Deleted) => unknown, string][]} */
         const columns = [
             [selected.checkbox("Select all", items), (item) => selected.checkbox(pathOf(item), [item]), "select"],
-            ["Name", title, "text"],
+            ["Name", (item) => [title(item), details(item)], "text"],
             ["Size", (item) => bytes(item.size), "number.minor"],
-            ["Owner", (item) => name(item.user), "minor"],
-            ["Deleted by", (item) => name(item["deleted-by"]), "minor"],
-            ["Deleted", (item) => time(item["deletion-time"]), "minor"],
-            ["Expires", (item) => item["expiry-time"] && time(item["expiry-time"]), "minor"],
+            ["Deleted by", remover, "minor"],
+            ["Deleted", (item) => time(item["deletion-time"]), "minor.date"],
+            ["Expires", expiry, "minor.date"],
             ["", rowActions, "actions"],
         ];
         return [
+            items.some((item) => item.early) &&
+                h(
+                    "p.caution",
+                    "A bin is over its allowance, so the entries marked as early will be purged at the time shown. ",
+                    "Restore what you need, or delete other entries permanently.",
+                ),
             selected.tools(total),
             table(columns, items, next ? "Nothing was found so far." : none, PAGE_SIZE),
             h(
@@ -69,9 +77,71 @@ export function bin(query) {
     }
 
     const values = { ...filter, after, limit: PAGE_SIZE };
+    const empty = hasAccount() && action(route === "bin" ? "Empty the bin" : "Empty my bin", "bin/empty");
+    const tools = [filterForm(filter), empty];
     /** @type {any} */
-    const section = panel({ title: "Recycle bin", route, values, tools: filterForm(filter), draw, pause: PAUSE_MS });
-    return withSidebar({ page: "bin" }, section);
+    const section = panel({ title: "Recycle bin", route, values, tools, draw, pause: PAUSE_MS });
+    section.classList.add("bin");
+    return withSidebar({ page: "bin" }, section, purgedEarly());
+}
+
+/** Returns a section that appears only if entries were purged early. */
+function purgedEarly() {
+    const section = h("section.wide", { hidden: true, "data-route": "bin/purged" });
+    /** @type {[unknown, (item: Deleted) => unknown, string][]} */
+    const columns = [
+        ["Name", title, "text"],
+        ["Size", (item) => bytes(item.size), "number"],
+        ["Deleted", (item) => time(item["deletion-time"]), "minor"],
+        ["Purged", (item) => time(item["purge-time"]), "date"],
+    ];
+    watch({ route: "bin/purged", pause: PAUSE_MS }, ({ records }) => {
+        if (!records) return;
+        section.hidden = records.length === 0;
+        update(
+            section,
+            h("h2", "Purged early"),
+            h("p.quiet", "These entries did not fit into the bin's allowance. A snapshot may still have them."),
+            table(columns, records, ""),
+        );
+    });
+    return section;
+}
+
+/** @param {Deleted} item */
+const expiry = (item) => item["expiry-time"] && [time(item["expiry-time"]), !!item.early && badge("warning", "early")];
+
+/** @param {Deleted} item */
+const remover = (item) => [
+    name(item["deleted-by"]),
+    item.user !== item["deleted-by"] && h("small.quiet", "owner ", name(item.user)),
+];
+
+/**
+ * Repeats the columns that a narrow screen hides.
+ * @param {Deleted} item
+ */
+const details = (item) =>
+    h(
+        "div.narrow",
+        h("small.quiet", `${bytes(item.size)}, deleted ${time(item["deletion-time"])}`),
+        h("small.quiet", "expires ", expiry(item)),
+    );
+
+/**
+ * Says how much of some entries snapshots would keep after their purge.
+ * @param {string} route
+ * @param {Deleted[]} items
+ */
+async function describeCost(route, items) {
+    const asked = items.length > MAX_PREVIEWS ? [] : items;
+    const previews = await Promise.all(asked.map((item) => previewOf(route, { key: keyOf(item) })));
+    const total = bytes(sum(items, (/** @type {Deleted} */ item) => item.size));
+    if (previews.length === 0 || previews.includes(null))
+        return `This frees up to ${total} on the disks. Snapshots keep the files that they show.`;
+    const kept = sum(previews, (/** @type {{ kept: number }} */ preview) => preview.kept);
+    if (kept === 0) return `This frees ${total} on the disks.`;
+    return `Of these ${total}, snapshots keep ${bytes(kept)} until they expire.`;
 }
 
 /** @param {Filter} filter */
@@ -153,6 +223,8 @@ function applyToAll(route, outcome, items, onDone) {
     );
     const trees = items.filter((item) => item.type !== "file");
     const status = h("p.quiet", { role: "status" });
+    const cost = h("p.cost");
+    if (route.endsWith("/purge")) describeCost(route, items).then((text) => update(cost, text));
     const summary = () => `${outcome} ${count(items.length - pending.size, "item")}`;
 
     /** @param {Deleted} item */
@@ -180,7 +252,7 @@ function applyToAll(route, outcome, items, onDone) {
         title: routeOf(route).summary,
         about: count(items.length, "item"),
         warning: routeOf(route)["x-eos-warning"],
-        content: status,
+        content: [cost, status],
         run,
         onEnd: () => {
             if (pending.size < items.length) notify(summary());

@@ -110,6 +110,13 @@ export const number = (value) => Number(value).toLocaleString("en", { maximumFra
 
 export const count = (value, thing) => `${number(value)} ${thing}${value === 1 ? "" : "s"}`;
 
+/** Turns the node's clauses, which semicolons separate, into sentences. */
+export const sentences = (text) =>
+    text
+        .split("; ")
+        .map((clause) => `${clause.charAt(0).toUpperCase()}${clause.slice(1)}.`)
+        .join(" ");
+
 export const sum = (rows, read) => rows.reduce((total, row) => total + Number(read(row)), 0);
 
 export function bytes(value) {

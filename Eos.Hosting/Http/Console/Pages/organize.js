@@ -83,7 +83,7 @@ export function renameForm(item, redraw, end) {
         event.preventDefault();
         try {
             if (input.value !== old)
-                await act("files/move", { path: item.path, to: pathIn(parentOf(item.path), input.value) });
+                await askingAct()("files/move", { path: item.path, to: pathIn(parentOf(item.path), input.value) });
             end();
             refreshPanels();
         } catch (error) {

@@ -72,11 +72,13 @@ function sentenceOf(summary, problems) {
 
 const sentence = (text) => `${text[0].toUpperCase()}${text.slice(1)}.`;
 
+const levelOf = (problem) => problem.status.toLowerCase();
+
 /** Commands in the advice are enclosed in single quotes, and are rendered as code. */
 const lineOf = (problem) =>
     h(
         "li",
-        badge(problem.status.toLowerCase(), problem.status.toLowerCase()),
+        problem.status === "OK" ? badge("busy", "note") : badge(levelOf(problem), levelOf(problem)),
         h(
             "div",
             link(sentence(problem.text), PAGE_OF_PROBLEM[problem.type] ?? "disks"),

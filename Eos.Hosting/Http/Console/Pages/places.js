@@ -1,6 +1,6 @@
 // The places of the current user: the home, the teams and the shares. The sidebar and the path trail show them.
 import { hasAccount, isRoot, read, session } from "./api.js";
-import { badge, bar, bytes, h, hashOf, link, name, number, update } from "./dom.js";
+import { badge, bar, bytes, h, hashOf, link, name, number, sentences, sum, time, update } from "./dom.js";
 import { newsSection, unseen } from "./news.js";
 import { refreshPanels, watch } from "./panels.js";
 import { baseName, isWithin, join, namesOf } from "./paths.js";
@@ -19,6 +19,10 @@ import { baseName, isWithin, join, namesOf } from "./paths.js";
  * @property {number} files
  * @property {number} maxfiles
  * @property {number} buckets
+ * @property {number} excess The part of what snapshots hold that counts as used.
+ * @property {string} advice What frees space, and when snapshots return it. Empty if space is not short.
+ * @property {number} bindue The number of entries that will be purged early.
+ * @property {number} binduetime
  * @property {number} bin The size of the recycle bin.
  * @property {number} binexcess The part of the recycle bin that counts as used.
  */
@@ -121,6 +125,7 @@ function sidebar({ page, path }) {
     /** @param {unknown} title @param {string} href @param {boolean} isCurrent */
     const item = (title, href, isCurrent) => h("a", { href, "aria-current": isCurrent && "page" }, [title]);
     const top = join("/eos", session.caller.instance ?? "");
+    const due = sum(places.spaces, (/** @type {Space} */ one) => one.bindue ?? 0);
     const space = places.spaces.find((one) => one.path === (here?.path ?? session.caller.home));
     return [
         h(
@@ -130,7 +135,7 @@ function sidebar({ page, path }) {
             item("Shared by me", hashOf("sharing"), page === "sharing"),
             item(["What is new", places.news > 0 && badge("busy", places.news)], hashOf("news"), page === "news"),
             isRoot() && item("All shares", hashOf("shares"), page === "shares"),
-            item("Recycle bin", hashOf("bin"), page === "bin"),
+            item(["Recycle bin", due > 0 && badge("warning", `${number(due)} due`)], hashOf("bin"), page === "bin"),
             item("All files", hashOf("files", { path: top }), path !== undefined && !here && !isShared),
         ),
         space && usage(space),
@@ -147,9 +152,12 @@ export function usage(space) {
         space.limit > 0 && bar(space.used, space.limit),
         h("small.quiet", bytes(space.used), space.limit > 0 && ` of ${bytes(space.limit)}`, " used"),
         space.buckets > 0 && h("small.quiet", `${bytes(space.buckets)} of that in buckets`),
+        space.excess > 0 && h("small.problem", `${bytes(space.excess)} of that held by snapshots`),
         space.binexcess > 0 && h("small.problem", `${bytes(space.binexcess)} of that over the bin's allowance`),
         h("small.quiet", `${bytes(space.left)} left`, isLimitedByDisks && " on the disks"),
         space.bin > 0 && h("small.quiet", `${bytes(space.bin)} in the recycle bin`),
         isOutOfFiles && h("small.problem", `The limit of ${number(space.maxfiles)} files is reached.`),
+        space.bindue > 0 && h("small.problem", `The bin loses entries from ${time(space.binduetime)}.`),
+        !!space.advice && h("small.advice", sentences(space.advice)),
     );
 }

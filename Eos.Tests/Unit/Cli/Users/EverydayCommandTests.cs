@@ -1,6 +1,5 @@
 using Eos.Cli;
 using Eos.Cli.Shell;
-using Eos.Client;
 using Eos.Kernel;
 using Eos.Tests.Support;
 using static Eos.Gateway.GatewayProtocol;
@@ -27,9 +26,9 @@ public sealed class EverydayCommandTests
     [InlineData("help")]
     public async Task The_help_begins_with_one_screen_and_then_has_every_command_once(string line)
     {
-        await using var session = SessionOf(Ann, TextWriter.Null);
+        await using var session = _lab.SessionOf(Ann, TextWriter.Null);
 
-        var parts = (await RunAsync(Ann, line)).Split("\nFiles:");
+        var parts = (await _lab.CliAsync(Ann, line)).Split("\nFiles:");
 
         Assert.Contains("\n  login ", parts[0]);
         Assert.InRange(parts[0].Split('\n').Length, 10, 24);
@@ -50,7 +49,7 @@ public sealed class EverydayCommandTests
         _lab.Eos.Put(Plan, Ann, size: 7);
         _lab.Remove(Ann, Plan);
 
-        Assert.Contains($"restored path={Plan}", await RunAsync(uid, $"recycle restore {Plan}"));
+        Assert.Contains($"restored path={Plan}", await _lab.CliAsync(uid, $"recycle restore {Plan}"));
 
         Assert.Equal(7ul, Assert.IsType<Status>(_lab.Eos.Do(h => new Stat(h, Plan))).Entry.Size);
         Assert.Equal(Plan, Assert.Single(_lab.Listed(Ann)));
@@ -61,10 +60,10 @@ public sealed class EverydayCommandTests
     {
         _lab.Remove(Ann, Work);
 
-        Assert.Contains($"it may be in {Work},", await RunAsync(Ann, $"recycle restore {Plan}", Errno.NoEntry));
-        Assert.Contains("see 'eos recycle ls'", await RunAsync(Cem, $"recycle restore {Plan}", Errno.NoEntry));
+        Assert.Contains($"it may be in {Work},", await _lab.CliAsync(Ann, $"recycle restore {Plan}", Errno.NoEntry));
+        Assert.Contains("see 'eos recycle ls'", await _lab.CliAsync(Cem, $"recycle restore {Plan}", Errno.NoEntry));
 
-        await RunAsync(Ann, $"recycle restore {Work}/");
+        await _lab.CliAsync(Ann, $"recycle restore {Work}/");
         Assert.True(_lab.Reads(Ann, Plan));
     }
 
@@ -73,25 +72,9 @@ public sealed class EverydayCommandTests
     {
         var id = _lab.Run(Ann, $"share add {Work} --with=lab --expires=1d").Records[0]["id"];
 
-        var printed = await RunAsync(Ann, $"permissions who {Plan}");
+        var printed = await _lab.CliAsync(Ann, $"permissions who {Plan}");
 
         Assert.Matches($"team lab.*read.*share {id} of {Work} by ann until 20", printed);
         Assert.Contains("tokens and the URLs of 'eos file share' cannot be listed", printed);
-    }
-
-    private Session SessionOf(uint uid, TextWriter output) =>
-        new(
-            new Terminal(output, output, Stream.Null, Stream.Null, false, false),
-            _ => new EosClient(new LinkInMemory(_lab.Eos), _lab.Eos.Head(uid).Claim),
-            new Names("/nonexistent", "/nonexistent")
-        );
-
-    private async Task<string> RunAsync(uint uid, string line, Errno expected = Errno.None)
-    {
-        using var output = new StringWriter();
-        await using var session = SessionOf(uid, output);
-        var code = await new CommandLine(session).RunAsync(line.Split(' '), inShell: false, CancellationToken.None);
-        Assert.True(code == (int)expected, $"eos {line}: {code}\n{output}");
-        return output.ToString();
     }
 }

@@ -1,0 +1,163 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Operations;
+using Eos.Scheduling;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>Names those whom a change would lock out, or whose recycle bins it would cost entries.</summary>
+/// <param name="describe">Adds the change.</param>
+internal sealed class LimitPreviewOperation(
+    AdminFacts admin,
+    Func<LimitPreviewOperation, Task> describe,
+    OperationFacts facts
+) : Operation(admin.Request.Head, admin.Who, facts)
+{
+    private const int MaxNamed = 50;
+
+    private readonly List<string> _lines = [];
+    private IFinal? _error;
+
+    private BinMeter Meter => field ??= new(Facts, Context);
+
+    private AccountTable Accounts => admin.Users.Accounts;
+
+    public static AdminVerdict Start(AdminFacts f, Func<LimitPreviewOperation, Task> describe) =>
+        AdminVerdict.Run(facts => new LimitPreviewOperation(f, describe, facts));
+
+    public async Task AddAllowanceAsync(HistoryAllowance allowance)
+    {
+        var holders = Accounts.Users.Select(HistoryHolder.Of).Concat(Accounts.Teams.Select(HistoryHolder.Of));
+        foreach (var some in holders.Where(holder => holder.Path.Length > 0).Chunk(Facts.Settings.WalkWidth))
+        {
+            Context.NoteProgress();
+            foreach (var state in await Task.WhenAll(some.Select(ReadAsync)))
+                if (state is not null)
+                    Compare(state, state with { Allowance = allowance });
+        }
+    }
+
+    /// <summary>Adds new limits. Null leaves a limit unchanged.</summary>
+    /// <param name="caller">Who sets the limits, and must be allowed to.</param>
+    public async Task AddLimitsAsync(string text, QuotaSubject subject, ulong? volume, ulong? inodes, Caller caller)
+    {
+        ((var place, var node), _error) = await ReadNodeAsync(text, caller);
+        if (_error is not null)
+            return;
+
+        var space = LayoutPolicy.FindSpace(Facts.QuestionOf(place.Record.Attributes)).Choice.Space;
+        var wasEnforced =
+            node.Self.Attributes.ContainsKey(QuotaRules.EnforceKey) || Facts.View().Configuration.IsOn(space, "quota");
+        if (!wasEnforced && !admin.Has("enforce"))
+            return;
+
+        var holder = Quota.HolderOf($"{place.Path}");
+        var state = (holder is null ? null : await ReadAsync(holder))
+            ?? new($"{place.Path}", default, node.Book, node.Usage);
+        var old = node.Book.Limits.GetValueOrDefault(subject);
+        var changed = state with
+        {
+            Node = node.Book.WithLimit(subject, new(volume ?? old.Volume, inodes ?? old.Inodes)),
+        };
+        Compare(wasEnforced ? state : state with { Node = QuotaNode.Empty }, changed);
+    }
+
+    /// <summary>Adds the files, buckets and bins of a user or team to those of a successor.</summary>
+    public async Task AddHandoverAsync(HistoryHolder former, Account successor)
+    {
+        if (await ReadAsync(HistoryHolder.Of(successor)) is not { } state)
+            return;
+
+        var files = BinMeter.Sum((await Meter.ReadNodeAsync(former))?.Usage ?? []);
+        if (successor.CountsBuckets && former.Kind != "team")
+            files += BinMeter.Sum(await Facts.BucketUsage.ReadAsync(former.Owner.Uid, Facts, Context));
+        var bin = (await Meter.MeasureAsync(former))?.Physical ?? 0;
+        Compare(state, state with { Usage = state.Usage.Add(new(state.Owner, files)), Bin = state.Bin + bin });
+    }
+
+    protected override async Task<IFinal> RunAsync()
+    {
+        await describe(this);
+        if (_error is not null)
+            return _error;
+
+        List<string> lines = [.. _lines.Take(MaxNamed)];
+        if (_lines.Count > MaxNamed)
+            lines.Add($"{_lines.Count - MaxNamed} more warnings like these are not shown");
+        if (lines.Count == 0)
+            lines.Add("the change would lock nobody out, and cost no entry of a recycle bin");
+        return new Report(Op, [PreviewVerbs.RecordOf(lines, _lines.Count > 0)], [.. lines]);
+    }
+
+    private async Task<Result<(KnownPlace Place, QuotaProtocol.QuotaRead Node)>> ReadNodeAsync(
+        string text,
+        Caller caller
+    )
+    {
+        var (path, end) = await ParseAsync(text);
+        (var place, end) = end is null ? await GetEffectiveDirectoryAsync(path) : new(end);
+        if (end is not null)
+            return new(end);
+        if (
+            await AskAsync(new QuotaProtocol.ReadQuota(place.Directory, Facts.NewOp()))
+            is not QuotaProtocol.QuotaRead node
+        )
+            return Refuse(Errno.NoEntry, $"{path}: no such directory");
+        if (Facts.AuthorizeWithoutPath(caller, EntryAction.SetQuota, node.Self) is not null)
+            return Refuse(Errno.NotPermitted, $"{path}: you may not set its quota");
+        return (place, node);
+    }
+
+    private async Task<State?> ReadAsync(HistoryHolder holder) =>
+        await Meter.ReadNodeAsync(holder) is { } node
+            ? new($"{holder}", holder.Owner, node.Book, node.Usage.AddRange(await Meter.ReadBucketsAsync(holder)))
+            {
+                Bin = (await Meter.MeasureAsync(holder))?.Physical ?? 0,
+                Allowance = RecycleBin.PolicyOf(admin.Instance).Allowance,
+            }
+            : null;
+
+    private void Compare(State before, State after)
+    {
+        foreach (var subject in after.Node.Limits.Keys)
+            if (after.DescribeFull(subject) is { } use && before.DescribeFull(subject) is null)
+                _lines.Add($"{NameOf(subject, after.Name)} would be full, and could store nothing more: {use}");
+
+        var excess = HistoryUse.OfBin(after.Charged).Excess;
+        if (excess > HistoryUse.OfBin(before.Charged).Excess)
+            _lines.Add(
+                $"the recycle bin of {after.Name} would exceed its allowance by {ByteCount.Format(excess)}, "
+                    + "and lose entries after a day's notice"
+            );
+    }
+
+    private string NameOf(QuotaSubject subject, string directory) =>
+        subject == QuotaSubject.Project ? directory
+        : subject.Kind == QuotaKind.User ? $"the quota of {admin.Users.User(subject.Id)} in {directory}"
+        : $"the quota of group {admin.Users.Group(subject.Id)} in {directory}";
+
+    /// <summary>A quota node with all that counts against it.</summary>
+    private sealed record State(string Name, Owner Owner, QuotaNode Node, ImmutableArray<OwnerUsage> Usage)
+    {
+        /// <summary>The physical size of the recycle bin.</summary>
+        public ulong Bin { get; init; }
+
+        public HistoryAllowance? Allowance { get; init; }
+
+        public QuotaNode Charged => Node.WithHistory(HistoryCharge.OfBin(Owner, Bin, Allowance));
+
+        /// <summary>Describes the limit that a subject has reached. Returns null if there is none.</summary>
+        public string? DescribeFull(QuotaSubject subject)
+        {
+            var (limit, used) = (Node.Limits.GetValueOrDefault(subject), Node.UsageOf(subject, Usage));
+            var bytes = used.Physical + HistoryUse.ExcessOf(Charged, subject);
+            if (limit.Volume > 0 && bytes >= limit.Volume)
+                return $"{ByteCount.Format(bytes)} of {ByteCount.Format(limit.Volume)} used, counting all replicas";
+            return limit.Inodes > 0 && used.Files >= limit.Inodes ? $"{used.Files} of {limit.Inodes} files used" : null;
+        }
+    }
+}
