@@ -72,6 +72,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format with policies and last uses of S3 keys, keys of teams, and trust rules.</summary>
     public const int KeyPoliciesFormat = 9;
 
+    /// <summary>The first format with mail addresses as ids of S3 keys, and any printable text as a secret.</summary>
+    public const int KeyTextFormat = 9;
+
     /// <summary>The first format in which directories count their changes, which sync clients need.</summary>
     public const int SyncClientsFormat = 9;
 

@@ -7,7 +7,7 @@ namespace Eos.Cli;
 /// <summary>POSIX information about this process. Without libc, the user and group are <c>nobody</c>.</summary>
 internal static partial class Posix
 {
-    private const uint Nobody = 99;
+    public const uint Nobody = 99;
     private const string CommandLineFile = "/proc/self/cmdline";
 
     public static uint Uid => OperatingSystem.IsWindows() ? Nobody : GetEuid();

@@ -19,6 +19,9 @@ internal sealed record SyncOptions(int Jobs, OwnerMap Owners, ExcludeList Exclud
     /// <summary>Whether this is the check of a full import: <c>--all --dry-run --exit-code</c>.</summary>
     public bool Checks { get; init; }
 
+    /// <summary>The users of MinIO that a full import copies, or null for none.</summary>
+    public IamExport? Iam { get; init; }
+
     public AcceptedKinds Accepted { get; init; } = AcceptedKinds.None;
 
     public bool Widens { get; init; }

@@ -59,11 +59,8 @@ internal static class AccessKeyVerbs
     private static AdminVerdict Add(AdminFacts f)
     {
         var id = f.Option("id");
-        if (id.Length is < 3 or > 128 || !id.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.'))
-            return Refuse(
-                Errno.Invalid,
-                "a key id must consist of 3 to 128 letters, digits, dots, dashes and underscores"
-            );
+        if (AccessKeyLimits.ValidateId(id) is { } badId)
+            return Refuse(badId);
         var (owner, error) = f.Has("team") ? FindTeamOfCaller(f) : FindUser(f);
         if ((ValidateSecret(f) ?? error) is { } invalid)
             return invalid;
@@ -78,6 +75,8 @@ internal static class AccessKeyVerbs
             return Refuse(malformed);
 
         var key = new StoredAccessKey(id, owner.Uid, owner.Gid, f.Now.Seconds, f.Option("secret")) { Scope = scope };
+        if (RequireFormat(f, key) is { } early)
+            return early;
         return StoredAccessKey.Find(f.Instance, id) is { } there && there with { Made = key.Made } == key
             ? Show(f, there)
             : Change(now => Store(f, now, key), EnvironmentLines(key));
@@ -85,15 +84,15 @@ internal static class AccessKeyVerbs
 
     private static AdminVerdict? ValidateSecret(AdminFacts f)
     {
-        var secret = f.Option("secret");
-        var minLength = f.Who.IsRoot ? 8 : 16; // Root can import the short secrets that MinIO allows.
-        return secret.Length < minLength || secret.Length > 128 || !secret.All(c => c is > ' ' and <= '~')
-            ? Refuse(
-                Errno.Invalid,
-                $"a secret must consist of {minLength} to 128 printable ASCII characters, without spaces"
-            )
-            : null;
+        var minLength = f.Who.IsRoot ? AccessKeyLimits.MinImportedSecretLength : AccessKeyLimits.MinSecretLength;
+        return AccessKeyLimits.ValidateSecret(f.Option("secret"), minLength) is { } invalid ? Refuse(invalid) : null;
     }
+
+    private static AdminVerdict? RequireFormat(AdminFacts f, StoredAccessKey key) =>
+        key.HasExtendedText
+        && Levels.Require(Levels.KeyTextFormat, f.Format, "a key id or secret with these characters") is { } early
+            ? Refuse(early)
+            : null;
 
     private static (Owner Owner, AdminVerdict? Error) FindUser(AdminFacts f)
     {
@@ -152,7 +151,12 @@ internal static class AccessKeyVerbs
     /// <summary>Prints a key. For a team's key, it first records who sees the secret.</summary>
     private static AdminVerdict Show(AdminFacts f, StoredAccessKey key)
     {
-        var record = AccessKeyListing.RecordOf(f, key).Add("secret", key.Secret).Add("scope", key.Scope.Write());
+        var record = AccessKeyListing
+            .RecordOf(f, key)
+            .Add("secret", key.Secret)
+            .Add("scope", key.Scope.Write())
+            .Add("policy", key.Scope.Policy)
+            .Add("expires", $"{key.Scope.Expires}");
         if (!IsOfTeam(f, key) || !PeopleOf(f.Who).Any())
             return AdminVerdict.Rows([record], EnvironmentLines(key));
         return Run(facts => new AccountOperation(f, facts)
@@ -180,7 +184,7 @@ internal static class AccessKeyVerbs
     private static AdminVerdict Rotate(AdminFacts f, StoredAccessKey key)
     {
         var rotated = key with { Secret = f.Option("secret") };
-        return Change(Revise, EnvironmentLines(rotated));
+        return RequireFormat(f, rotated) ?? Change(Revise, EnvironmentLines(rotated));
 
         Revision Revise(InstanceState now)
         {
@@ -221,6 +225,12 @@ internal static class AccessKeyVerbs
         new[] { (who.Principal ?? who).Uid, who.Uid }.Where(uid => uid != 0).Take(1);
 
     /// <summary>Formats the key as environment variables, for <c>export</c> or <c>env</c>.</summary>
-    private static string[] EnvironmentLines(StoredAccessKey key) =>
-        [$"AWS_ACCESS_KEY_ID={key.Id}", $"AWS_SECRET_ACCESS_KEY={key.Secret}"];
+    /// <remarks>A secret with spaces is quoted, so that a shell does not run a part of it.</remarks>
+    private static string[] EnvironmentLines(StoredAccessKey key)
+    {
+        var secret = key.HasPlainSecret
+            ? key.Secret
+            : $"'{key.Secret.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+        return [$"AWS_ACCESS_KEY_ID={key.Id}", $"AWS_SECRET_ACCESS_KEY={secret}"];
+    }
 }

@@ -14,6 +14,9 @@ internal static class TeamBuckets
     /// <summary>The uid of grantees and lifecycle rules in a team's bucket. It has only the team's rights.</summary>
     public const uint GuestUid = int.MaxValue - 1;
 
+    /// <summary>The distance between a team's gid and the uid of its keys. No user can get such a uid.</summary>
+    public const uint KeyUidOffset = 1 << 30;
+
     public static bool IsOfTeam(this DirectoryRecord bucket) =>
         bucket.Owner.Uid == 0 && bucket.Attributes.ContainsKey(Key);
 

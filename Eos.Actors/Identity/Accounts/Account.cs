@@ -119,12 +119,10 @@ internal sealed record Account(string Name, uint Uid, uint Gid)
 /// <summary>A group stored by the instance.</summary>
 internal sealed record Team(string Name, uint Gid, ImmutableArray<uint> Members)
 {
-    /// <summary>The distance between a team's gid and the uid of its keys. No user can get such a uid.</summary>
-    public const uint KeyUidOffset = 1 << 30;
-
     /// <summary>The uid under which the team's own S3 keys act, or null if the gid is too large to have one.</summary>
     [JsonIgnore]
-    public uint? KeyUid => Gid < TeamBuckets.GuestUid - KeyUidOffset ? Gid + KeyUidOffset : null;
+    public uint? KeyUid =>
+        Gid < TeamBuckets.GuestUid - TeamBuckets.KeyUidOffset ? Gid + TeamBuckets.KeyUidOffset : null;
 
     public string Directory { get; init; } = "";
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Eos.Api;
 using Eos.Instance;
 
 namespace Eos.Identity;
@@ -122,7 +123,7 @@ internal sealed class AccountTable
 
     /// <summary>Returns the team whose own keys act under this uid, even if the team was removed.</summary>
     public Team? TeamOfKeyUid(uint uid) =>
-        Team(unchecked(uid - Identity.Team.KeyUidOffset)) is { } team && team.KeyUid == uid ? team : null;
+        Team(unchecked(uid - TeamBuckets.KeyUidOffset)) is { } team && team.KeyUid == uid ? team : null;
 
     /// <summary>Checks whether a removed user or team had this name.</summary>
     public bool WasUsed(string name) => _removedUsers[name].Any() || _removedTeams[name].Any();

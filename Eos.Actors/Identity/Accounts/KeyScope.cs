@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
+using Eos.Api;
 using Eos.Kernel;
 
 namespace Eos.Identity;
@@ -12,8 +13,6 @@ namespace Eos.Identity;
 /// <param name="Expires">The expiry time in Unix seconds, or 0 for never.</param>
 internal sealed record KeyScope(string Bucket, string Prefix, bool IsReadOnly, long Expires)
 {
-    public const int MaxPolicyLength = 8192;
-
     public static readonly KeyScope Unlimited = new("", "", false, 0);
 
     private const int MaxLength = 1024;
@@ -51,7 +50,12 @@ internal sealed record KeyScope(string Bucket, string Prefix, bool IsReadOnly, l
             return (scope, new(Errno.Invalid, "a prefix requires a bucket, and the expiry time must be in the future"));
         if (scope is { IsReadOnly: true, IsWriteOnly: true })
             return (scope, new(Errno.Invalid, "--read-only and --write-only are mutually exclusive"));
-        return (scope, options.ContainsKey("policy") ? CredentialPolicy.Validate(scope.Policy, MaxPolicyLength) : null);
+        return (
+            scope,
+            options.ContainsKey("policy")
+                ? CredentialPolicy.Validate(scope.Policy, AccessKeyLimits.MaxPolicyLength)
+                : null
+        );
     }
 
     /// <summary>Parses the fields that <see cref="Write"/> produces.</summary>

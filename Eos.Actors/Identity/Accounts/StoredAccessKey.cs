@@ -11,16 +11,28 @@ internal sealed record StoredAccessKey(string Id, uint Uid, uint Gid, long Made,
     /// <summary>The min time between two recorded uses of a key, in seconds.</summary>
     public const long UseIntervalSeconds = 3600;
 
+    /// <summary>Stands for a space in a stored secret, because spaces separate the fields of a row.</summary>
+    private const char StoredSpace = '\u001f';
+
     public KeyScope Scope { get; init; } = KeyScope.Unlimited;
 
     public string Text =>
-        string.Create(CultureInfo.InvariantCulture, $"{Uid} {Gid} {Made} {Secret} {Scope.Write()}").TrimEnd();
+        string.Create(CultureInfo.InvariantCulture, $"{Uid} {Gid} {Made} {StoredSecret} {Scope.Write()}").TrimEnd(' ');
+
+    /// <summary>Whether the id or secret has characters that need <see cref="Levels.KeyTextFormat"/>.</summary>
+    public bool HasExtendedText => Id.AsSpan().ContainsAny('@', '+') || !HasPlainSecret;
+
+    /// <summary>Whether the secret has only printable ASCII characters, and no space.</summary>
+    public bool HasPlainSecret => Secret.All(c => c is > ' ' and <= '~');
+
+    private string StoredSecret => Secret.Replace(' ', StoredSpace);
 
     public static StoredAccessKey Parse(string id, string row)
     {
         var args = row.Split(' ');
         var numbers = args[..3].Select(arg => long.Parse(arg, CultureInfo.InvariantCulture)).ToList();
-        return new(id, (uint)numbers[0], (uint)numbers[1], numbers[2], args[3]) { Scope = KeyScope.Parse(args[4..]) };
+        var secret = args[3].Replace(StoredSpace, ' ');
+        return new(id, (uint)numbers[0], (uint)numbers[1], numbers[2], secret) { Scope = KeyScope.Parse(args[4..]) };
     }
 
     public static StoredAccessKey? Find(InstanceState state, string id) =>

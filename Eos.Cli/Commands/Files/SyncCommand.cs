@@ -76,6 +76,11 @@ internal static class SyncCommand
             "--all",
             "Also copy versions, locks and settings from S3, or owners, links and ACLs from EOS (root only). The source s3:// means all buckets."
         );
+        var iam = Value(
+            "--iam",
+            "With --all and s3://, also import the keys and policies in this result of 'mc admin cluster iam export'.",
+            "file"
+        );
         var acceptLoss = Flag("--accept-loss", "With --exit-code, accept that the copy lacks versions or locks.");
         var accept = new Option<string[]>("--accept")
         {
@@ -102,6 +107,7 @@ internal static class SyncCommand
             bandwidth,
             exitCode,
             all,
+            iam,
             acceptLoss,
             accept,
         };
@@ -162,6 +168,8 @@ internal static class SyncCommand
                         Errno.Invalid,
                         $"{typed[0]}: the URL has no bucket name; use --all for all buckets"
                     );
+                if (parsed.GetValue(iam) is not null && typed[0] != S3Bucket.Scheme)
+                    throw new EosException(Errno.Invalid, $"--iam requires --all and the source {S3Bucket.Scheme}");
 
                 var lines = ReadLines(parsed.GetValue(map));
                 var mayNameAccounts =
@@ -178,6 +186,7 @@ internal static class SyncCommand
                     IsDryRun = parsed.GetValue(dryRun),
                     CopiesAll = parsed.GetValue(all),
                     Checks = parsed.GetValue(all) && parsed.GetValue(exitCode),
+                    Iam = parsed.GetValue(iam) is { } export ? IamExport.Read(export) : null,
                     Accepted = new([
                         .. parsed.GetValue(accept) ?? [],
                         .. parsed.GetValue(acceptLoss) ? Omissions.Losses : [],

@@ -23,7 +23,12 @@ internal sealed class ServerCheck(ImportContext context, S3Probe probe, bool has
     public async Task RunAsync(string bucket, string target)
     {
         _report.AddOutOfScope("hidden keys", "no request finds a key that the source leaves out of its listings");
-        _report.AddOutOfScope("users of the source", "S3 does not reveal them, or their own policies");
+        _report.AddOutOfScope(
+            "users of the source",
+            context.Options.Iam is null
+                ? "S3 does not reveal them, or their own policies; for MinIO, add --iam"
+                : "they are taken from the export, which lacks later changes"
+        );
         if (bucket.Length > 0)
         {
             await _report.TryAsync(Buckets, () => CheckBucketAsync(bucket, target, relative: ""));

@@ -36,6 +36,8 @@ internal sealed class ServerImport(ImportContext context, S3Bucket source, strin
             await CopyAllAsync(probe, names);
 
         await context.Removals.RunAsync(cancel);
+        if (context.Options.Iam is { } export)
+            await context.TryAsync(() => new IamImport(context, source, top, cancel).RunAsync(export, names));
         if (context.Options.Checks)
             await new ServerCheck(context, probe, source.HasOpaqueETags, cancel).RunAsync(
                 source.Name,

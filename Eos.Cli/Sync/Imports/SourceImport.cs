@@ -21,6 +21,10 @@ internal static class SourceImport
         if (unmarked is not null && context.Options.Deletes)
             throw unmarked.ToException();
 
+        var keyless = Levels.Require(Levels.KeyPoliciesFormat, (int)version.Format, "sync --iam");
+        if (keyless is not null && context.Options.Iam is not null)
+            throw keyless.ToException();
+
         context = context with { StoresMarks = unmarked is null };
         if (context.Options is { Checks: true, ComparesChecksums: false })
             context.Check.AddOutOfScope(CheckReport.Contents, "add --checksum to compare them");

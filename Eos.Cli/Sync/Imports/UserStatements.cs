@@ -38,6 +38,19 @@ internal static class UserStatements
         return BucketAccessMap.PolicyOf([.. policy.Length == 0 ? [] : StatementsOf(policy), .. kept]);
     }
 
+    public static IEnumerable<JsonObject> Of(DirectoryRecord bucket) =>
+        AllOf(bucket).Where(one => IsSid($"{one["Sid"]}"));
+
+    /// <summary>Returns a bucket's policy with other statements of this kind, or an empty string for none.</summary>
+    public static string Replace(DirectoryRecord bucket, IEnumerable<JsonObject> statements)
+    {
+        List<JsonObject> all = [.. AllOf(bucket).Where(one => !IsSid($"{one["Sid"]}")), .. statements];
+        return all.Count == 0 ? "" : BucketAccessMap.PolicyOf(all);
+    }
+
+    private static IEnumerable<JsonObject> AllOf(DirectoryRecord bucket) =>
+        BucketPolicy.Of(bucket) is null ? [] : StatementsOf(bucket.Attributes[BucketPolicy.Key]);
+
     private static IEnumerable<JsonObject> StatementsOf(string policy) =>
         BucketAccessMap.ItemsOf(JsonNode.Parse(policy.TrimStart('\uFEFF'))!["Statement"]).OfType<JsonObject>();
 }

@@ -18,34 +18,15 @@ public sealed class GuideMoveTests(GuideNode node) : IClassFixture<GuideNode>
         for text in first second; do echo $text > text; mc cp text 'old/papers/a b+c'; done
         mc cp text old/papers/gone; mc rm old/papers/gone; mc cp text old/public/page
         mc legalhold set 'old/papers/a b+c'; mc retention set governance 1d 'old/papers/a b+c'
+        mc mb old/detector; mc admin user add old APP_KEY APP_SECRET; mc admin user add old dashboard dashboard-secret
+        mc admin policy attach old readwrite --user APP_KEY; mc admin policy attach old readonly --user dashboard
         """;
 
     [MinioFact]
     public async Task A_lab_moves_from_MinIO_with_its_versions_locks_and_rules()
     {
-        using var folder = new TemporaryFolder();
-        var address = $"127.0.0.1:{FreePort.Take(1)[0]}";
-        using var minio = Child.Start(
-            "minio",
-            ["server", "--quiet", "--address", address, folder.Of("drive")],
-            [
-                ("HOME", folder.Path),
-                ("MINIO_UPDATE", "off"),
-                ("MINIO_BROWSER", "off"),
-                ("MINIO_CALLHOME_ENABLE", "off"),
-                ("MINIO_ROOT_USER", "admin"),
-                ("MINIO_ROOT_PASSWORD", "example-only"),
-            ]
-        );
-        try
-        {
-            await MoveBucketsAsync($"http://{address}");
-        }
-        finally
-        {
-            minio.Kill();
-            await minio.WaitForExitAsync();
-        }
+        await using var minio = await RealS3Server.StartMinioAsync();
+        await MoveBucketsAsync(minio.Url);
     }
 
     [XRootDFact]
@@ -116,17 +97,13 @@ public sealed class GuideMoveTests(GuideNode node) : IClassFixture<GuideNode>
     private async Task MoveBucketsAsync(string url)
     {
         const string listIds = "mc ls --versions --json $alias/papers | grep -o '\"versionId\":\"[^\"]*\"'";
-        await Eventually.Is(
-            () => node.TryAsync($"export MC_UPDATE=off; mc alias set old {url} admin example-only; mc ls old"),
-            listing => listing.Code == 0,
-            "MinIO is ready"
-        );
-        await node.RunAsync(CreateBuckets);
         node.Capture("OLD_URL", url, ".+");
-        node.Capture("OLD_KEY", "admin", ".+");
-        node.Capture("OLD_SECRET", "example-only", ".+");
-        node.Capture("APP_KEY", "papers-app", ".+");
+        node.Capture("OLD_KEY", RealS3Server.Id, ".+");
+        node.Capture("OLD_SECRET", RealS3Server.Secret, ".+");
+        node.Capture("APP_KEY", "ann@example.org", ".+");
         node.Capture("APP_SECRET", "8letters", ".+");
+        await node.RunAsync("export MC_UPDATE=off; mc alias set old OLD_URL OLD_KEY OLD_SECRET");
+        await node.RunAsync(CreateBuckets);
         node.Capture("RULE_ID", await node.RunAsync("mc ilm rule export old/papers"), "(?<=\"ID\": ?\")[^\"]+");
 
         await node.FollowAsync(Guide.MoveFromMinio, "Choose the owners");
@@ -136,7 +113,11 @@ public sealed class GuideMoveTests(GuideNode node) : IClassFixture<GuideNode>
             "1 created, 0 replaced, 0 updated",
             await node.FollowAsync(Guide.MoveFromMinio, "Copy the buckets")
         );
-        await node.FollowAsync(Guide.MoveFromMinio, "Check the copy");
+        Assert.Contains("2 created", await node.FollowAsync(Guide.MoveFromMinio, "Import the keys"));
+        Assert.Matches(
+            "(?s)equal: access keys: 2\n.*result: passed",
+            await node.FollowAsync(Guide.MoveFromMinio, "Check the copy")
+        );
         await node.FollowAsync(Guide.MoveFromMinio, "Switch the applications");
 
         var ids = await node.RunAsync($"alias=old; {listIds}");
@@ -146,6 +127,10 @@ public sealed class GuideMoveTests(GuideNode node) : IClassFixture<GuideNode>
         Assert.Contains("ON", await node.RunAsync($"mc legalhold info {held}"));
         Assert.Contains("GOVERNANCE", await node.RunAsync($"mc retention info {held}"));
         Assert.Matches("(?=.*tmp/)(?=.*Disabled)", await node.RunAsync("mc ilm rule export new/papers"));
+
+        await node.RunAsync("mc alias set viewer https://host1:8445 dashboard dashboard-secret --api s3v4");
+        Assert.NotEqual(0, (await node.TryAsync("mc rm 'viewer/papers/a b+c'")).Code);
+        Assert.Equal("third\n", await node.RunAsync("mc cat 'viewer/papers/a b+c'"));
 
         await node.FollowAsync(Guide.MoveFromMinio, "Turn on lifecycle rules");
         await node.FollowAsync(Guide.MoveFromMinio, "Copy the buckets");

@@ -6,7 +6,7 @@ namespace Eos.Tests.Support;
 /// <summary>A MinIO or SeaweedFS server on loopback, as the source of an import.</summary>
 internal sealed class RealS3Server : IAsyncDisposable
 {
-    private const string Id = "admin",
+    public const string Id = "admin",
         Secret = "example-only";
 
     private readonly TemporaryFolder _folder = new();
@@ -21,6 +21,8 @@ internal sealed class RealS3Server : IAsyncDisposable
 
     public S3User Admin { get; }
 
+    public string Url => $"http://{_address}";
+
     /// <summary>The folder in which the server stores its buckets.</summary>
     public string Data => _folder.Of("data");
 
@@ -28,7 +30,7 @@ internal sealed class RealS3Server : IAsyncDisposable
         [
             ("HOME", _folder.Path),
             ("no_proxy", "*"),
-            ("AWS_ENDPOINT_URL_S3", $"http://{_address}"),
+            ("AWS_ENDPOINT_URL_S3", Url),
             ("AWS_ACCESS_KEY_ID", Id),
             ("AWS_SECRET_ACCESS_KEY", Secret),
             ("AWS_SESSION_TOKEN", null),

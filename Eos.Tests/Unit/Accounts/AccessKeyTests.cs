@@ -1,4 +1,5 @@
 using Eos.Admin;
+using Eos.Api;
 using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
@@ -39,6 +40,21 @@ public sealed class AccessKeyTests
         Assert.Equal(("probe", "lab(team)", "ann(removed)"), (key["id"], key["user"], key["seen-by-former"]));
     }
 
+    [Theory]
+    [InlineData(" two  words ")]
+    [InlineData("l'été à Genève")]
+    [InlineData("100%20sure")]
+    public void An_imported_key_keeps_a_mail_address_as_its_id_and_any_printable_secret(string secret)
+    {
+        var key = new StoredAccessKey("ann+lab@example.org", 1, 2, 3, secret);
+        var limited = key with { Scope = new("b", "p", true, 0) };
+
+        Assert.Equal(key, StoredAccessKey.Parse(key.Id, key.Text));
+        Assert.Equal(limited, StoredAccessKey.Parse(key.Id, limited.Text));
+        Assert.Null(AccessKeyLimits.ValidateId(key.Id) ?? AccessKeyLimits.ValidateSecret(secret, 8));
+        Assert.NotNull(AccessKeyLimits.ValidateSecret($"{secret}\u001f", 8));
+    }
+
     [Fact]
     public void Leaving_names_the_keys_that_the_member_has_seen_until_their_secret_is_replaced()
     {
@@ -69,7 +85,7 @@ public sealed class AccessKeyTests
         Assert.Contains("note: these S3 keys stop working: probe", _lab.Run(Root, "team rm lab").Lines);
 
         Assert.DoesNotContain(_lab.Eos.Instance.State.Sections.Keys, name => name.Contains("s3-"));
-        Assert.True(AccountTable.Of(_lab.Eos.Instance.State).IsDisabled(Gid + Team.KeyUidOffset));
+        Assert.True(AccountTable.Of(_lab.Eos.Instance.State).IsDisabled(Gid + TeamBuckets.KeyUidOffset));
     }
 
     [Fact]
