@@ -102,6 +102,47 @@ public sealed class IamImportProperties
         Assert.EndsWith(reason, Assert.Throws<EosException>(() => IamExport.Read(folder.Of("iam.zip"))).Message);
     }
 
+    [Fact]
+    public void A_service_account_keeps_its_expiry_time_and_is_left_out_if_it_or_its_parent_cannot_work_here()
+    {
+        var now = DateTimeOffset.FromUnixTimeSeconds(2_000_000_000);
+        var all = JsonNode.Parse("""{"Statement": [{"Effect": "Allow", "Action": "s3:*", "Resource": "*"}]}""")!;
+        var account = new IamExport.ServiceAccount(User, "the secret", "on", new() { ["sa-policy"] = "inherited-policy" });
+        var export = new IamExport(
+            new() { ["p"] = all.AsObject() },
+            new() { [User] = new("the secret", "enabled"), ["gone"] = new("the secret", "disabled") },
+            [],
+            new()
+            {
+                ["expiring"] = account with { Expiration = now.AddHours(1) },
+                ["lasting"] = account with { Expiration = DateTimeOffset.UnixEpoch },
+                ["expired"] = account with { Expiration = now },
+                ["off"] = account with { Status = "off" },
+                ["of-gone"] = account with { Parent = "gone" },
+                ["of-ldap"] = account with { Parent = "uid=cem" },
+            },
+            new() { [User] = new("p"), ["gone"] = new("p") },
+            [],
+            new() { ["uid=cem"] = new("p") }
+        );
+        var named = new List<(string Id, string Kind)>();
+
+        var keys = new IamKeyReader(export, "admin", Instant.From(now), (id, why) => named.Add((id, why.Kind))).Read();
+
+        Assert.Equal([(User, 0), ("expiring", 2_000_003_600), ("lasting", 0)], keys.Select(key => (key.Id, key.Expires)));
+        Assert.Equal(
+            [
+                ("uid=cem", IamKinds.External),
+                ("gone", IamKinds.Inactive),
+                ("expired", IamKinds.Inactive),
+                ("of-gone", IamKinds.Inactive),
+                ("of-ldap", IamKinds.External),
+                ("off", IamKinds.Inactive),
+            ],
+            named
+        );
+    }
+
     private static List<IamKey> Import(JsonObject parent, JsonObject? own, List<Omission> named)
     {
         var claims = new JsonObject { ["sa-policy"] = own is null ? "inherited-policy" : "embedded-policy" };

@@ -29,6 +29,11 @@ internal sealed class ServerCheck(ImportContext context, S3Probe probe, bool has
                 ? "S3 does not reveal them, or their own policies; for MinIO, add --iam"
                 : "they are taken from the export, which lacks later changes"
         );
+        if (context.Options.Iam is not null)
+            _report.AddOutOfScope(
+                "requests with the keys",
+                "only their policies are compared; no key can set an ACL, and that of a team cannot create buckets"
+            );
         if (bucket.Length > 0)
         {
             await _report.TryAsync(Buckets, () => CheckBucketAsync(bucket, target, relative: ""));
