@@ -20,7 +20,10 @@ internal static class AffectedKeys
             from id in CredentialTable.Of(f.Instance).Derived[Lineage.OfUser(uid, f.Instance)]
             where id.StartsWith(CredentialIds.AccessKey, StringComparison.Ordinal)
             select id[CredentialIds.AccessKey.Length..];
-        return WithNotes(change, [.. Stopped(IdsOf(f, uid).Union(derived)), .. SeenBy(f, uid, gid: null)]);
+        return WithNotes(
+            change,
+            [.. Stopped(IdsOf(f, uid).Union(derived)), .. RemovedRules(f, uid), .. SeenBy(f, uid, gid: null)]
+        );
     }
 
     /// <summary>The keys of teams survive a revocation, although whoever had the credentials may know them.</summary>
@@ -45,7 +48,7 @@ internal static class AffectedKeys
     {
         if (f.Users.Accounts.Team(f.Word(0)) is not { KeyUid: { } uid } || change is not AdminVerdict.Alter alter)
             return change;
-        return WithNotes(alter with { Revise = Revise }, Stopped(IdsOf(f, uid)));
+        return WithNotes(alter with { Revise = Revise }, [.. Stopped(IdsOf(f, uid)), .. RemovedRules(f, uid)]);
 
         Revision Revise(InstanceState now) =>
             CredentialTable
@@ -60,6 +63,12 @@ internal static class AffectedKeys
         CredentialTable.Of(f.Instance).AccessKeyIds[uid];
 
     private static IEnumerable<string> Stopped(IEnumerable<string> ids) => Note("these S3 keys stop working", ids);
+
+    private static IEnumerable<string> RemovedRules(AdminFacts f, uint uid) =>
+        Note(
+            "these trust rules are removed",
+            TrustRule.In(f.Instance).Where(rule => rule.Uid == uid).Select(rule => rule.Name)
+        );
 
     /// <param name="gid">The team whose keys count, or null for all teams.</param>
     private static IEnumerable<string> SeenBy(AdminFacts f, uint uid, uint? gid) =>

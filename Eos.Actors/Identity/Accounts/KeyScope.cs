@@ -35,19 +35,20 @@ internal sealed record KeyScope(string Bucket, string Prefix, bool IsReadOnly, l
     public static (KeyScope Scope, Refusal? Error) Read(IReadOnlyDictionary<string, string> options, Instant now)
     {
         var (bucket, prefix) = (options.GetValueOrDefault("bucket", ""), options.GetValueOrDefault("prefix", ""));
-        var isValid =
+        var hasValidExpiry =
             long.TryParse(options.GetValueOrDefault("expires", "0"), CultureInfo.InvariantCulture, out var expires)
-            && (expires == 0 || (expires > now.Seconds && expires <= uint.MaxValue))
-            && (bucket.Length > 0 || prefix.Length == 0)
-            && bucket.Length + prefix.Length <= MaxLength
-            && !(bucket + prefix).Any(char.IsControl);
+            && (expires == 0 || (expires > now.Seconds && expires <= uint.MaxValue));
         var scope = new KeyScope(bucket, prefix, options.ContainsKey("read-only"), expires)
         {
             IsWriteOnly = options.ContainsKey("write-only"),
             Policy = options.GetValueOrDefault("policy", ""),
         };
-        if (!isValid)
-            return (scope, new(Errno.Invalid, "a prefix requires a bucket, and the expiry time must be in the future"));
+        if (!hasValidExpiry)
+            return (scope, new(Errno.Invalid, "the expiry time must be in the future, and before the year 2106"));
+        if (bucket.Length == 0 && prefix.Length > 0)
+            return (scope, new(Errno.Invalid, "a prefix requires a bucket"));
+        if (bucket.Length + prefix.Length > MaxLength || (bucket + prefix).Any(char.IsControl))
+            return (scope, new(Errno.Invalid, $"a bucket and prefix may have up to {MaxLength} printable characters"));
         if (scope is { IsReadOnly: true, IsWriteOnly: true })
             return (scope, new(Errno.Invalid, "--read-only and --write-only are mutually exclusive"));
         return (

@@ -9,11 +9,11 @@ public sealed class ConsoleBinTests(ConsoleInstance eos)
     [ChromiumFact]
     public async Task The_bin_fits_every_width_and_says_what_emptying_it_frees()
     {
-        const string path = "/eos/dev/home/tidy/measurements of the second run, with corrections.csv";
-        await eos.EosAsync("user", "add", "tidy");
+        const string path = "/eos/dev/home/emptier/measurements of the second run, with corrections.csv";
+        await eos.EosAsync("user", "add", "emptier");
         await StoreAsync(path);
         await eos.EosAsync("rm", path);
-        await using var tab = await LogInAsync("tidy");
+        await using var tab = await LogInAsync("emptier");
         await tab.GoAsync("bin");
         await tab.SeesAsync("second run", "tbody");
 
@@ -38,25 +38,25 @@ public sealed class ConsoleBinTests(ConsoleInstance eos)
     [ChromiumFact]
     public async Task A_handover_that_fills_the_heir_s_home_needs_a_second_confirmation()
     {
-        await eos.EosAsync("user", "add", "leaver");
+        await eos.EosAsync("user", "add", "retiree");
         await eos.EosAsync("user", "add", "heir", "--quota", "3");
-        await StoreAsync("/eos/dev/home/leaver/f");
+        await StoreAsync("/eos/dev/home/retiree/f");
         await using var tab = await eos.LogInAsync();
         await Eventually.Is(
-            () => eos.EosAsync("user", "rm", "leaver", "--to", "heir", "--preview"),
+            () => eos.EosAsync("user", "rm", "retiree", "--to", "heir", "--preview"),
             preview => preview.Contains("would be full"),
             "the totals include the file"
         );
 
         await tab.GoAsync("people");
-        await tab.ClickAsync("Remove", "leaver");
+        await tab.ClickAsync("Remove", "retiree");
         await tab.Page.TypeAsync("dialog [name=heir]", "heir\n");
         await tab.SeesAsync("The home of heir would be full", "dialog");
         await tab.CaptureAsync("handover");
-        Assert.Contains("leaver", await eos.EosAsync("user", "ls"));
+        Assert.Contains("retiree", await eos.EosAsync("user", "ls"));
 
         await tab.SubmitAsync();
-        Assert.Contains("from-leaver", await eos.EosAsync("ls", "/eos/dev/home/heir"));
+        Assert.Contains("from-retiree", await eos.EosAsync("ls", "/eos/dev/home/heir"));
         await eos.EosAsync("user", "set", "heir", "--quota", "1M");
     }
 

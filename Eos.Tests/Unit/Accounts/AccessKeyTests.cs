@@ -177,7 +177,7 @@ public sealed class AccessKeyTests
         Assert.NotEqual(first["fingerprint"], Matched($"{Token} --subject=job-1")[0]["fingerprint"]);
         _lab.Run(Root, "user disable ann");
         Assert.Empty(Matched($"{Token} --subject=job-1"));
-        _lab.Run(Root, "user rm ann");
+        Assert.Contains("note: these trust rules are removed: jobs", _lab.Run(Root, "user rm ann").Lines);
         Assert.Empty(_lab.Run(Root, "s3 trust ls").Records);
     }
 

@@ -27,6 +27,8 @@ internal static class CredentialPolicyRules
         if (decision is { Effect: PolicyEffect.Allow } or { Effect: PolicyEffect.None, Action: ListBuckets })
             return null;
 
+        if (request.Actions[0] == "DeleteObjects")
+            resource = $"{bucket}/*";
         var what = $"s3:{decision.Action} on {PolicyParser.ResourcePrefix}{(resource.Length > 0 ? resource : "*")}";
         if (request.Context.TryGetValue(PrefixKey, out var prefix))
             what += $" with the prefix '{prefix}'";

@@ -50,7 +50,8 @@ internal sealed class WebIdentityVerifier(HttpSettings settings, IClock clock, I
     public static S3Error Untrusted(JsonWebToken token) =>
         Invalid(
             $"no trust rule accepts this token, or its signature is wrong: issuer '{token.Issuer}', audience "
-                + $"'{string.Join("', '", token.Audiences)}', subject '{token.Subject}'; see 'eos s3 trust ls'"
+                + $"'{string.Join("', '", token.Audiences)}', subject '{token.Subject}'; "
+                + "a RoleArn with the name of a rule selects only that rule; see 'eos s3 trust ls'"
         );
 
     /// <param name="keySet">The issuer's keys as JSON, or empty to fetch them.</param>
