@@ -8,6 +8,8 @@ internal sealed class XRootDDirectory(XRootDDirectory.Server server, string path
 {
     private const int ParallelStats = 16;
 
+    private const int MaxLinkLength = 4096;
+
     /// <summary>The ids and mtimes of this directory and those above it, which are known after the listing.</summary>
     private ImmutableHashSet<(ulong Id, long Modified)> _ancestors = parent?._ancestors ?? [];
 
@@ -49,9 +51,9 @@ internal sealed class XRootDDirectory(XRootDDirectory.Server server, string path
         if (status.IsDirectory)
             return server.Entries.Directory(name);
 
-        // A hard link of CERN's EOS looks empty until it is opened.
-        if (status.Size == 0 && await CallAsync(name, Library.StatOpened, cancel) is { Size: > 0 } opened)
-            status = opened;
+        // In CERN's EOS, only an open follows a link. A hard link looks empty, and a symbolic one as long as its text.
+        if (status.Size <= MaxLinkLength && await CallAsync(name, Library.StatOpened, cancel) is var opened)
+            status = opened.Size == status.Size ? status : opened;
         return server.Entries.File(name, status.Size, status.Modified);
     }
 

@@ -67,7 +67,7 @@ internal sealed unsafe partial class XRootDLibrary
         return ParseStatus(status);
     }
 
-    /// <summary>Opens a file and returns its status. In CERN's EOS, only an open follows a hard link.</summary>
+    /// <summary>Opens a file and returns its status. In CERN's EOS, only an open follows a link.</summary>
     public XRootDStatus StatOpened(string url)
     {
         var status = new byte[StatusSize];

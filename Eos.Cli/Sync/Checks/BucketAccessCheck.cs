@@ -248,7 +248,10 @@ internal sealed class BucketAccessCheck(
             return true;
 
         var action = request.Actions[0];
-        var remedy = isGranted ? $"run '{PublicBuckets.Switch}'" : "use --widen to copy it";
+        var remedy =
+            isGranted ? $"run '{PublicBuckets.Switch}'"
+            : source.CopyServesPublic ? "use --widen to copy it"
+            : $"run '{PublicBuckets.Switch}', and use --widen to copy it";
         if (isServed)
             Differ(Omissions.PublicGrants, path, $"only the source allows {action} to everybody; {remedy}");
         else

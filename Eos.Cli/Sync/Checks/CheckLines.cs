@@ -39,7 +39,7 @@ internal static class CheckLines
         {
             (true, "") => "passed",
             (true, _) => $"failed; correct these kinds, or name them with --accept: {open}",
-            _ => "failed, because the import is not complete; run it again",
+            _ => "failed, because the import is not complete; correct any errors, and run it again",
         };
         yield return (
             new Pairs().Add("result", result.Split(';', ',')[0]).Add("unaccepted", open),

@@ -20,7 +20,7 @@ internal sealed class InstanceAccessCheck(ImportContext context, CancellationTok
         if (copy.User.Uid == 0)
             _report.AddOutOfScope(CheckReport.OwnerAccess, "a bucket without a line in --map belongs to root");
         else if (copy.Owner.Uid != 0)
-            await CheckOwnerAsync(copy, real);
+            await CheckOwnerAsync(copy.Path, copy.Owner.Uid, real, ["enter", "list", "create"]);
 
         var holders = (await _client.AdministerAsync("permissions", "who", [real], cancel: cancel)).Records;
         foreach (var holder in holders.Where(one => one["reason"] is "acl" or "share" or "link"))
@@ -37,22 +37,20 @@ internal sealed class InstanceAccessCheck(ImportContext context, CancellationTok
         }
     }
 
-    private async Task CheckOwnerAsync(TargetBucket copy, string real)
+    /// <summary>Checks that the owner of an imported key can use the instance at all.</summary>
+    public Task CheckKeyOwnerAsync(string key, uint uid) => CheckOwnerAsync(key, uid, "/", ["enter"]);
+
+    /// <param name="subject">The name of what the user owns.</param>
+    private async Task CheckOwnerAsync(string subject, uint uid, string real, string[] actions)
     {
-        var verdicts = await _client.AdministerAsync(
-            "permissions",
-            "explain",
-            [real],
-            [new("user", $"{copy.Owner.Uid}")],
-            cancel
-        );
+        var verdicts = await _client.AdministerAsync("permissions", "explain", [real], [new("user", $"{uid}")], cancel);
 
         // The source may have the same denial in its policy, so policies are compared separately.
         var denial = verdicts.Records.FirstOrDefault(one =>
-            one["action"] is "enter" or "list" or "create" && one["access"] == "deny" && one["rule"] != "bucket-policy"
+            actions.Contains(one["action"]) && one["access"] == "deny" && one["rule"] != "bucket-policy"
         );
         if (denial is not null)
-            _report.AddDifference(CheckReport.OwnerAccess, copy.Path, $"its owner is locked out: {denial["reason"]}");
+            _report.AddDifference(CheckReport.OwnerAccess, subject, $"its owner is locked out: {denial["reason"]}");
     }
 
     private void AddHolder(string path, string? reason, AdminRecord holder)

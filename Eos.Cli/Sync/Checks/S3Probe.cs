@@ -51,6 +51,12 @@ internal sealed class S3Probe(ExactKeyS3Client source, CancellationToken cancel)
         return headers;
     }
 
+    public async Task<bool> ExistsAsync(ProbeRequest request)
+    {
+        using var response = await SendAsync(HttpMethod.Head, request);
+        return response.IsSuccessStatusCode;
+    }
+
     /// <summary>Checks whether a caller without credentials can read an object, or list a bucket.</summary>
     public async Task<bool> IsPublicAsync(ProbeRequest request)
     {

@@ -1,6 +1,7 @@
 using System.Xml.Linq;
 using Eos.Api;
 using Eos.Client;
+using static Eos.Api.KeyProtocol;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Sync;
@@ -89,7 +90,29 @@ internal sealed class ServerCheck(ImportContext context, S3Probe probe, bool has
             await context.ForEachAsync(ListAsync(copy, bucket.With("versions"), cursor), CheckVersionAsync, cancel);
         }
 
-        await FindSurplusAsync(copy, keys, hasVersions ? versions : null);
+        await foreach (var row in copy.ListAsync(context.Client, cancel).Where(row => IsIncluded(copy, row.Key)))
+            await CheckCopyAsync(row);
+
+        // MinIO serves keys that it leaves out of its listings.
+        async Task CheckCopyAsync(KeyRow row)
+        {
+            var (id, isMarker) = (row.File!.VersionId(), row.File!.IsDeleteMarker());
+            var isCurrent = row.IsLatest && !isMarker;
+            if (isCurrent ? keys.Contains(row.Key) : hasVersions && versions.Contains(NameOf(row.Key, id)))
+                return;
+
+            var asked = new ProbeRequest(name, row.Key).With("versionId", isCurrent ? null : id);
+            if (isMarker || !(isCurrent || hasVersions) || !await probe.ExistsAsync(asked))
+                _report.AddDifference(
+                    CheckReport.Surplus,
+                    copy.PathOf(row.Key, isCurrent ? "" : id),
+                    "is not in the source"
+                );
+            else if (isCurrent)
+                await _report.TryAsync(Objects, () => CheckCurrentAsync(row.Key));
+            else
+                await CheckVersionAsync(new(row.Key, id, IsMarker: false));
+        }
 
         async Task CheckCurrentAsync(string key)
         {
@@ -133,23 +156,6 @@ internal sealed class ServerCheck(ImportContext context, S3Probe probe, bool has
                 if (!row.IsMarker)
                     await objects.CompareAsync(new(name, row.Key, ("versionId", row.Version)), found, at);
             });
-        }
-    }
-
-    /// <param name="keys">The source's current keys.</param>
-    /// <param name="versions">The source's versions, or null if it has no versioning.</param>
-    private async Task FindSurplusAsync(TargetBucket copy, NameSet keys, NameSet? versions)
-    {
-        await foreach (var row in copy.ListAsync(context.Client, cancel))
-        {
-            if (!IsIncluded(copy, row.Key))
-                continue;
-
-            var (id, isCurrent) = (row.File!.VersionId(), row.IsLatest && !row.File!.IsDeleteMarker());
-            if (isCurrent && !keys.Contains(row.Key))
-                _report.AddDifference(CheckReport.Surplus, copy.PathOf(row.Key, ""), "is not in the source");
-            else if (!isCurrent && versions?.Contains(NameOf(row.Key, id)) != true)
-                _report.AddDifference(CheckReport.Surplus, copy.PathOf(row.Key, id), "is not in the source");
         }
     }
 

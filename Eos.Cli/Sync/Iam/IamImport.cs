@@ -85,6 +85,8 @@ internal sealed class IamImport(ImportContext context, S3Bucket source, string t
             bucket.Add(key, owner, statements);
         foreach (var loss in key.Losses)
             Drop(key.Id, loss);
+        if (context.Options.Checks && owner.Team is null)
+            await new InstanceAccessCheck(context, cancel).CheckKeyOwnerAsync(IamKey.NameOf(key.Id), owner.Uid);
     }
 
     private void Drop(string id, Omission omission) => context.Report.Drop(IamKey.NameOf(id), omission);

@@ -29,6 +29,9 @@ internal sealed class EosEntryCopy(ImportContext context, EosSource source, Canc
     private readonly EosTarget _target = new(context.Client, cancel);
     private readonly EosAccessMap _access = new(context.Options.Owners, context.DefaultOwner, context.Options.Widens);
 
+    /// <summary>Whether an earlier run has marked the tree, so that a file without a mark is a user's.</summary>
+    private bool _isMarked;
+
     /// <summary>Copies an entry, but neither the entries nor the time of a directory.</summary>
     /// <param name="mask">The bits that the copy's directory allows in a change of mode.</param>
     /// <returns>The wanted entry, and the copy before its properties were set, or null if it is missing.</returns>
@@ -48,6 +51,8 @@ internal sealed class EosEntryCopy(ImportContext context, EosSource source, Canc
                 Errno.NotPermitted,
                 $"{at.To}: was imported from {server}; if that is the same server, run once without --delete"
             );
+        if (at.Relative.Length == 0)
+            _isMarked = existing?.Attributes.ContainsKey(ImportMark.ServerKey) == true;
         if (found.HasOtherNames)
             _report.Drop(at.To, new("hard links", "is a separate copy of a file that has several names"));
         if (found.ClosingReason is { } reason)
@@ -165,7 +170,7 @@ internal sealed class EosEntryCopy(ImportContext context, EosSource source, Canc
         var obstacle =
             existing is null || isUnchanged ? null
             : existing.Modified > wanted.Modified ? "is newer than its source"
-            : existing.Attributes.ContainsKey(ImportMark.Key) ? "has changed since it was imported"
+            : _isMarked || existing.Attributes.ContainsKey(ImportMark.Key) ? "has changed since it was imported"
             : null;
         if (obstacle is not null)
             throw new EosException(Errno.Exists, $"{at.To}: {obstacle}; remove it to copy the source again");

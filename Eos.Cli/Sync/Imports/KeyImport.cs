@@ -47,6 +47,15 @@ internal sealed class KeyImport(
         var plan = HistoryPlan.For(history, copies);
         if (plan.Conflict is { } conflict)
             throw new EosException(Errno.Exists, $"{target.Path}/{key}: {conflict}");
+        if (
+            plan.Appended.Exists(one => one.IsNull)
+            && copies.Exists(one => one.IsNull)
+            && await _surplus.HasUserWriteAsync(key)
+        )
+            throw new EosException(
+                Errno.Exists,
+                $"{target.Path}/{key}: a user has written the copy; delete it to copy the source again"
+            );
 
         foreach (var version in plan.Skipped)
         {

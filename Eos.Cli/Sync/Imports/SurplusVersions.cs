@@ -61,6 +61,17 @@ internal sealed class SurplusVersions(
         await PlanAsync(key, versions);
     }
 
+    /// <summary>Checks whether a user has written the null version of a key, which the next copy would replace.</summary>
+    public async Task<bool> HasUserWriteAsync(string key)
+    {
+        var found = await context.Client.FindKeyAsync(target.AddressOf(key), ObjectAttributes.NullVersion, cancel);
+        if (found.File is not { } file || IsImported(key, file) || file.IsDeleteMarker())
+            return false;
+
+        // A copy without a mark, from an ordinary sync or an older format, has a time from before its creation.
+        return file.Attributes.ContainsKey(ImportMark.ObjectKey) || file.Times.Modified >= file.Times.Born;
+    }
+
     private bool IsImported(string key, FileRecord file) =>
         file.Attributes.GetValueOrDefault(ImportMark.ObjectKey)
             == ImportMark.ValueOf(source.Bucket.UrlOf(key), file.Content.Size, file.Times.Modified)
@@ -93,7 +104,10 @@ internal sealed class SurplusVersions(
                 obstacle = "an earlier version stays";
             }
             else if (!context.Options.Deletes)
-                Count(path, "was deleted in the source; --delete removes it");
+            {
+                if (!context.Options.Checks && await IsGoneAsync(key, file))
+                    Count(path, "was deleted in the source; --delete removes it");
+            }
             else if ((IsLocked(file) ? "it is locked" : obstacle) is { } reason)
             {
                 Count(path, $"was deleted in the source, but stays because {reason}");

@@ -117,6 +117,68 @@ public sealed class SyncCheckTests(OneNode one) : S3Test(one)
     }
 
     [MinioFact]
+    public async Task The_check_fails_for_a_key_whose_owner_is_barred()
+    {
+        var (owner, map, export) = ($"k{B[..8]}", Node.Scratch($"{B}.map"), Node.Scratch($"{B}.zip"));
+        await MustAsync("user", "add", owner, "--uid", "2964");
+        await File.WriteAllTextAsync(map, $"principal {owner} {owner}\n");
+        await using var minio = await RealS3Server.StartMinioAsync();
+        await minio.RunAsync(
+            $"""
+            mc mb old/{B}-0; mc admin user add old {owner} 'a long secret'
+            mc admin policy attach old readonly --user {owner}; mc admin cluster iam export old --output '{export}'
+            """
+        );
+        string[] import = ["s3://", "/eos/dev/s3", .. Import, "--map", map, "--iam", export],
+            check = [.. import, "--dry-run", "--exit-code"];
+        (await minio.SyncAsync(Node, import)).MustBe(Errno.None, "");
+        (await minio.SyncAsync(Node, check)).MustBe(Errno.None, "result: passed");
+
+        await MustAsync("access", "ban", "user", "2964");
+        (await minio.SyncAsync(Node, check)).MustBe(Differs, "not copied: access keys: 1");
+        await MustAsync("access", "unban", "user", "2964");
+        await MustAsync("user", "disable", owner);
+        (await minio.SyncAsync(Node, check)).MustBe(Differs, $"access key {owner}: its owner is locked out");
+    }
+
+    [MinioFact]
+    public async Task A_copied_key_that_the_source_now_hides_is_compared_and_not_called_deleted()
+    {
+        await using var minio = await RealS3Server.StartMinioAsync();
+        await minio.RunAsync($"mc mb old/{B}-0");
+        await minio.Admin.PutAsync($"{B}-0", "z/b", "text");
+        string[] sync = [$"s3://{B}-0", $"{Folder}-0"];
+        (await minio.SyncAsync(Node, [.. sync, .. Import])).MustBe(Errno.None, "");
+        await minio.Admin.PutAsync($"{B}-0", "z", "hides the other");
+        Assert.Equal(["z"], await minio.Admin.KeysAsync($"{B}-0"));
+
+        var run = await minio.SyncAsync(Node, [.. sync, .. Import]);
+
+        Assert.DoesNotContain("was deleted", run.MustBe(Errno.None, "").Error);
+        (await minio.SyncAsync(Node, [.. sync, .. Check])).MustBe(Errno.None, "equal: contents: 2");
+    }
+
+    [MinioFact]
+    public async Task Objects_that_users_have_replaced_stay_when_their_source_changes_later()
+    {
+        var (bucket, keys) = ($"{B}-0", new[] { "copied", "imported", "parts", "put" });
+        await using var minio = await RealS3Server.StartMinioAsync();
+        await minio.RunAsync($"mc mb old/{bucket}; echo first | mc pipe old/{bucket}/copied");
+        string[] sync = [$"s3://{bucket}", $"{Folder}-0"];
+        (await minio.SyncAsync(Node, [.. sync, "--owner", "2001:2001"])).MustBe(Errno.None, "");
+        await Task.WhenAll(keys[1..].Select(key => minio.Admin.PutAsync(bucket, key, "first")));
+        (await minio.SyncAsync(Node, [.. sync, .. Import])).MustBe(Errno.None, "");
+        await Ann.PutAsync(bucket, "put", "mine");
+        await Ann.CompleteMultipartUploadAsync(await Ann.PutPartsAsync(bucket, "parts", "mine"u8.ToArray()));
+        await Task.WhenAll(keys.Select(key => minio.Admin.PutAsync(bucket, key, "second")));
+
+        (await minio.SyncAsync(Node, [.. sync, .. Import])).MustBe(Errno.Exists, "a user has written the copy");
+
+        var contents = await Task.WhenAll(keys.Select(key => Ann.ReadAsync(bucket, key)));
+        Assert.Equal(["second", "second", "mine", "mine"], contents);
+    }
+
+    [MinioFact]
     public async Task A_source_without_buckets_does_not_pass()
     {
         await using var minio = await RealS3Server.StartMinioAsync();

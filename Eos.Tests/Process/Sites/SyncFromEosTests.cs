@@ -44,6 +44,38 @@ public sealed class SyncFromEosTests(OneNode one) : EosImportTest(one), IClassFi
     }
 
     [XRootDFact]
+    public async Task An_ordinary_sync_copies_the_whole_target_of_a_symbolic_link_or_names_the_link()
+    {
+        const string text = "longer than the text of the link";
+        Source.Add($"{Old}/d", null);
+        Source.Add($"{Old}/f", text);
+        Source.Add($"{Old}/empty", "");
+        foreach (var target in new[] { "f", "empty", "d", "missing" })
+            Source.Add($"{Old}/to-{target}", "").Target = target;
+
+        var outcome = await Node.ProgramAsync("sync", await Source.PublishAsync(Old), New);
+
+        Assert.Equal((text, ""), (await ReadAsync("/to-f"), await ReadAsync("/to-empty")));
+        Assert.NotEqual(0, outcome.Code);
+        Assert.Contains("/to-d: Is a directory", outcome.Error);
+        Assert.Contains("/to-missing: No such file", outcome.Error);
+    }
+
+    [XRootDFact]
+    public async Task A_file_that_a_user_has_replaced_stays_when_its_source_changes_later()
+    {
+        Source.Add($"{Old}/f", "first");
+        (await ImportAsync()).MustBe(Errno.None, "");
+        await MustAsync("rm", $"{New}/f");
+        await WriteAsync("/f", "mine");
+        Source.Add($"{Old}/f", "second").Mtime = 4_000_000_000;
+
+        (await ImportAsync()).MustBe(Errno.Exists, "has changed since it was imported");
+
+        Assert.Equal("mine", await ReadAsync("/f"));
+    }
+
+    [XRootDFact]
     public async Task Masks_linked_ACLs_and_the_ACLs_of_spaces_keep_users_out()
     {
         Source.Spaces["default"] = new() { ["sys.acl"] = ">u:1002:!r" };

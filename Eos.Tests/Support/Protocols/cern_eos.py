@@ -6,6 +6,7 @@ file of EOS 5.5 that its comment names. There are no storage nodes: this server 
 
 import errno
 import json
+import posixpath
 import socketserver
 import struct
 import sys
@@ -15,7 +16,7 @@ import zlib
 STATE = sys.argv[1]
 FILE_INODE = 1 << 63
 HARD_LINK, ATTRIBUTE_LINK, ACL = "sys.eos.mdino", "sys.attr.link", "sys.acl"
-OK, PARTIAL, ERROR, NOT_FOUND = 0, 4000, 4003, 3011
+OK, PARTIAL, ERROR, NOT_FOUND, IS_DIRECTORY = 0, 4000, 4003, 3011, 3016
 QUERY, LIST, PROTOCOL, LOGIN, OPEN, READ, STAT, LOCATE = 3001, 3004, 3006, 3007, 3010, 3013, 3017, 3027
 FIRST_GENERATED_ID = 1 << 32
 
@@ -55,9 +56,11 @@ class Namespace:
         return [name for name in self.names(directory) if f"{directory['path']}/{name}" not in unlisted]
 
     def opened(self, entry):
-        """XrdMgmOfsFile.cc: only an open goes on from a hard link to its file."""
-        if entry["target"]:
-            return self.find(f"{entry['path'].rpartition('/')[0]}/{entry['target']}")
+        """XrdMgmOfsFile.cc: only an open goes on from a link to its file."""
+        if target := entry["target"]:
+            return self.opened(self.find(posixpath.normpath(posixpath.join(posixpath.dirname(entry["path"]), target))))
+        if entry["data"] is None:
+            raise IsADirectoryError(entry["path"])
         return self.find(f"inode:{entry['xattr'][HARD_LINK]}") if HARD_LINK in entry["xattr"] else entry
 
     def attributes(self, entry):
@@ -214,6 +217,8 @@ class Session(socketserver.StreamRequestHandler):
                 code, body = OK, self.answer(request, fields, decoded(path, query), query)
             except KeyError:
                 code, body = ERROR, struct.pack(">i", NOT_FOUND) + b"no such file or directory\0"
+            except IsADirectoryError:
+                code, body = ERROR, struct.pack(">i", IS_DIRECTORY) + b"is a directory\0"
             while request == LIST and (end := body.find(b"\n", 1 << 20) + 1):
                 self.wfile.write(stream + struct.pack(">Hi", PARTIAL, end) + body[:end])
                 body = body[end:]
