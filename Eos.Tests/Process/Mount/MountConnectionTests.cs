@@ -22,11 +22,14 @@ public sealed class MountConnectionTests(MountedInstance eos)
         eos.RunAsync(
             """
             port=$(eos status | grep -oP '^node2 .* http=\S+:\K\d+')
-            python3 $REPOSITORY/Eos.Tests/Support/failing-relay.py $port last-request > port & relay=$!
+            # The mount may choose either address.
+            python3 $REPOSITORY/Eos.Tests/Support/failing-relay.py $port last-request 127.0.0.2 > a & relays=$!
+            python3 $REPOSITORY/Eos.Tests/Support/failing-relay.py $port last-request 127.0.0.3 > b & relays+=" $!"
             token=$(eos token --path $E/ --tree --permission rwx --owner root --expires $((EPOCHSECONDS + 900)))
-            soon test -s port; mkdir m
-            EOSAUTHZ=$token eos mount m --path $E --mgm http://127.0.0.1:$(cat port),http://127.0.0.1:$port
-            mkdir m/last-request; wait $relay; is last-request "$(eos ls $E)"; eos umount m
+            soon test -s a -a -s b; mkdir m
+            EOSAUTHZ=$token eos mount m --path $E --mgm http://127.0.0.1:$(cat a),http://127.0.0.1:$(cat b)
+            mkdir m/last-request; test -d failed; is last-request "$(eos ls $E)"; eos umount m
+            kill $relays || true
             """
         );
 
