@@ -60,6 +60,17 @@ internal abstract record Removal
     {
         /// <summary>The file's path if a sync client overwrites it, or else null.</summary>
         public EosPath? SyncedPath { get; init; }
+
+        /// <summary>
+        /// Marks the upload as a sync client's. A file with hard links has no versions. It is recycled under the name
+        /// that the client has used, but in its home, so that a restore does not give it more readers.
+        /// </summary>
+        public ByUpload BySyncClient(EosPath directory, ChangeTarget target) =>
+            this with
+            {
+                SyncedPath = directory.Child((target.HardLink ?? target.Path).Name),
+                MaxVersions = target.HardLink is null ? MaxVersions : 0,
+            };
     }
 }
 

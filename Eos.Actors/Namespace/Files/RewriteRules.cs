@@ -13,8 +13,8 @@ namespace Eos.Namespace;
 internal static class RewriteRules
 {
     /// <summary>
-    /// Disables versioning and the bin for the first write to an empty file, and for a file with hard links, whose
-    /// hidden name may no longer exist at commit.
+    /// Disables versioning and the bin for the first write to an empty file. Disables versioning for a file with hard
+    /// links, whose hidden name may no longer exist at commit.
     /// </summary>
     public static OpenPlan Adapt(OpenPlan plan, DirectoryEntry? entry) =>
         entry switch
@@ -22,7 +22,6 @@ internal static class RewriteRules
             FileEntry shared when HardLinkRules.IsShared(shared) => plan with
             {
                 Versions = null,
-                Bin = null,
                 Replaces = plan.Replaces ?? shared.File.Id,
             },
             FileEntry { File.Content.Size: 0 } when plan.Continues => plan with { Versions = null, Bin = null },
@@ -67,10 +66,11 @@ internal static class RewriteRules
             };
 
     /// <summary>
-    /// Prepares a file to become a version. If the upload inherits its inode, the version gets the upload's unused one.
+    /// Prepares a file to become a version or a bin entry. If the upload inherits its inode and its hard links, the old
+    /// file gets the upload's unused inode.
     /// </summary>
     public static FileEntry AsVersion(FileEntry old, OpenRecord open) =>
-        open.Plan.Continues ? old with { File = old.File with { Origin = open.File } } : old;
+        open.Plan.Continues ? old with { File = SharedNames.Without(old.File) with { Origin = open.File } } : old;
 
     /// <summary>Checks whether the caller is filling their own empty file, which needs no update right.</summary>
     public static bool FillsOwnEmptyFile(DirectoryState s, OpenFile c, DirectoryEntry entry, Facts facts) =>

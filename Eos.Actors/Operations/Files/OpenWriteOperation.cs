@@ -284,11 +284,10 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
 
         var booking = Math.Max(request.Size ?? options.TargetSize ?? 0, choice.Booking);
         var maxVersions = Authorization.IsRecipient(Caller, directory.Record) ? null : options.Versions;
-        var isSynced = request is { Head.Claim.IsSyncClient: true, Metadata.Continues: true, Replaces: not null };
-        var real = directory.Path.Child(name);
-        var fate = PlanRemoval(
-            new Removal.ByUpload(directory.Record, maxVersions) { SyncedPath = isSynced ? real : null }
-        );
+        var removal = new Removal.ByUpload(directory.Record, maxVersions);
+        if (request is { Head.Claim.IsSyncClient: true, Metadata.Continues: true, Replaces: not null })
+            removal = removal.BySyncClient(directory.Path, at);
+        var fate = PlanRemoval(removal);
         var keepsVersion = fate is EntryFate.Version;
         var isStaged =
             request.Publication.Supersedes.Length > 0 && directory.Path.Child(name).Role == EntryRole.StagedUpload;
@@ -331,8 +330,13 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
                 : left is { } volume ? Math.Max(unchanged, choice.Layout.LogicalOf(volume))
                 : null,
         };
-        if (isSynced)
-            return await new RecycleOverwrittenOperation(request.Head, real, Who, Facts).PlanAsync(plan, fate, Context);
+        if (removal.SyncedPath is { } path)
+            return await new RecycleOverwrittenOperation(request.Head, path, Who, Facts).PlanAsync(
+                name,
+                plan,
+                fate,
+                Context
+            );
         if (request.Options.TryGetValue(CopyOptions.Restores, out var source))
             return await new RestorePlanner(request.Head, Who, Facts, Context).PlanFileAsync(
                 plan,

@@ -110,6 +110,11 @@ public sealed class NextcloudTests(NextcloudSite site) : IClassFixture<Nextcloud
             soon gets dan-1 $D/by-root root
             admin mkdir -p /eos/dev/s3; admin ln /eos/dev/s3/papers $H/1/2
             echo s3 >text; soon s3 dan s3 cp text s3://papers/3/4/by-s3; soon gets dan-1 $D/by-s3 s3
+
+            as dan sh -ec 'echo old >m/still/first; ln m/still/first m/still/second'
+            soon gets dan-1 home/still/second old
+            save dan-1/home/still/second new; synced dan-1; soon gets dan-1 home/still/first new
+            is second "$(binned dan)"
             soon as dan fusermount3 -u m
 
             idle() { synced dan-1; [ "$(requests dan-1 | grep -c PROPFIND)" = 1 ]; }

@@ -1,6 +1,7 @@
 using Eos.Api;
 using Eos.Instance;
 using Eos.Kernel;
+using Eos.Namespace;
 using Eos.Operations;
 using Eos.Tests.Support;
 using static Eos.Gateway.GatewayProtocol;
@@ -177,6 +178,40 @@ public sealed class SyncClientTests
         Assert.Equal([path, path], _lab.Listed(Ann));
         Assert.Equal(["3", "4"], _lab.Run(Ann, "recycle ls").Records.Select(row => row["size"]).Order());
     }
+
+    [Theory]
+    [InlineData($"{Deep}/g", false)]
+    [InlineData($"{Home}/other/g", false)]
+    [InlineData($"{Home}/other/g", true)]
+    public void An_overwrite_through_a_hard_link_recycles_the_old_contents_in_the_home_of_the_file(
+        string link,
+        bool hasVersions
+    )
+    {
+        const string path = $"{Deep}/f";
+        Eos.Must(head => new MountProtocol.MakeHardLink(head, path, link), Ann);
+        if (hasVersions)
+            Eos.Must(head => new ChangeAttributes(head, Deep, NoOptions.Add("sys.versioning", "3"), "", false));
+        var first = Assert.IsType<Status>(Eos.Do(head => new Stat(head, link))).Entry;
+
+        var open = new OpenWrite(HeadOf(Ann), link, 5, true, null)
+        {
+            Replaces = new FileId(first.Id),
+            Metadata = new() { Continues = true },
+        };
+        Eos.Commit(Assert.IsType<Redirect>(Eos.Do(open)), 5);
+
+        Assert.Equal([$"{Deep}/g"], _lab.Listed(Ann));
+        Assert.All([path, link], name => Assert.Equal(5ul, SizeOf(name)));
+
+        var key = _lab.Run(Ann, "recycle ls").Records.Single()["restore-key"];
+        _lab.Remove(Ann, link);
+        _lab.Run(Ann, $"recycle restore {key}");
+        Assert.Equal((5ul, 3ul), (SizeOf(path), SizeOf($"{Deep}/g")));
+        Assert.False(SharedNames.HasLinks(RecordOf($"{Deep}/g")));
+    }
+
+    private ulong SizeOf(string path) => Assert.IsType<Status>(Eos.Do(head => new Stat(head, path))).Entry.Size;
 
     private Head HeadOf(uint uid)
     {
