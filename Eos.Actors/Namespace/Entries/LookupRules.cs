@@ -26,6 +26,9 @@ public static class LookupRules
             IsBeingWritten = WriterRules.IsBeingWritten(s, q.Name),
             Private = q.Saver is { } uid ? SaveRules.FindPrivate(s, q.Name, uid, q.SavesAt) : null,
             PrivateBelow = q.Saver is { } saver ? PrivatePaths.Find(s, q.Name, saver, q.SavesAt) : "",
+            NextShareId = q is { Saver: { } user, NewName: { } to }
+                ? SaveRules.PredictShareId(s, q.Name, to, user, q.SavesAt)
+                : null,
         };
     }
 

@@ -28,7 +28,7 @@ internal static class SaveRules
     public static OpenPlan PlanUpload(DirectoryState s, OpenFile c, FileEntry? existing, Facts facts)
     {
         var plan = c.Plan;
-        var step = FindShareStep(s, c.Name, c.Call.Caller.Uid, facts);
+        var step = FindShareStep(s, c.Name, c.Call.Caller.Uid, facts.Now);
 
         // A mount then sends its deferred mode as a request, which can pass the shares on.
         if (existing is not null)
@@ -186,7 +186,7 @@ internal static class SaveRules
     /// </summary>
     private static FileEntry? FindSaved(DirectoryState s, string name, uint uid, DirectoryId folder, Facts facts)
     {
-        var step = FindShareStep(s, name, uid, facts);
+        var step = FindShareStep(s, name, uid, facts.Now);
         var old =
             s.Entries.Find(name) as FileEntry
             ?? (step is not null && step.MovedTo == folder ? new FileEntry(name, step.File) : FindBackup(s, step));
@@ -198,28 +198,38 @@ internal static class SaveRules
 
     private static Decision PassShares(DirectoryState s, ICommand c, string name, Decision decision, Facts facts)
     {
-        if (FindPredecessor(s, c, name, facts) is not { File.ShareId: not null } old)
+        if (
+            FindPredecessor(s, name, c.Call.Caller.Uid, isRename: c is Rename, facts.Now)
+            is not { File.ShareId: not null } old
+        )
             return decision;
         return FindResult(s, name, decision) is { } file && MayTakeShares(s, c, old, file, facts)
             ? MoveShareId(old, name, decision, facts)
             : decision;
     }
 
+    /// <summary>Returns the share id that a file may take over if the user renames it, or null.</summary>
+    public static ulong? PredictShareId(DirectoryState s, string from, string to, uint uid, Instant now) =>
+        s.Entries.Find(from) is FileEntry { File: { IsLink: false } file }
+        && CanCarryShares(file)
+        && s.Saves.IsNewHere(file, now)
+        && FindPredecessor(s, to, uid, isRename: true, now) is { File.ShareId: >= SurvivesSaves and var id }
+            ? id
+            : null;
+
     /// <summary>Returns the file whose shares a name may get. A replaced file is returned under that name.</summary>
-    private static FileEntry? FindPredecessor(DirectoryState s, ICommand c, string name, Facts facts)
+    private static FileEntry? FindPredecessor(DirectoryState s, string name, uint uid, bool isRename, Instant now)
     {
         var current = s.Entries.Find(name) as FileEntry;
-        if (c is Rename && current is not null)
+        if (isRename && current is not null)
             return current;
-        if (FindShareStep(s, name, c.Call.Caller.Uid, facts) is not { } step)
+        if (FindShareStep(s, name, uid, now) is not { } step)
             return null;
         return step.Successor == current?.File.Inode ? new FileEntry(name, step.File) : FindBackup(s, step);
     }
 
-    private static NameVacated? FindShareStep(DirectoryState s, string name, uint uid, Facts facts) =>
-        s.Saves.Find(name, uid, facts.Now) is { } step && facts.Now - step.Stamp.At <= SaveSteps.ShareWindow
-            ? step
-            : null;
+    private static NameVacated? FindShareStep(DirectoryState s, string name, uint uid, Instant now) =>
+        s.Saves.Find(name, uid, now) is { } step && now - step.Stamp.At <= SaveSteps.ShareWindow ? step : null;
 
     /// <summary>Returns a file that was renamed aside, or null if it is no longer there.</summary>
     private static FileEntry? FindBackup(DirectoryState s, NameVacated? step) =>

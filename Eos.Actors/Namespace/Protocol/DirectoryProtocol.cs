@@ -138,6 +138,10 @@ public static partial class DirectoryProtocol
         [Field(8)]
         internal Instant SavesAt { get; init; }
 
+        /// <summary>If set, asks for <see cref="Found.NextShareId"/> after the saver's rename to this name.</summary>
+        [Field(300)]
+        internal string? NewName { get; init; }
+
         /// <summary>Returns no names for a retry of the move that reserved the name, so it does not wait.</summary>
         IEnumerable<string> IQuery.NamesIn(DirectoryState directory) =>
             directory.Prepared.TryGetValue(Name, out var held) && held.Op == Earlier ? [] : [Name];
@@ -290,6 +294,10 @@ public static partial class DirectoryProtocol
         /// <summary>The saver's <see cref="PrivatePaths"/> below the name, or in the directory without one.</summary>
         [Field(12)]
         internal string PrivateBelow { get; init; } = "";
+
+        /// <inheritdoc cref="SaveRules.PredictShareId"/>
+        [Field(301)]
+        internal ulong? NextShareId { get; init; }
 
         /// <summary>The lease on the name of a subdirectory, or null.</summary>
         [Field(13)]

@@ -40,13 +40,21 @@ internal sealed class NewReaders(Head head, Caller user, OperationFacts facts, I
     /// <summary>Names those who could read an entry only at another path. Returns null if there is nobody.</summary>
     public async Task<Result<string?>> FindForMoveAsync(EosPath from, EosPath to)
     {
-        if (from.Parent.Names.AsSpan().SequenceEqual(to.Parent.Names.AsSpan()) && !await IsBelowPolicyAsync(from))
+        var isRename = from.Parent.Names.AsSpan().SequenceEqual(to.Parent.Names.AsSpan());
+        var shareId = isRename ? await PredictShareIdAsync(from, to.Name) : null;
+        if (isRename && shareId is null && !await IsBelowPolicyAsync(from))
             return new(Value: null, End: null);
 
         var (before, end) = await ReadSiteAsync(from, from);
         if (before is null)
             return new(Value: null, End: end);
         (var after, end) = await ReadSiteAsync(from, to);
+        if (shareId is not null && after?.File is { } file)
+        {
+            var shared = file with { Attributes = file.Attributes.SetItem(AttributeKeys.ShareId, $"{shareId}") };
+            after = (after with { File = shared }).WithShares(Facts);
+        }
+
         return after is null
             ? new(Value: null, End: end)
             : new(Describe(AsMoved(after, before).WithBuckets(to), before.WithBuckets(from)), null);
@@ -127,6 +135,15 @@ internal sealed class NewReaders(Head head, Caller user, OperationFacts facts, I
         {
             Reason = ErrorReason.NewReaders,
         };
+
+    /// <summary>A new file that takes the name of a shared one counts as a save, and gets its shares.</summary>
+    private async Task<ulong?> PredictShareIdAsync(EosPath path, string newName)
+    {
+        if (ShareTable.Of(Facts.Instance()).IsEmpty || await GetCachedDirectoryAsync(path.Parent) is not ({ } at, null))
+            return null;
+        var query = Lookup(at.Directory, path.Name) with { Saver = user.Uid, SavesAt = Facts.Now, NewName = newName };
+        return (await AskAsync(query) as DirectoryProtocol.Found)?.NextShareId;
+    }
 
     /// <summary>A policy can name keys, so even a rename within a directory can open an entry.</summary>
     private async Task<bool> IsBelowPolicyAsync(EosPath path)

@@ -41,6 +41,35 @@ public sealed class NewReaderTests
         Assert.Equal($"{folder}/f can now also be read by {readers}", done.Warning);
     }
 
+    [Theory]
+    [InlineData("--with=cem", "cem", false)]
+    [InlineData("--with=cem", "cem", true)]
+    [InlineData("--link", "anyone with a link", false)]
+    public void A_rename_that_takes_over_the_shares_of_a_file_names_their_readers(
+        string share,
+        string readers,
+        bool isMovedAside
+    )
+    {
+        const string draft = $"{Home}/draft";
+        _lab.Run(Ann, $"share add {Doc} {share}");
+        _lab.Put(Ann, draft);
+        if (isMovedAside)
+            Assert.IsType<Done>(Move(Doc, $"{Doc}.old", NewReaderPolicy.Refuse));
+
+        var refused = Assert.IsType<Refused>(Replace(NewReaderPolicy.Refuse));
+        Assert.Equal($"{Doc}: could then also be read by {readers}", refused.Text);
+        Assert.EndsWith($"read by {readers}", Assert.IsType<Done>(Replace(NewReaderPolicy.Warn)).Warning);
+        Assert.Equal(readers == "cem", _lab.Reads(Cem, Doc));
+
+        _lab.Put(Ann, draft, "600");
+        Assert.IsType<Done>(Replace(NewReaderPolicy.Refuse));
+        Assert.False(_lab.Reads(Cem, Doc));
+
+        IFinal Replace(NewReaderPolicy policy) =>
+            Eos.Do(head => new Rename(head, draft, Doc, true) { NewReaders = policy }, Ann);
+    }
+
     [Fact]
     public void A_move_that_leaves_a_symbolic_link_names_its_new_readers()
     {
