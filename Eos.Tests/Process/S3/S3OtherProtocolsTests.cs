@@ -129,6 +129,7 @@ public sealed class S3OtherProtocolsTests(OneNode one) : S3Test(one)
     {
         var url = $"http://{Node.Status.Http}/api/v1/srr";
         await MustAsync("quota", "set", "-u", "2001", "-v", "5M", "-p", Folder);
+        await MustAsync("attr", "set", "sys.accounting.vos=atlas", Folder);
         using var refused = await Http.GetAsync(url);
         Assert.Equal(HttpStatusCode.NotFound, refused.StatusCode);
 
