@@ -30,15 +30,21 @@ internal sealed class TopFolderOperation(AdminFacts admin, OperationFacts facts)
         (var items, end) = await FindOwnAsync();
         if (end is not null)
             return end;
+        var records = new List<AdminRecord>();
         var shares = IsWanted(TopFolder.Shared) ? ShareTable.Of(Facts.Instance()).With(Who, Facts.Now) : [];
         foreach (var ofOwner in shares.GroupBy(share => share.Owner).OrderBy(group => group.Key))
         {
             var folder = $"{TopFolder.Shared}/{Facts.Users().User(ofOwner.Key)}";
-            if (IsWanted(folder))
+            if (!IsWanted(folder))
+                continue;
+            if (!IsForSync || !IsOwnerBarred(ofOwner.First()))
                 items.AddRange(await FindSharedAsync(folder, ofOwner));
+            else if (TopFolder.IsWithin(Admin.Word(0), folder))
+                return Refuse(Errno.NotPermitted, $"{folder}: these shares are inactive");
+            else // A placeholder keeps the folder in the listings above it.
+                records.Add(AdminRecord.Empty.Add("name", $"{folder}/inactive").Add("path", ""));
         }
 
-        var records = new List<AdminRecord>();
         foreach (var item in items.Where(item => IsWanted(item.Name)).DistinctBy(item => item.Name))
         {
             var record = AdminRecord
@@ -85,6 +91,14 @@ internal sealed class TopFolderOperation(AdminFacts admin, OperationFacts facts)
             {
                 Why: Errno.NoEntry or Errno.NotADirectory or Errno.Loop or Errno.AccessDenied or Errno.NotPermitted
             };
+
+    /// <summary>
+    /// Checks whether a share's owner is disabled or banned, which may be temporary. A sync client keeps its copy of a
+    /// folder that fails, but would delete an omitted one with all changes that it has not uploaded.
+    /// </summary>
+    private bool IsOwnerBarred(Share share) =>
+        Facts.Users().Accounts.User(share.Owner) is not { IsRemoved: true }
+        && ShareWalk.FindOwner(share, Who.Host, Facts) is null;
 
     private static string StemOf(string name) => name.LastIndexOf('.') is > 0 and var dot ? name[..dot] : name;
 

@@ -133,8 +133,10 @@ internal static class DavTrees
             // A temporary folder may hold the only copy of a document.
         }
 
-        if (await RemoveTreeAsync(call, call.Name) is ([var first, ..] failures, var hasRemoved))
-            await (hasRemoved ? ReportFailuresAsync(call, failures) : throw first.Error);
+        // A sync client would fail forever on a directory that holds S3 versions. Its next listing restores it.
+        var (failures, hasRemoved) = await RemoveTreeAsync(call, call.Name);
+        if (failures.Exists(failure => !call.IsSync || failure.Error.Why != Errno.NotEmpty))
+            await (hasRemoved ? ReportFailuresAsync(call, failures) : throw failures[0].Error);
     }
 
     private static async Task<(List<(string Path, EosException Error)> Failures, bool HasRemoved)> RemoveTreeAsync(

@@ -62,14 +62,16 @@ internal static class SyncProperties
     }
 
     /// <param name="isInItem">False for the names of the top folder itself, which cannot be removed or renamed.</param>
-    private static string PermissionsOf(string name, EntryKind kind, SyncRights rights, bool isInItem)
-    {
-        var write = kind == EntryKind.Directory ? "CK" : "W";
-        return string.Concat(
+    /// <remarks>
+    /// Every directory allows new entries, because older clients delete a local file that they may not upload. If the
+    /// upload fails instead, they keep the file and show the error.
+    /// </remarks>
+    private static string PermissionsOf(string name, EntryKind kind, SyncRights rights, bool isInItem) =>
+        string.Concat(
             name.StartsWith($"{TopFolder.Shared}/", StringComparison.Ordinal) ? "SG" : "G",
             isInItem && rights.HasFlag(SyncRights.Delete) ? "D" : "",
             isInItem && rights.HasFlag(SyncRights.Move) ? "NV" : "",
-            rights.HasFlag(SyncRights.Write) ? write : ""
+            kind == EntryKind.Directory ? "CK" : "",
+            kind != EntryKind.Directory && rights.HasFlag(SyncRights.Write) ? "W" : ""
         );
-    }
 }

@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using System.Text.RegularExpressions;
+using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
@@ -47,6 +49,17 @@ internal static partial class SyncRequests
         if (replaced is null && await call.FindAsync(call.Path) is { Kind: EntryKind.File } file)
             replaced = new FileId(file.Id);
         return options with { Replaces = replaced, Continues = replaced is not null };
+    }
+
+    /// <summary>Makes the upload of a conflicted copy as private as the file that it is a copy of.</summary>
+    public static async Task<ImmutableSortedDictionary<string, string>> AddOriginalAsync(
+        NamespaceCall call,
+        ImmutableSortedDictionary<string, string> query
+    )
+    {
+        if (!call.IsSync || ConflictedCopy().Match(ChunkedUploads.FileOf(call)) is not { Success: true } name)
+            return query;
+        return query.SetItem(CopyOptions.Source, await UnicodeNames.ResolveAsync(call, name.Result("$1$2")));
     }
 
     /// <summary>
@@ -110,4 +123,7 @@ internal static partial class SyncRequests
 
     [GeneratedRegex(@"^/remote\.php/(?:webdav|dav/files/[^/]+)(?=/|\z)")]
     private static partial Regex Prefix();
+
+    [GeneratedRegex(@"^(.*) \(conflicted copy [^()/]*\)([^/]*)\z", RegexOptions.Singleline)]
+    private static partial Regex ConflictedCopy();
 }

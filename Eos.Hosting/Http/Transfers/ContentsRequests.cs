@@ -56,6 +56,7 @@ internal sealed class ContentsRequests(
             throw new EosException(bad.Why, bad.Text);
         if (call.Path.EndsWith('/'))
             throw new EosException(Errno.IsADirectory, $"{call.Path} names a directory");
+        query = await SyncRequests.AddOriginalAsync(call, query);
         if (request.Headers.ContainsKey(ChunkedUploads.Header))
         {
             RequireTls(request);

@@ -148,6 +148,77 @@ public sealed class NextcloudTests(NextcloudSite site) : IClassFixture<Nextcloud
         );
 
     [NextcloudFact]
+    public Task The_conflicted_copy_of_a_private_file_is_private() =>
+        site.RunAsync(
+            """
+            enroll ida; enroll jon; H=/eos/dev/home/ida
+            export OWNCLOUD_{,MIN_,MAX_}CHUNK_SIZE=1000000
+            synced ida-1; for name in open.txt small.txt large; do save ida-1/home/d/$name first; done; synced ida-1
+            as ida eos share close $H/d/small.txt; as ida eos share close $H/d/large
+            as ida eos share add $H/d --with jon; soon gets ida-2 home/d/large first
+
+            for laptop in ida-1 ida-2; do
+              save $laptop/home/d/open.txt $laptop; save $laptop/home/d/small.txt $laptop
+              head -c 3000000 /dev/urandom >$laptop/home/d/large
+            done
+            synced ida-1
+            soon eval 'try_sync ida-2; [ "$(as ida eos ls $H/d | grep -c conflicted)" = 3 ]'
+            soon eval 'synced jon-1; ls jon-1/shared/ida/d/open*conflicted*'
+            is '' "$(ls jon-1/shared/ida/d | grep -v ^open)"
+            """
+        );
+
+    [NextcloudFact]
+    public Task Changes_in_a_share_wait_on_the_laptop_while_its_owner_is_disabled() =>
+        site.RunAsync(
+            """
+            enroll kim; enroll leo; H=/eos/dev/home/kim
+            synced kim-1; save kim-1/home/d/f first; synced kim-1
+            as kim eos share add $H/d --with leo --write; soon gets leo-1 shared/kim/d/f first
+
+            save leo-1/shared/kim/d/f edited; save leo-1/shared/kim/d/new new; save leo-1/home/own own
+            admin user disable kim; soon refused 403 dav leo /remote.php/webdav/shared/kim -X PROPFIND -H 'Depth: 0'
+            try_sync leo-1 || true
+            is 'edited new' "$(cat leo-1/shared/kim/d/* | xargs)"
+            is own "$(dav leo /my/home/own)"
+
+            admin user enable kim
+            soon eval 'synced leo-1; gets kim-1 home/d/f edited && gets kim-1 home/d/new new'
+            """
+        );
+
+    [NextcloudFact]
+    public Task Files_that_cannot_be_uploaded_stay_on_the_laptop_and_a_renamed_home_stays_on_the_server() =>
+        site.RunAsync(
+            """
+            enroll ned; enroll ola; H=/eos/dev/home/ned
+            synced ned-1 ola-1; save ned-1/home/d/f first; save ola-1/home/d/own own; synced ned-1 ola-1
+            as ned eos share add $H/d --with ola; soon gets ola-1 shared/ned/d/f first
+            is 'GCK SGCK' "$(property ola '' oc:permissions) $(property ola shared/ned/d oc:permissions)"
+
+            save ola-1/top top; save ola-1/shared/ned/d/new new; mv ola-1/home ola-1/renamed
+            for _ in 1 2; do ! try_sync ola-1 || exit 1; sleep 1; done
+            is 'top new own' "$(cat ola-1/{top,shared/ned/d/new,renamed/d/own} | xargs)"
+            is 'f own' "$(as ned eos ls $H/d) $(dav ola /my/home/d/own)"
+            """
+        );
+
+    [NextcloudFact("aws")]
+    public Task A_deleted_folder_that_holds_S3_versions_comes_back_empty() =>
+        site.RunAsync(
+            """
+            enroll max; synced max-1; save max-1/home/b/d/f first; synced max-1
+            admin mkdir -p /eos/dev/s3; admin ln /eos/dev/s3/kept /eos/dev/home/max/b
+            soon s3 max s3api put-bucket-versioning --bucket kept --versioning-configuration Status=Enabled
+
+            rm -r max-1/home/b/d; synced max-1
+            soon eval 'synced max-1; test -d max-1/home/b/d'
+            is '' "$(ls max-1/home/b/d)"
+            has d/f "$(s3 max s3api list-object-versions --bucket kept --query 'Versions[].Key')"
+            """
+        );
+
+    [NextcloudFact]
     public Task A_large_file_is_sent_in_chunks_and_its_upload_resumes() =>
         site.RunAsync(
             """

@@ -144,6 +144,24 @@ public sealed class SyncClientTests
     }
 
     [Fact]
+    public void The_shares_of_a_disabled_user_fail_instead_of_vanishing_until_the_user_is_removed()
+    {
+        _lab.Run(Ann, $"share add {Deep} --with=cem");
+        var active = Top(Cem).TagOf("");
+
+        _lab.Run(Root, "user disable ann");
+        Assert.Equal(["ann"], Top(Cem).ChildrenOf("/shared"));
+        Assert.NotEqual(active, Top(Cem).TagOf(""));
+        Assert.Equal(Errno.NotPermitted, Assert.IsType<Refused>(TryTop(Cem, "/shared/ann")).Why);
+
+        _lab.Run(Root, "user enable ann");
+        Assert.Equal(["b"], Top(Cem).ChildrenOf("/shared/ann"));
+
+        _lab.Run(Root, "user rm ann");
+        Assert.Empty(Top(Cem).ChildrenOf("/shared"));
+    }
+
+    [Fact]
     public void A_directory_that_fails_is_never_left_out_of_a_listing()
     {
         var (team, child) = (IdOf(Lab), IdOf(Deep));
@@ -239,7 +257,8 @@ public sealed class SyncClientTests
         return listing.Entries.ToDictionary(entry => entry.Name, entry => entry.Sync!);
     }
 
-    private IFinal TryTop(uint uid) => Eos.Do(new Administer(HeadOf(uid), "share", "top", [""], NoOptions));
+    private IFinal TryTop(uint uid, string name = "") =>
+        Eos.Do(new Administer(HeadOf(uid), "share", "top", [name], NoOptions));
 
     private TopFolder Top(uint uid)
     {
