@@ -28,6 +28,7 @@ sed -i /app.service/d list-jobs
 wait $!
 [ -z "$(ls 'my mount')" ]
 if grep -qsz '^EOS_MOUNT_WORKER=' /proc/[0-9]*/environ; then exit 1; fi
+if grep -qsz '^EOS_MOUNT_IN_BACKGROUND=' /proc/[0-9]*/environ; then exit 1; fi
 
 # A mount in a user's session gets SIGTERM together with its programs, and serves them until they close their files.
 eos mount 'my mount' --socket "$socket" --path "$path" --foreground &
