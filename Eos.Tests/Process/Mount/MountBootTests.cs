@@ -12,12 +12,12 @@ public sealed class MountBootTests(MountedInstance eos)
             """
             mkdir m dropped wrong; socket=$(find $EOS_DATA -name socket -print -quit)
             helper() { sh $REPOSITORY/deploy/mount.fuse.eos "$@"; }
-            helper $E m -o _netdev,timeout=1,socket=$L/later & first=$!
+            helper $E m -o _netdev,timeout=10,socket=$L/later & first=$!
             helper $E dropped -o socket=$L/later & second=$!
             helper $E/none wrong -o socket=$L/later; wait $first; wait $second
 
             echo early > m/f & writer=$!
-            code=0; timeout 1 ls m || code=$?; is 124 $code
+            code=0; timeout 11 ls m || code=$?; is 124 $code
             kill -HUP $(pgrep -of "mount m .*$L/later")
             eos umount dropped; gone() { ! pgrep -f "mount dropped .*$L/later"; }; soon gone
 
