@@ -107,7 +107,12 @@ public sealed class IamImportProperties
     {
         var now = DateTimeOffset.FromUnixTimeSeconds(2_000_000_000);
         var all = JsonNode.Parse("""{"Statement": [{"Effect": "Allow", "Action": "s3:*", "Resource": "*"}]}""")!;
-        var account = new IamExport.ServiceAccount(User, "the secret", "on", new() { ["sa-policy"] = "inherited-policy" });
+        var account = new IamExport.ServiceAccount(
+            User,
+            "the secret",
+            "on",
+            new() { ["sa-policy"] = "inherited-policy" }
+        );
         var export = new IamExport(
             new() { ["p"] = all.AsObject() },
             new() { [User] = new("the secret", "enabled"), ["gone"] = new("the secret", "disabled") },
@@ -129,7 +134,10 @@ public sealed class IamImportProperties
 
         var keys = new IamKeyReader(export, "admin", Instant.From(now), (id, why) => named.Add((id, why.Kind))).Read();
 
-        Assert.Equal([(User, 0), ("expiring", 2_000_003_600), ("lasting", 0)], keys.Select(key => (key.Id, key.Expires)));
+        Assert.Equal(
+            [(User, 0), ("expiring", 2_000_003_600), ("lasting", 0)],
+            keys.Select(key => (key.Id, key.Expires))
+        );
         Assert.Equal(
             [
                 ("uid=cem", IamKinds.External),
