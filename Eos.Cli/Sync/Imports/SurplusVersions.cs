@@ -61,7 +61,7 @@ internal sealed class SurplusVersions(
         await PlanAsync(key, versions);
     }
 
-    /// <summary>Checks whether a user has written the null version of a key, which the next copy would replace.</summary>
+    /// <summary>Checks whether a user has written a key's null version, which the next copy would replace.</summary>
     public async Task<bool> HasUserWriteAsync(string key)
     {
         var found = await context.Client.FindKeyAsync(target.AddressOf(key), ObjectAttributes.NullVersion, cancel);
