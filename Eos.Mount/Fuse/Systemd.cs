@@ -10,6 +10,8 @@ namespace Eos.Mount;
 /// </summary>
 internal static class Systemd
 {
+    private const int MaxStateQueries = 3;
+
     /// <summary>With the 30 s for the last commits, this stays within the 90 s after which systemd kills.</summary>
     private static readonly TimeSpan MaxWaitForPrograms = TimeSpan.FromSeconds(55);
 
@@ -62,15 +64,27 @@ internal static class Systemd
     /// <summary>If the machine is shutting down, unmounts as soon as no program uses the mount any more.</summary>
     public static async Task WaitForProgramsAtShutdownAsync(string folder)
     {
-        if (!IsRunning || !Fusermount.IsMounted(folder))
-            return;
-        if (await RunAsync(["systemctl", "is-system-running"]) is not (_, "stopping"))
+        if (!IsRunning || !Fusermount.IsMounted(folder) || !await IsShuttingDownAsync())
             return;
 
         var begun = Stopwatch.GetTimestamp();
         await Task.Delay(MinWaitForPrograms);
         while (await IsBusyAtUnmountAsync(folder) && Stopwatch.GetElapsedTime(begun) < MaxWaitForPrograms)
             await Task.Delay(UnmountInterval);
+    }
+
+    /// <summary>Repeats a query without output, as the signals that stop a session also reach new processes.</summary>
+    private static async Task<bool> IsShuttingDownAsync()
+    {
+        for (var attempt = 0; attempt < MaxStateQueries; attempt++)
+        {
+            var result = await RunAsync(["systemctl", "is-system-running"]);
+            if (result is not (_, ""))
+                return result is (_, "stopping");
+            await Task.Delay(UnmountInterval);
+        }
+
+        return false;
     }
 
     private static async Task<bool> IsBusyAtUnmountAsync(string folder)

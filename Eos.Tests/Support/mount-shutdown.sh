@@ -6,7 +6,8 @@ socket=$1 path=$2 stop_mounts=$REPOSITORY/deploy/unmount-at-shutdown
 umount --all --lazy -c -t fuse.eos
 mount -t tmpfs run /run
 mkdir -p /run/systemd/system bin 'my mount'
-printf '%s\n' '#!/bin/sh' "echo \$1 >>$PWD/asked; cat $PWD/\$1" >bin/systemctl
+printf '%s\n' '#!/bin/sh' "rm $PWD/hangup 2>/dev/null && kill -HUP \$\$" \
+  "echo \$1 >>$PWD/asked; cat $PWD/\$1" >bin/systemctl
 chmod +x bin/systemctl
 PATH=$PWD/bin:$PATH
 
@@ -35,9 +36,10 @@ eos mount 'my mount' --socket "$socket" --path "$path" --foreground &
 until mountpoint -q 'my mount'; do sleep 0.1; done
 exec 3>'my mount/open'
 : >asked
+: >hangup # systemd sends SIGHUP next, which also ends the mount's first query.
 kill $!
-await_polls is-system-running 1
-sleep 4 # The mount waits 3 s in any case.
+sleep 5 # The mount waits 3 s in any case.
+mountpoint -q 'my mount'
 echo last >&3
 exec 3>&-
 wait $!
