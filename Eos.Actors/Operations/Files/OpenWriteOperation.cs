@@ -331,8 +331,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
                 : null,
         };
         if (removal.SyncedPath is { } path)
-            return await new RecycleOverwrittenOperation(request.Head, path, Who, Facts).PlanAsync(
-                name,
+            return await new RecycleOverwrittenOperation(request.Head, path, name, Who, Facts).PlanAsync(
                 plan,
                 fate,
                 Context
