@@ -73,7 +73,10 @@ internal static class Systemd
             await Task.Delay(UnmountInterval);
     }
 
-    /// <summary>Repeats a query without output, as the signals that stop a session also reach new processes.</summary>
+    /// <summary>
+    /// Checks whether the machine is shutting down. Retries if <c>systemctl</c> prints nothing, because the signals
+    /// that end a session can kill it before it responds.
+    /// </summary>
     private static async Task<bool> IsShuttingDownAsync()
     {
         for (var attempt = 0; attempt < MaxStateQueries; attempt++)
