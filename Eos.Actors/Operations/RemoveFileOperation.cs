@@ -59,6 +59,8 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
 
         var ((removal, parent), end) = await InspectAsync(home, real);
         end ??= await Saves.AnnounceFileAsync(home.Directory, real);
+        if (request.Head.Claim.IsSyncClient)
+            end ??= await Saves.AnnounceSyncDeletionAsync(home.Directory, real);
         if (end is not null)
             return end;
 
