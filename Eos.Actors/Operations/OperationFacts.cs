@@ -73,6 +73,8 @@ public sealed record OperationFacts(
 
     internal ShareLocations ShareLocations { get; init; } = new();
 
+    internal PollCache Polls { get; init; } = new();
+
     internal DeletionGate Deletion { get; init; } = new();
 
     internal DeletionPause DeletionPause => Deletion.PauseAt(Now);

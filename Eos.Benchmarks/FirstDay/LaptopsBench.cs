@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Net;
+using System.Runtime.InteropServices;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Eos.Client;
@@ -37,6 +38,8 @@ public sealed class LaptopsBench : IBenchmark
             foreach (var team in Enumerable.Range(0, count).Chunk(TeamSize))
                 laptops.AddRange(await AddTeamAsync(nodes, root, [.. team.Select(number => $"user{number}")]));
 
+            // The members of a team do not poll at the same moment.
+            new Random(1).Shuffle(CollectionsMarshal.AsSpan(laptops));
             await PollAllAsync(laptops); // This opens the connections, and lets the totals settle.
             await PollAllAsync(laptops);
             var busy = await MeasureAsync(nodes, () => PollAllAsync(laptops));

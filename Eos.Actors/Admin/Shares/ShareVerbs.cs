@@ -15,7 +15,9 @@ internal static class ShareVerbs
         ChangeVerb("close", (f, facts) => new CloseToSharesOperation(f, facts)),
         ChangeVerb("open", (f, facts) => new OpenToSharesOperation(f, facts)),
         UserVerbs.ReadOnlyVerb("share", "ls", f => Run(facts => new ListSharesOperation(f, facts))),
-        UserVerbs.ReadOnlyVerb("share", "top", f => Run(facts => new TopFolderOperation(f, facts))),
+        UserVerbs.ReadOnlyVerb("share", "top", f =>
+            Run(facts => f.Has("poll") ? new TopFolderPoll(f, facts) : new TopFolderOperation(f, facts))
+        ),
         // The HTTP endpoint sends this as root, because the link's bearer may run no command.
         new("share", "link", AdminRight.Root, f => Run(facts => new ResolveLinkOperation(f, facts))),
     ];

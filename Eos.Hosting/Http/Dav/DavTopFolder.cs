@@ -14,6 +14,8 @@ internal static class DavTopFolder
 {
     private const string Prefix = "/my";
 
+    private static readonly KeyValuePair<string, string>[] PollOption = [new("poll", "")];
+
     public static bool Serves(string path) => NamespaceCall.IsWithin(path, Prefix) || SyncRequests.Serves(path);
 
     /// <summary>Returns the name in the top folder of a URL path that <see cref="Serves"/> accepts.</summary>
@@ -88,11 +90,16 @@ internal static class DavTopFolder
 
     private static async Task<TopFolder> ReadAsync(NamespaceCall call, string name)
     {
-        var top = TopFolder.Of(await call.Client.AdministerAsync("share", "top", [name], cancel: call.Cancel));
+        var options = IsPoll(call) && name.Length == 0 ? PollOption : null;
+        var top = TopFolder.Of(await call.Client.AdministerAsync("share", "top", [name], options, call.Cancel));
         return call.IsSync && top.Epoch is null
             ? throw new EosException(Errno.NotSupported, "sync clients need an upgrade of all nodes")
             : top;
     }
+
+    /// <summary>Checks for a sync client's request for properties without a listing.</summary>
+    private static bool IsPoll(NamespaceCall call) =>
+        call.IsSync && call.Request.Method == "PROPFIND" && DavHeaders.Depth(call.Request) == 0;
 
     private static EosException Unchangeable(string path) =>
         new(Errno.NotPermitted, $"{path}: you can change only what is inside your home, a team or a share");

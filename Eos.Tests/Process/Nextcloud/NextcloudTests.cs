@@ -119,7 +119,11 @@ public sealed class NextcloudTests(NextcloudSite site) : IClassFixture<Nextcloud
 
             idle() { synced dan-1; [ "$(requests dan-1 | grep -c PROPFIND)" = 1 ]; }
             soon idle
-            is "$(property dan '' getetag)" "$(property dan '' getetag)"
+            listed() { dav dan /remote.php/webdav/ -X PROPFIND -H 'Depth: 1' | grep -oP 'getetag[^>]*>\K[^<]+' | head -1; }
+            polls_as_listed() { is "$(listed)" "$(property dan '' getetag)"; }
+            soon polls_as_listed
+            before=$(listed); dav dan /my/$D/late -T text
+            soon eval '[ "$(property dan "" getetag)" != "$before" ] && polls_as_listed'
             """
         );
 
@@ -165,6 +169,27 @@ public sealed class NextcloudTests(NextcloudSite site) : IClassFixture<Nextcloud
             soon eval 'try_sync ida-2; [ "$(as ida eos ls $H/d | grep -c conflicted)" = 3 ]'
             soon eval 'synced jon-1; ls jon-1/shared/ida/d/open*conflicted*'
             is '' "$(ls jon-1/shared/ida/d | grep -v ^open)"
+            """
+        );
+
+    [NextcloudFact]
+    public Task A_private_file_that_is_renamed_and_changed_between_two_syncs_stays_private() =>
+        site.RunAsync(
+            """
+            enroll pia; enroll rob; H=/eos/dev/home/pia
+            export OWNCLOUD_{,MIN_,MAX_}CHUNK_SIZE=1000000
+            synced pia-1; for name in m.first m.last m.large; do save pia-1/home/d/$name private; done; synced pia-1
+            for name in m.first m.last m.large; do as pia eos share close $H/d/$name; done
+            as pia eos share add $H/d --with rob
+            sleep 10; synced pia-1 # Eos rejects the deletion of a file that has just changed.
+
+            cd pia-1/home/d
+            mv m.first a.first; mv m.last z.last; mv m.large z.large; save ./open.txt open
+            echo more | tee -a a.first >>z.last; head -c 3000000 /dev/urandom >>z.large
+            cd ../../..; synced pia-1
+            is 'a.first open.txt z.large z.last' "$(as pia eos ls $H/d | xargs)"
+            soon gets rob-1 shared/pia/d/open.txt open
+            is open.txt "$(ls rob-1/shared/pia/d)"
             """
         );
 

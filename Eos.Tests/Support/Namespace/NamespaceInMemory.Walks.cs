@@ -17,6 +17,7 @@ public sealed partial class NamespaceInMemory
     private readonly Unanswered _unanswered = new();
     private OwnOperationIds _ownIds = new();
     private HeldReports? _heldReports;
+    private readonly PollCache _polls = new();
     private readonly ShardLocations _locations = new(Shards);
 
     /// <summary>The number of shards, enough for twenty nodes.</summary>
@@ -62,6 +63,7 @@ public sealed partial class NamespaceInMemory
         {
             SigningKeys = () => new CapabilityKeys(Key, null),
             OwnIds = _ownIds,
+            Polls = _polls,
             HeldReports = _heldReports ??= new(this),
             IsLearning = IsLearning,
             Instance = () => SeenInstance ?? Instance.State,

@@ -1,0 +1,99 @@
+using System.Collections.Immutable;
+using Eos.Fst;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Kv;
+using Eos.Master;
+using Eos.Namespace;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>Answers the reads of one poll from a <see cref="PollCache"/>, and adds what that lacks.</summary>
+internal sealed class PollContext(IOperationContext inner, PollCache cache, IClock clock) : IOperationContext
+{
+    /// <summary>Set once a path leads nowhere, because a walk that retries needs new replies.</summary>
+    private bool _bypassesCache;
+
+    public int OpenQuestions => inner.OpenQuestions;
+
+    public async Task<DirectoryProtocol.IReply?> AskDirectoryAsync(IForDirectory message, TimeSpan? patience = null)
+    {
+        if (message is not DirectoryProtocol.Lookup lookup)
+            return await inner.AskDirectoryAsync(message, patience);
+
+        var now = clock.Now;
+        if (!_bypassesCache && cache.Find(lookup, now) is { } cached)
+            return cached;
+
+        var reply = await inner.AskDirectoryAsync(lookup, patience);
+        if (reply is DirectoryProtocol.Found found)
+            cache.Add(lookup, found, now);
+        _bypassesCache |=
+            reply is DirectoryProtocol.Gone
+            || (reply is DirectoryProtocol.Found { Entry: null } && lookup.Name.Length > 0);
+        return reply;
+    }
+
+    public async Task<SystemProtocol.IndexRows?> ReadRowsAsync(
+        string index,
+        ReadOnlyMemory<byte> prefix,
+        ReadOnlyMemory<byte> after,
+        int limit
+    )
+    {
+        var (query, now) = ($"{index} {Convert.ToHexString(prefix.Span)} {limit}", clock.Now);
+        if (!after.IsEmpty)
+            return await inner.ReadRowsAsync(index, prefix, after, limit);
+        if (!_bypassesCache && cache.Find(query, now) is { } cached)
+            return cached;
+
+        var rows = await inner.ReadRowsAsync(index, prefix, after, limit);
+        if (rows is not null)
+            cache.Add(query, rows, now);
+        return rows;
+    }
+
+    public Task GiveUpAsync(string reason) => inner.GiveUpAsync(reason);
+
+    public void NoteProgress() => inner.NoteProgress();
+
+    public Task WaitAsync(Task work) => inner.WaitAsync(work);
+
+    public Task DelayAsync(TimeSpan time) => inner.DelayAsync(time);
+
+    public void TellDirectory(IForDirectory message) => inner.TellDirectory(message);
+
+    public Task NextAnswerAsync() => inner.NextAnswerAsync();
+
+    public Task<MasterProtocol.IReply> AskMasterAsync(MasterProtocol.IRequest request) => inner.AskMasterAsync(request);
+
+    public Task<InstanceProtocol.IReply> AskInstanceAsync(InstanceProtocol.IRequest request) =>
+        inner.AskInstanceAsync(request);
+
+    public Task<MoverProtocol.IReply> MoveDirectoryAsync(MoverProtocol.MoveDirectory order) =>
+        inner.MoveDirectoryAsync(order);
+
+    public Task<ImmutableArray<INodeReply>> AskNodesAsync(
+        string actor,
+        object message,
+        TimeSpan patience,
+        Func<INodeReply, bool>? isEnough = null,
+        bool onlyHere = false
+    ) => inner.AskNodesAsync(actor, message, patience, isEnough, onlyHere);
+
+    public Task<GatewaySignals.Counts> ReadCountsAsync(GatewaySignals.ReadCounts request) =>
+        inner.ReadCountsAsync(request);
+
+    public Task<ulong> NextNumberAsync(IdProtocol.Counter counter) => inner.NextNumberAsync(counter);
+
+    public Task<IdProtocol.Reserved> ReserveNumbersAsync(IdProtocol.Reserve request) =>
+        inner.ReserveNumbersAsync(request);
+
+    public Task<ImmutableArray<FsId>> FindRefusingAsync(ImmutableArray<ReplicaPlace> places) =>
+        inner.FindRefusingAsync(places);
+
+    public void Order(ImmutableArray<FstProtocol.IOrder> orders) => inner.Order(orders);
+
+    public Task SendPartAsync(TreePart part) => inner.SendPartAsync(part);
+}
