@@ -31,7 +31,15 @@ internal sealed class SyncEndpoint(
 
     private const int MaxFormBytes = 4096;
 
-    private static readonly string[] Prefixes = ["/status.php", "/index.php", "/ocs/v1.php", "/ocs/v2.php"];
+    /// <summary>Each client asks for its avatar twice a minute, so that gets its 404 without a lookup.</summary>
+    private static readonly string[] Prefixes =
+    [
+        "/status.php",
+        "/index.php",
+        "/ocs/v1.php",
+        "/ocs/v2.php",
+        "/remote.php/dav/avatars",
+    ];
 
     private EosClient Root => CallerResolver.RootClient(node(), "sync");
 

@@ -25,6 +25,7 @@ public sealed class NextcloudTests(NextcloudSite site) : IClassFixture<Nextcloud
             is "$DAV lia" "$(poll | jq -r '.server + " " + .loginName')"
             poll | jq -r .appPassword >/mnt/home/lia/webdav.txt
             has 'Nextcloud 35.0.0 on Linux' "$(as lia eos password ls)"
+            fails 404 dav lia /remote.php/dav/avatars/lia/128.png
             synced lia-1
             is 'home shared teams' "$(echo $(ls lia-1))"
 
@@ -119,7 +120,9 @@ public sealed class NextcloudTests(NextcloudSite site) : IClassFixture<Nextcloud
 
             idle() { synced dan-1; [ "$(requests dan-1 | grep -c PROPFIND)" = 1 ]; }
             soon idle
-            listed() { dav dan /remote.php/webdav/ -X PROPFIND -H 'Depth: 1' | grep -oP 'getetag[^>]*>\K[^<]+' | head -1; }
+            listed() {
+              dav dan /remote.php/webdav/ -X PROPFIND -H 'Depth: 1' | grep -oP 'getetag[^>]*>\K[^<]+' | head -1
+            }
             polls_as_listed() { is "$(listed)" "$(property dan '' getetag)"; }
             soon polls_as_listed
             before=$(listed); dav dan /my/$D/late -T text
