@@ -11,13 +11,12 @@ namespace Eos.Benchmarks;
 
 /// <summary>
 /// Measures the CPU time that idle sync clients cost. Each has its own user and TLS connection, is in a team, has
-/// received a share, and sends the desktop client's poll at its default interval. All use one node.
+/// received a share, and sends the desktop client's requests at their default intervals. All use one node.
 /// </summary>
 public sealed class LaptopsBench : IBenchmark
 {
     private const int TeamSize = 20;
     private const int Windows = 3;
-    private const string Poll = """<d:propfind xmlns:d="DAV:"><d:prop><d:getetag/></d:prop></d:propfind>""";
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
 
@@ -40,13 +39,15 @@ public sealed class LaptopsBench : IBenchmark
 
             // The members of a team do not poll at the same moment.
             new Random(1).Shuffle(CollectionsMarshal.AsSpan(laptops));
-            await PollAllAsync(laptops); // This opens the connections, and lets the totals settle.
-            await PollAllAsync(laptops);
-            var busy = await MeasureAsync(nodes, () => PollAllAsync(laptops));
+            await SendAllAsync(laptops, SendDesktopRequestsAsync); // This opens the connections.
+            await SendAllAsync(laptops, SendDesktopRequestsAsync);
+            var polls = await MeasureAsync(nodes, () => SendAllAsync(laptops, (laptop, _) => PollAsync(laptop)));
+            var all = await MeasureAsync(nodes, () => SendAllAsync(laptops, SendDesktopRequestsAsync));
             var idle = await MeasureAsync(nodes, () => Task.Delay(Interval / 3));
-            Report.TableHeader("Clients", "Share of one core", "Without clients", "CPU time per poll");
-            var perPoll = (busy - idle) * Interval.TotalMilliseconds / count;
-            Report.TableRow([$"{count}", $"{busy:p0}", $"{idle:p0}", $"{perPoll:f2} ms"]);
+            Report.TableHeader($"Requests of {count} clients", "Share of one core", "Added by the clients");
+            Report.TableRow(["None", $"{idle:p0}", ""]);
+            Report.TableRow(["Polls", $"{polls:p0}", $"{polls - idle:p0}"]);
+            Report.TableRow(["All of the desktop client", $"{all:p0}", $"{all - idle:p0}"]);
         }
         finally
         {
@@ -84,25 +85,42 @@ public sealed class LaptopsBench : IBenchmark
         };
     }
 
-    /// <summary>Sends one poll for each client, spread evenly over an interval.</summary>
-    private static Task PollAllAsync(List<HttpClient> laptops) =>
+    /// <summary>Sends the requests of one interval, spread evenly over it.</summary>
+    private static Task SendAllAsync(List<HttpClient> laptops, Func<HttpClient, int, Task> send) =>
         Task.WhenAll(
             laptops.Select(
                 async (laptop, index) =>
                 {
                     await Task.Delay(Interval * (index + 1) / laptops.Count);
-                    using var request = new HttpRequestMessage(new("PROPFIND"), "")
-                    {
-                        Content = new StringContent(Poll),
-                    };
-                    request.Headers.Add("Depth", "0");
-                    using var response = await laptop.SendAsync(request);
-                    var body = await response.Content.ReadAsStringAsync();
-                    if (response.StatusCode != HttpStatusCode.MultiStatus || !body.Contains("getetag>\""))
-                        throw new InvalidOperationException($"a poll has failed with {response.StatusCode}: {body}");
+                    await send(laptop, index);
                 }
             )
         );
+
+    private static Task PollAsync(HttpClient laptop) => FindPropertyAsync(laptop, "getetag");
+
+    /// <summary>Also refreshes the user's name and avatar and, once in two intervals, checks the connection.</summary>
+    private static async Task SendDesktopRequestsAsync(HttpClient laptop, int index)
+    {
+        await PollAsync(laptop);
+        await laptop.GetStringAsync("/ocs/v1.php/cloud/user?format=json");
+        using var avatar = await laptop.GetAsync($"/remote.php/dav/avatars/{laptop.BaseAddress!.Segments[^1]}128.png");
+        if (index % 2 == 0)
+            await FindPropertyAsync(laptop, "getlastmodified");
+    }
+
+    private static async Task FindPropertyAsync(HttpClient laptop, string name)
+    {
+        using var request = new HttpRequestMessage(new("PROPFIND"), "")
+        {
+            Content = new StringContent($"""<d:propfind xmlns:d="DAV:"><d:prop><d:{name}/></d:prop></d:propfind>"""),
+        };
+        request.Headers.Add("Depth", "0");
+        using var response = await laptop.SendAsync(request);
+        var body = await response.Content.ReadAsStringAsync();
+        if (response.StatusCode != HttpStatusCode.MultiStatus || !body.Contains("200 OK"))
+            throw new InvalidOperationException($"a poll has failed with {response.StatusCode}: {body}");
+    }
 
     /// <summary>Returns the median share of one core that all nodes together use during the work.</summary>
     private static async Task<double> MeasureAsync(FirstDayNodes nodes, Func<Task> work)
