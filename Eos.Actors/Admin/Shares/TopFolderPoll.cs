@@ -1,3 +1,4 @@
+using Eos.Namespace;
 using Eos.Operations;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -10,6 +11,9 @@ namespace Eos.Admin;
 internal sealed class TopFolderPoll(AdminFacts admin, OperationFacts facts)
     : Operation(admin.Request.Head, admin.Who, facts)
 {
+    /// <summary>How long a silent node may delay the poll that reads ahead.</summary>
+    private static readonly TimeSpan ReadAheadTimeout = TimeSpan.FromSeconds(1);
+
     protected override async Task<IFinal> RunAsync()
     {
         // Other requests must not get stale replies through the gateway's caches.
@@ -19,9 +23,27 @@ internal sealed class TopFolderPoll(AdminFacts admin, OperationFacts facts)
             ShareLocations = new(),
         };
         var context = new PollContext(Context, Facts.Polls, Facts.Clock);
+        var response = await new TopFolderOperation(admin, isolated).RunAsync(context);
+        if (context.HasMissed)
+            await ReadAheadAsync();
 
         // An error may come from replies of different ages that do not fit together.
-        return await new TopFolderOperation(admin, isolated).RunAsync(context) as Report
-            ?? await new TopFolderOperation(admin, Facts).RunAsync(Context);
+        return response as Report ?? await new TopFolderOperation(admin, Facts).RunAsync(Context);
+    }
+
+    /// <summary>Caches the directories that the next polls will read.</summary>
+    private async Task ReadAheadAsync()
+    {
+        var cache = Facts.Polls;
+        foreach (var some in cache.Forecast.TakeDue(Facts.Now, cache.Has).Chunk(Facts.Settings.WalkWidth))
+        {
+            var (lookups, now) = (Array.ConvertAll(some, directory => Lookup(directory, "")), Facts.Now);
+            var replies = await Task.WhenAll(lookups.Select(one => Context.AskDirectoryAsync(one, ReadAheadTimeout)));
+            foreach (var (lookup, reply) in lookups.Zip(replies))
+                if (reply is DirectoryProtocol.Found found)
+                    cache.Add(lookup, found, now);
+            if (replies.Contains(null))
+                return;
+        }
     }
 }

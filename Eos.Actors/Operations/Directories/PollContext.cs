@@ -15,6 +15,9 @@ internal sealed class PollContext(IOperationContext inner, PollCache cache, IClo
     /// <summary>Set once a path leads nowhere, because a walk that retries needs new replies.</summary>
     private bool _bypassesCache;
 
+    /// <summary>Whether the poll has had to query a directory.</summary>
+    public bool HasMissed { get; private set; }
+
     public int OpenQuestions => inner.OpenQuestions;
 
     public async Task<DirectoryProtocol.IReply?> AskDirectoryAsync(IForDirectory message, TimeSpan? patience = null)
@@ -23,9 +26,12 @@ internal sealed class PollContext(IOperationContext inner, PollCache cache, IClo
             return await inner.AskDirectoryAsync(message, patience);
 
         var now = clock.Now;
+        if (lookup.Name.Length == 0)
+            cache.Forecast.Add(lookup.Directory, now);
         if (!_bypassesCache && cache.Find(lookup, now) is { } cached)
             return cached;
 
+        HasMissed = true;
         var reply = await inner.AskDirectoryAsync(lookup, patience);
         if (reply is DirectoryProtocol.Found found)
             cache.Add(lookup, found, now);

@@ -1,6 +1,5 @@
 using Eos.Api;
 using Eos.Kernel;
-using Eos.Namespace;
 using Eos.Operations;
 using Eos.Tests.Support;
 using static Eos.Gateway.GatewayProtocol;
@@ -28,29 +27,44 @@ public sealed class SyncPollTests
 
     private NamespaceInMemory Eos => _lab.Eos;
 
-    [Fact]
-    public void A_poll_queries_only_the_home_if_another_member_of_the_team_has_just_polled()
+    [Theory]
+    [InlineData(3, 0)]
+    [InlineData(8, 1)]
+    public void A_poll_after_that_of_a_teammate_queries_at_most_the_home(int seconds, int queries)
     {
         _lab.Run(Root, "team join lab cem");
-        for (var round = 0; round < 2; round++)
+        var gap = TimeSpan.FromSeconds(seconds);
+        var reads = 0;
+        for (var round = 0; round < 3; round++)
         {
-            Wait(Interval);
+            Wait(Interval - gap);
             Poll(Bob);
+            Wait(gap);
+            Eos.SentMessages.Clear();
+            reads = Eos.IndexReads;
             Poll(Cem);
         }
 
-        Wait(Interval);
-        Poll(Bob);
-        Eos.SentMessages.Clear();
-        var reads = Eos.IndexReads;
-        Poll(Cem);
-
-        var query = Assert.IsType<DirectoryProtocol.Lookup>(Assert.Single(Eos.SentMessages));
+        var queried = Eos.SentMessages.Select(message => message.Directory.Value).ToList();
+        var home = Assert.IsType<Status>(Eos.Do(head => new Stat(head, $"{Homes}/cem"))).Entry.Id;
         Assert.Equal(reads, Eos.IndexReads);
-        Assert.Equal(
-            Assert.IsType<Status>(Eos.Do(head => new Stat(head, $"{Homes}/cem"))).Entry.Id,
-            query.Directory.Value
-        );
+        Assert.Equal(Enumerable.Repeat(home, queries), queried);
+    }
+
+    [Fact]
+    public void The_home_of_a_client_that_has_stopped_is_read_ahead_only_once()
+    {
+        var home = Assert.IsType<Status>(Eos.Do(head => new Stat(head, $"{Homes}/cem"))).Entry.Id;
+        Poll(Cem);
+        Eos.SentMessages.Clear();
+
+        for (var round = 0; round < 4; round++)
+        {
+            Wait(Interval);
+            Poll(Bob);
+        }
+
+        Assert.Single(Eos.SentMessages, message => message.Directory.Value == home);
     }
 
     [Fact]
