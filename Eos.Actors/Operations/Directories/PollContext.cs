@@ -5,6 +5,8 @@ using Eos.Kernel;
 using Eos.Kv;
 using Eos.Master;
 using Eos.Namespace;
+using Eos.Roster;
+using Eos.Workflows;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
@@ -20,10 +22,12 @@ internal sealed class PollContext(IOperationContext inner, PollCache cache, IClo
 
     public int OpenQuestions => inner.OpenQuestions;
 
-    public async Task<DirectoryProtocol.IReply?> AskDirectoryAsync(IForDirectory message, TimeSpan? patience = null)
+    public int Resends => inner.Resends;
+
+    public async Task<DirectoryProtocol.IReply?> AskDirectoryAsync(IForDirectory message, TimeSpan? timeout = null)
     {
         if (message is not DirectoryProtocol.Lookup lookup)
-            return await inner.AskDirectoryAsync(message, patience);
+            return await inner.AskDirectoryAsync(message, timeout);
 
         var now = clock.Now;
         if (lookup.Name.Length == 0)
@@ -32,7 +36,7 @@ internal sealed class PollContext(IOperationContext inner, PollCache cache, IClo
             return cached;
 
         HasMissed = true;
-        var reply = await inner.AskDirectoryAsync(lookup, patience);
+        var reply = await inner.AskDirectoryAsync(lookup, timeout);
         if (reply is DirectoryProtocol.Found found)
             cache.Add(lookup, found, now);
         _bypassesCache |=
@@ -60,6 +64,35 @@ internal sealed class PollContext(IOperationContext inner, PollCache cache, IClo
         return rows;
     }
 
+    public Task<DirectoryProtocol.IReply?> AskWhileLeasedAsync(
+        DirectoryProtocol.ICommand command,
+        ImmutableStack<HeldName> path
+    ) => inner.AskWhileLeasedAsync(command, path);
+
+    public Task FinishAfterResponseAsync(Task work) => inner.FinishAfterResponseAsync(work);
+
+    public Task<RosterState?> ReadRosterAsync() => inner.ReadRosterAsync();
+
+    public Task AnnounceMoveAsync(NameMoved moved) => inner.AnnounceMoveAsync(moved);
+
+    public Task<SystemProtocol.LongJournalsFound?> ListDirectoriesAsync(string after) =>
+        inner.ListDirectoriesAsync(after);
+
+    public Task<ulong?> QueryAcknowledgedLengthAsync(ReplicaPlace place, string capability) =>
+        inner.QueryAcknowledgedLengthAsync(place, capability);
+
+    public Task<List<InlineProtocol.Response>> AskFilesystemsAsync(IReadOnlyList<InlineProtocol.IRequest> requests) =>
+        inner.AskFilesystemsAsync(requests);
+
+    public Task<T?> CarryAsync<T>(Func<Transfers.InlineReads, Task<T?>> use) => inner.CarryAsync(use);
+
+    public Task<WorkflowOutcome> RunWorkflowAsync(WorkflowJob job) => inner.RunWorkflowAsync(job);
+
+    public Task<ImmutableArray<OrderResult>> OrderAsync(
+        ImmutableArray<ReplicaOrder> orders,
+        TimeSpan? timeout = null
+    ) => inner.OrderAsync(orders, timeout);
+
     public Task GiveUpAsync(string reason) => inner.GiveUpAsync(reason);
 
     public void NoteProgress() => inner.NoteProgress();
@@ -83,10 +116,10 @@ internal sealed class PollContext(IOperationContext inner, PollCache cache, IClo
     public Task<ImmutableArray<INodeReply>> AskNodesAsync(
         string actor,
         object message,
-        TimeSpan patience,
+        TimeSpan timeout,
         Func<INodeReply, bool>? isEnough = null,
         bool onlyHere = false
-    ) => inner.AskNodesAsync(actor, message, patience, isEnough, onlyHere);
+    ) => inner.AskNodesAsync(actor, message, timeout, isEnough, onlyHere);
 
     public Task<GatewaySignals.Counts> ReadCountsAsync(GatewaySignals.ReadCounts request) =>
         inner.ReadCountsAsync(request);
