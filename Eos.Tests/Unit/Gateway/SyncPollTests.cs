@@ -109,6 +109,23 @@ public sealed class SyncPollTests
         });
 
     [Fact]
+    public void A_poll_notices_that_two_shared_folders_have_swapped_their_names()
+    {
+        _lab.Mkdir(Ann, $"{Home}/a/c");
+        _lab.Run(Ann, $"share add {Home}/a/c --with=lab");
+        Eos.Settle();
+        Wait(Interval);
+        Poll(Bob);
+
+        foreach (var (from, to) in new[] { ("b", "t"), ("c", "b"), ("t", "c") })
+            Eos.Must(head => new Rename(head, $"{Home}/a/{from}", $"{Home}/a/{to}", false), Ann);
+        Eos.Settle();
+        Wait(Interval);
+
+        Assert.Equal(List(Bob).TagOf(""), Poll(Bob));
+    }
+
+    [Fact]
     public void What_a_poll_has_cached_reaches_no_other_request()
     {
         Wait(Interval);
