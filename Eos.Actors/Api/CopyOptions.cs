@@ -9,6 +9,9 @@ internal static class CopyOptions
     /// <summary>The option that holds the path of a file in a snapshot, whose properties the upload restores.</summary>
     public const string Restores = "eos.restores";
 
+    /// <summary>The option that says that the source is private, where its path is not known.</summary>
+    public const string Private = "eos.source-private";
+
     /// <summary>The option that holds the octal mode of a local source file.</summary>
     public const string SourceMode = "eos.source-mode";
 }

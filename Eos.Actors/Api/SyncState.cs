@@ -20,4 +20,9 @@ internal enum SyncRights
 /// <summary>What a sync client needs to know about an entry besides its metadata.</summary>
 /// <param name="Tag">A text that changes with the entry, the caller's rights in it, and anything below it.</param>
 [Wire("sync-state")]
-internal sealed partial record SyncState([Field(1)] string Tag, [Field(2)] SyncRights Rights);
+internal sealed partial record SyncState([Field(1)] string Tag, [Field(2)] SyncRights Rights)
+{
+    /// <summary>Whether the entry is a private file.</summary>
+    [Field(3)]
+    public bool IsPrivate { get; init; }
+}

@@ -61,8 +61,8 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         end ??= await Saves.AnnounceFileAsync(home.Directory, real);
         if (request.Head.Claim.IsSyncClient)
             end ??= await Saves.AnnounceSyncDeletionAsync(home.Directory, real);
-        if (end is not null)
-            return end;
+        if (end is not null || request.OnlyAnnounces)
+            return end ?? new Done(Op);
 
         return PlanRemoval(removal) switch
         {

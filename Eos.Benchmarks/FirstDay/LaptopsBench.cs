@@ -81,7 +81,7 @@ public sealed class LaptopsBench : IBenchmark
         return new HttpClient(handler)
         {
             BaseAddress = new($"https://127.0.0.1:{nodes.DavPorts.First()}/remote.php/dav/files/{user}/"),
-            DefaultRequestHeaders = { Authorization = new("Basic", login) },
+            DefaultRequestHeaders = { Authorization = new("Basic", login), UserAgent = { new("mirall", "35.0.0") } },
         };
     }
 

@@ -61,6 +61,9 @@ public sealed class HttpDoors : IAsyncDisposable
     /// <summary>The handler for CLI clients on the namespace ports, or null until the node has a gateway.</summary>
     internal ClientConnectionHandler? Clients { get; set; }
 
+    /// <summary>The devices that sync, or null until the node has a gateway and a metadata store.</summary>
+    internal SyncDevices? Devices { get; set; }
+
     /// <summary>The server certificate, or null without TLS.</summary>
     internal ServerCertificate? Certificate { get; }
 
@@ -172,7 +175,10 @@ public sealed class HttpDoors : IAsyncDisposable
         var report = new ResourceReport(client, commands, SystemClock.Instance);
         var contents = new ContentsRequests(_relay, report, settings.EncryptsContents, settings.ClientTimeout);
         var copies = new ThirdPartyCopies(settings, () => FstPort, SystemClock.Instance);
-        var files = new NamespaceEndpoint(client, callers, forHttp, contents, copies, report, _meter, server.Logger);
+        var files = new NamespaceEndpoint(client, callers, forHttp, contents, copies, report, _meter, server.Logger)
+        {
+            Devices = () => Devices,
+        };
         var users = new ClientEndpoint(
             () => Clients,
             logins,

@@ -34,6 +34,9 @@ internal sealed record NamespaceCall(HttpContext Http, EosClient Client, string 
     /// <summary>The items of the top folder that concern the URL, or null if it is not in the top folder.</summary>
     public TopFolder? Top { get; init; }
 
+    /// <summary>The request of a desktop client whose folders are tracked, otherwise null.</summary>
+    public DeviceRequest? Device { get; init; }
+
     /// <summary>Whether the URL is one of those that sync clients use.</summary>
     public bool IsSync => Client.Claim.IsSyncClient;
 

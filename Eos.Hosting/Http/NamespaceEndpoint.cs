@@ -29,6 +29,9 @@ internal sealed class NamespaceEndpoint(
     /// <summary>The EOS query parameter that overrides the path of the URL.</summary>
     private const string LogicalName = "eos.lfn";
 
+    /// <summary>Returns null if the node has no metadata store.</summary>
+    public Func<SyncDevices?> Devices { get; init; } = () => null;
+
     /// <param name="path">The path as decoded by <see cref="RequestPath"/>.</param>
     /// <param name="isDav">Whether the port transfers file contents itself instead of redirecting.</param>
     public async Task RunAsync(HttpContext http, string path, bool isDav)
@@ -36,10 +39,7 @@ internal sealed class NamespaceEndpoint(
         using var measured = meter.Begin("mgm", http);
         try
         {
-            var call = await ReadCallAsync(http, path, isDav);
-            await DispatchAsync(call);
-            if (call.IsSync)
-                await SyncRequests.FinishAsync(call);
+            await ServeAsync(http, path, isDav);
         }
         catch (RoutedException routed) when (Redirects.FindUrl(http, routed.To) is { } url)
         {
@@ -79,7 +79,7 @@ internal sealed class NamespaceEndpoint(
         );
     }
 
-    private async Task<NamespaceCall> ReadCallAsync(HttpContext http, string path, bool isDav)
+    private async Task ServeAsync(HttpContext http, string path, bool isDav)
     {
         var isBrowsing = IsBrowsing(path);
         if (isBrowsing)
@@ -105,11 +105,25 @@ internal sealed class NamespaceEndpoint(
             meant.Length > 0 ? meant : path,
             isDav
         );
-        if (meant.Length == 0 && DavTopFolder.Serves(path) && http.Request.Method != "OPTIONS")
-            call = await DavTopFolder.ResolveAsync(call);
-        call = call with { Path = await UnicodeNames.ResolveAsync(call, call.Path), IsBrowsing = isBrowsing };
-        await DavLocks.CheckAsync(call, conditions);
-        return call;
+        if (
+            call.IsSync
+            && SyncRequests.IsDesktopClient(http.Request)
+            && Devices()?.Find(credentials.Login) is { } device
+        )
+            await new DeviceRequest(call, device).RunAsync(ResolveAndServeAsync);
+        else
+            await ResolveAndServeAsync(call);
+
+        async Task ResolveAndServeAsync(NamespaceCall call)
+        {
+            if (meant.Length == 0 && DavTopFolder.Serves(path) && http.Request.Method != "OPTIONS")
+                call = await DavTopFolder.ResolveAsync(call);
+            call = call with { Path = await UnicodeNames.ResolveAsync(call, call.Path), IsBrowsing = isBrowsing };
+            await DavLocks.CheckAsync(call, conditions);
+            await DispatchAsync(call);
+            if (call.IsSync)
+                await SyncRequests.FinishAsync(call);
+        }
     }
 
     private Task DispatchAsync(NamespaceCall call) =>

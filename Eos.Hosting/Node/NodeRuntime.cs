@@ -13,6 +13,7 @@ using Eos.Host.Local;
 using Eos.Host.XRootD;
 using Eos.Identity;
 using Eos.Instance;
+using Eos.Journal;
 using Eos.Kernel;
 using Eos.Remoting;
 using Settings = Eos.Kernel.Settings;
@@ -142,6 +143,9 @@ internal sealed class NodeRuntime(
         {
             _http.Names.Subscribe(system, eos.Instance);
             Endpoints.HasUnencryptedDisk = eos.HasUnencryptedDisk;
+            Endpoints.Devices = group is null
+                ? null
+                : new(new GroupBook(KvGroup.Get(system).Client), SystemClock.Instance);
             _portClient = EosNode.Connect(system, eos, CallerResolver.PortClaim, _http.GatewayTimeout);
             var socket = SocketSettings.From(Section("eos.socket"));
             Endpoints.Clients = new(system, gateway, tickets, socket.TicketLife, SystemClock.Instance);

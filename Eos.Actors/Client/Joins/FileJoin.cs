@@ -26,7 +26,7 @@ internal static class FileJoin
         var shared = parts
             .Select(part => part.File.Content.Locations.Where(_ => !part.File.Content.Layout.IsCoded))
             .Aggregate((all, next) => all.Intersect(next).ToList());
-        if (options.Query.Keys.All(key => key is ModifiedOption or CopyOptions.Source))
+        if (options.Query.Keys.All(key => key is ModifiedOption or CopyOptions.Source or CopyOptions.Private))
         {
             try
             {

@@ -20,6 +20,9 @@ internal sealed class SystemConfiguration(KeySpace rows, SystemLeases leases)
     /// </summary>
     public const string TokenPrefix = "issued-token/";
 
+    /// <summary>The prefix of what is known about each sync client. These rows keep the version too.</summary>
+    public const string SyncDevicePrefix = "sync-device/";
+
     /// <summary>The number of versions whose changed keys are stored. Changing it is a format change.</summary>
     public const int KeptVersions = 4096;
 
@@ -54,7 +57,7 @@ internal sealed class SystemConfiguration(KeySpace rows, SystemLeases leases)
                 rows.Put(row, SystemKeys.Bytes(value));
         }
 
-        if (hasDeltas && !entry.Changes.IsEmpty && entry.Changes.Keys.All(IsToken))
+        if (hasDeltas && !entry.Changes.IsEmpty && entry.Changes.Keys.All(KeepsVersion))
             return new ConfigurationSet(version);
         rows.Put(SystemKeys.Version, Keys.Number(++version));
         if (hasDeltas)
@@ -72,7 +75,9 @@ internal sealed class SystemConfiguration(KeySpace rows, SystemLeases leases)
             : ReadPage(question, version);
     }
 
-    private static bool IsToken(string key) => key.StartsWith(TokenPrefix, StringComparison.Ordinal);
+    private static bool KeepsVersion(string key) =>
+        key.StartsWith(TokenPrefix, StringComparison.Ordinal)
+        || key.StartsWith(SyncDevicePrefix, StringComparison.Ordinal);
 
     private static long MaxBytesOf(ReadConfiguration question) =>
         question.MaxBytes > 0 ? question.MaxBytes : long.MaxValue;

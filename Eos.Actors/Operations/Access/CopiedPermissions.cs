@@ -12,7 +12,9 @@ internal sealed class CopiedPermissions(Head head, VirtualIdentity who, Operatio
     : DirectoryClient(head, who, facts, context)
 {
     public static bool AreRequested(ImmutableSortedDictionary<string, string> options) =>
-        options.ContainsKey(CopyOptions.Source) || options.ContainsKey(CopyOptions.SourceMode);
+        options.ContainsKey(CopyOptions.Source)
+        || options.ContainsKey(CopyOptions.Private)
+        || options.ContainsKey(CopyOptions.SourceMode);
 
     public async Task<DirectoryProtocol.OpenPlan> ApplyAsync(
         DirectoryProtocol.OpenPlan plan,
@@ -20,6 +22,12 @@ internal sealed class CopiedPermissions(Head head, VirtualIdentity who, Operatio
         ImmutableSortedDictionary<string, string> options
     )
     {
+        if (options.ContainsKey(CopyOptions.Private))
+            return plan with
+            {
+                Mode = Modes.OwnerReadWrite,
+                Headers = (plan.Headers ?? NoOptions).SetItem(PosixRules.Key, PosixRules.Posix),
+            };
         if (target.IsPosix() && Modes.TryParse(options.GetValueOrDefault(CopyOptions.SourceMode, "")) is { } local)
             plan = plan with { Mode = plan.Mode ?? ((local & Modes.OthersRead) == 0 ? local & Modes.OwnerBits : null) };
         if (!options.TryGetValue(CopyOptions.Source, out var text))

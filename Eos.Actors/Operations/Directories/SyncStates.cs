@@ -104,7 +104,11 @@ internal sealed class SyncStates(DirectorySession session)
             Check(SyncRights.Read, session.Caller, EntryAction.Read, directory, entry)
             | Check(SyncRights.Write, session.Caller, EntryAction.Write, directory, entry);
         var file = entry.File;
-        return WithRightsOnName(new($"{file.Id} {file.Content.Generation} {rights}", rights), directory, entry);
+        var state = new SyncState($"{file.Id} {file.Content.Generation} {rights}", rights)
+        {
+            IsPrivate = PrivateEntries.IsPrivate(directory, file),
+        };
+        return WithRightsOnName(state, directory, entry);
     }
 
     private SyncState WithRightsOnName(SyncState state, DirectoryRecord parent, DirectoryEntry entry)

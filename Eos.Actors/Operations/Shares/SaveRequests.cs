@@ -48,10 +48,12 @@ internal sealed class SaveRequests(DirectorySession session)
         if (session.Authorize(EntryAction.Delete, path, found.Self, entry) is not null)
             return null; // The deletion itself reports the error.
 
-        var pattern = SyncRenames.PatternOf(path.Name);
-        var reply = await session.ChangeWithOwnIdAsync(call => new VacateLink(directory, call, pattern, old));
-        if (reply is not DirectoryProtocol.Done)
-            return session.OutcomeOf(reply, path);
+        foreach (var pattern in SyncRenames.PatternsOf(path.Name))
+        {
+            var reply = await session.ChangeWithOwnIdAsync(call => new VacateLink(directory, call, pattern, old));
+            if (reply is not DirectoryProtocol.Done)
+                return session.OutcomeOf(reply, path);
+        }
 
         await foreach (var (page, end) in session.ReadPagesAsync(directory))
         {

@@ -25,6 +25,16 @@ internal static class DavTopFolder
     public static async Task<string?> FindHomeAsync(NamespaceCall call) =>
         (await ReadAsync(call, TopFolder.Home)).Find(TopFolder.Home)?.Path;
 
+    /// <summary>Returns the items at, above or below a name.</summary>
+    public static async Task<TopFolder> ReadAsync(NamespaceCall call, string name)
+    {
+        var options = name.Length == 0 && IsPoll(call) ? PollOption : null;
+        var top = TopFolder.Of(await call.Client.AdministerAsync("share", "top", [name], options, call.Cancel));
+        return call.IsSync && top.Epoch is null
+            ? throw new EosException(Errno.NotSupported, "sync clients need an upgrade of all nodes")
+            : top;
+    }
+
     /// <summary>Returns the call with its real path, or with the listing of a folder that only groups items.</summary>
     public static async Task<NamespaceCall> ResolveAsync(NamespaceCall call)
     {
@@ -88,18 +98,12 @@ internal static class DavTopFolder
             Sync = top.Epoch is null ? null : new(top.TagOf(name), SyncRights.Read),
         };
 
-    private static async Task<TopFolder> ReadAsync(NamespaceCall call, string name)
-    {
-        var options = IsPoll(call) && name.Length == 0 ? PollOption : null;
-        var top = TopFolder.Of(await call.Client.AdministerAsync("share", "top", [name], options, call.Cancel));
-        return call.IsSync && top.Epoch is null
-            ? throw new EosException(Errno.NotSupported, "sync clients need an upgrade of all nodes")
-            : top;
-    }
-
-    /// <summary>Checks for a sync client's request for properties without a listing.</summary>
+    /// <summary>Checks for a sync client's request for the properties of the top folder, without a listing.</summary>
     private static bool IsPoll(NamespaceCall call) =>
-        call.IsSync && call.Request.Method == "PROPFIND" && DavHeaders.Depth(call.Request) == 0;
+        call.IsSync
+        && call.Request.Method == "PROPFIND"
+        && DavHeaders.Depth(call.Request) == 0
+        && SyncRequests.PrefixOf(call.Name) == call.Name;
 
     private static EosException Unchangeable(string path) =>
         new(Errno.NotPermitted, $"{path}: you can change only what is inside your home, a team or a share");

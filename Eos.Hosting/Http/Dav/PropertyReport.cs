@@ -70,17 +70,21 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? r
                 call,
                 top.Kind == EntryKind.Directory ? call.Name : NamespaceCall.ParentOf(call.Name)
             );
-        yield return await DescribeAsync(call.Name, top);
+        yield return await DescribeAsync(call.Name, call.Device?.ForPoll(top) ?? top);
         if (!lists)
             yield break;
 
-        await foreach (var listed in call.ListAsync(detailed: true))
+        var entries = call.ListAsync(detailed: true)
+            .Where(one => EntryRoles.OfName(one.Name).IsListed() && (!call.IsSync || SyncProperties.IsSynced(one)));
+
+        // The client's dialogs also list folders, but only a sync asks for ETags.
+        if (call.Device is { } device && requested?.Contains(Dav + "getetag") == true)
+            entries = device.Complete(top, entries);
+        await foreach (var listed in entries)
         {
-            if (call.IsSync && !SyncProperties.IsSynced(listed))
-                continue;
             var path = NamespaceCall.Join(call.Name, listed.Name);
             var entry = listed.Kind == EntryKind.Link ? await call.FindAccessibleAsync(path) : listed;
-            if (entry is not null && EntryRoles.OfName(listed.Name).IsListed())
+            if (entry is not null)
                 yield return await DescribeAsync(path, entry);
         }
     }

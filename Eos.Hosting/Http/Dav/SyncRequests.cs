@@ -21,6 +21,9 @@ internal static partial class SyncRequests
     /// <summary>Returns the part of a URL path that stands for the top folder, or null for other paths.</summary>
     public static string? PrefixOf(string path) => Prefix().Match(path) is { Success: true } found ? found.Value : null;
 
+    public static bool IsDesktopClient(HttpRequest request) =>
+        request.Headers.UserAgent.ToString().Contains("mirall/", StringComparison.Ordinal);
+
     /// <summary>
     /// Adds the conditions that the desktop client leaves out. It uploads without <c>If-Match</c>, and renames, only
     /// to names that it has seen free, so it would overwrite what another client has stored there since.
@@ -51,15 +54,17 @@ internal static partial class SyncRequests
         return options with { Replaces = replaced, Continues = replaced is not null };
     }
 
-    /// <summary>Makes the upload of a conflicted copy as private as the file that it is a copy of.</summary>
+    /// <summary>Makes the upload of a new file as private as the file that it may be a copy of.</summary>
     public static async Task<ImmutableSortedDictionary<string, string>> AddOriginalAsync(
         NamespaceCall call,
         ImmutableSortedDictionary<string, string> query
     )
     {
-        if (!call.IsSync || ConflictedCopy().Match(ChunkedUploads.FileOf(call)) is not { Success: true } name)
-            return query;
-        return query.SetItem(CopyOptions.Source, await UnicodeNames.ResolveAsync(call, name.Result("$1$2")));
+        if (call.IsSync && ConflictedCopy().Match(ChunkedUploads.FileOf(call)) is { Success: true } name)
+            return query.SetItem(CopyOptions.Source, await UnicodeNames.ResolveAsync(call, name.Result("$1$2")));
+        return call.Device is { } device && await device.IsPrivateUploadAsync()
+            ? query.SetItem(CopyOptions.Private, "1")
+            : query;
     }
 
     /// <summary>
@@ -74,13 +79,20 @@ internal static partial class SyncRequests
         if (await call.FindAsync(call.Path) is not { Kind: EntryKind.File } file)
             return null;
 
-        if ((SystemClock.Instance.Now - file.Attributes.Times.Changed).Duration() < UnseenChangeTime)
-            throw new HttpStatusException(
-                StatusCodes.Status423Locked,
-                Errno.Busy,
-                $"{call.Name} has just been changed; it can be deleted in a few seconds"
+        if ((SystemClock.Instance.Now - file.Attributes.Times.Changed).Duration() >= UnseenChangeTime)
+            return new FileId(file.Id);
+
+        // The client may be uploading the same file under another name.
+        if (file.Sync!.IsPrivate)
+            await call.Client.AskAsync<Done>(
+                head => new RemoveFile(head, call.Path) { OnlyAnnounces = true },
+                call.Cancel
             );
-        return new FileId(file.Id);
+        throw new HttpStatusException(
+            StatusCodes.Status423Locked,
+            Errno.Busy,
+            $"{call.Name} has just been changed; it can be deleted in a few seconds"
+        );
     }
 
     /// <summary>Adds the id of a created file or directory to the response.</summary>
@@ -105,9 +117,6 @@ internal static partial class SyncRequests
         if (call.IsSync && await call.Client.InfoAsync(call.Name, call.Cancel) is not DirectoryInformation)
             throw new EosException(Errno.Exists, $"{call.Name} exists, and is not a directory");
     }
-
-    private static bool IsDesktopClient(HttpRequest request) =>
-        request.Headers.UserAgent.ToString().Contains("mirall/", StringComparison.Ordinal);
 
     /// <summary>The client rejects a download whose checksum it cannot compute, or prints differently.</summary>
     private static Task WriteChecksumAsync(IHeaderDictionary headers)

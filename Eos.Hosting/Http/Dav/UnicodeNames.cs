@@ -33,6 +33,8 @@ internal static class UnicodeNames
         return resolved;
     }
 
+    public static string Compose(string name) => Ascii.IsValid(name) ? name : ENSNormalize.NF.NFC(name);
+
     public static List<string> FormsOf(string name) =>
         Ascii.IsValid(name)
             ? [name]

@@ -118,8 +118,7 @@ public sealed class NextcloudTests(NextcloudSite site) : IClassFixture<Nextcloud
             is second "$(binned dan)"
             soon as dan fusermount3 -u m
 
-            idle() { synced dan-1; [ "$(requests dan-1 | grep -c PROPFIND)" = 1 ]; }
-            soon idle
+            soon is_idle dan-1
             listed() {
               dav dan /remote.php/webdav/ -X PROPFIND -H 'Depth: 1' | grep -oP 'getetag[^>]*>\K[^<]+' | head -1
             }
@@ -193,6 +192,28 @@ public sealed class NextcloudTests(NextcloudSite site) : IClassFixture<Nextcloud
             is 'a.first open.txt z.large z.last' "$(as pia eos ls $H/d | xargs)"
             soon gets rob-1 shared/pia/d/open.txt open
             is open.txt "$(ls rob-1/shared/pia/d)"
+            """
+        );
+
+    [NextcloudFact]
+    public Task A_changed_private_file_stays_private_if_the_laptop_moves_it_or_the_instance_has_lost_it() =>
+        site.RunAsync(
+            """
+            enroll sam; enroll tim; H=/eos/dev/home/sam; names='moved.a large.b deleted.c opened.d early.e'
+            export OWNCLOUD_{,MIN_,MAX_}CHUNK_SIZE=1000000
+            synced sam-1; for name in $names; do save sam-1/home/d/$name private; done; mkdir sam-1/home/d/e
+            synced sam-1; for name in $names; do as sam eos share close $H/d/$name; done
+            as sam eos share add $H/d --with tim
+            mv sam-1/home/d/{early,late}.e; save sam-1/home/d/late.e changed
+            soon eval 'try_sync sam-1; as sam eos stat $H/d/late.e'
+            fails 'denied' as tim eos cat $H/d/late.e
+
+            as sam eos rm $H/d/deleted.c; as sam eos share open $H/d/opened.d; cd sam-1/home/d
+            mv moved.a large.b e; save e/opened.d open; save ./deleted.c changed; save e/moved.a changed
+            head -c 3000000 /dev/urandom >>e/large.b; cd ../../..
+            soon eval 'synced sam-1; [ "$(as sam eos ls $H/d | xargs)" = "deleted.c e late.e opened.d" ]'
+            is 'large.b moved.a opened.d' "$(as sam eos ls $H/d/e | xargs)"
+            soon holds tim-1 shared/sam/d 'e e/opened.d opened.d'
             """
         );
 

@@ -10,6 +10,7 @@ import contextlib
 import os
 import random
 import re
+import shutil
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -76,6 +77,20 @@ class Users:
             name = f"moved{self._random.randrange(10**6)}"
             print(f"rename {folder} to {folder.rename(top / name)}")
 
+    def delete_folder(self, laptop: Path) -> None:
+        """Deletes a folder on the mount, while a laptop has a change in it to upload."""
+        folders = sorted(path.relative_to(MOUNT) for path in MOUNT.rglob("*") if path.is_dir())
+        common = [folder for folder in folders if (laptop / folder).is_dir()]
+        if not common:
+            return
+        folder = self._random.choice(common)
+        self.save(self._random.choice([laptop / folder, *sorted((laptop / folder).glob("*/"))]) / "paper1")
+        for path in (MOUNT / folder).rglob("*"):
+            if path.is_file():
+                self._forget(path)
+        shutil.rmtree(MOUNT / folder)
+        print(f"delete {MOUNT / folder}")
+
     def _forget(self, path: Path) -> None:
         if path.exists():
             self.expected.pop(path.read_text(), None)
@@ -126,7 +141,8 @@ def main(seed: int) -> None:
     print(f"seed {seed}")
     users = Users(seed)
     victims = random.Random(seed)
-    (MOUNT / "a/b").mkdir(parents=True)
+    for path in ["a/b", "c/d/e", "f/g"]:
+        (MOUNT / path).mkdir(parents=True)
     for path in ["paper1", "a/paper2", "a/b/paper1", "a/b/scratch1"]:
         users.save(MOUNT / path)
     wait_until(are_equal_after_sync, "the laptops have the first files")
@@ -136,6 +152,7 @@ def main(seed: int) -> None:
         mover = TREES[(seed + number // 2) % len(TREES)]
         for top in TREES * CHANGES_PER_ROUND:
             users.change(top, may_move_folders=top == mover)
+        users.delete_folder(TREES[1 + number % 2])
         syncs = [start_sync(laptop) for laptop in LAPTOPS]
         wait_until(lambda: "PROPFIND" in Path("una-1.log").read_text(), "a client has begun", pause=0.01)
         with fault(kind, Machine(f"host{victims.randint(1, 3)}")):

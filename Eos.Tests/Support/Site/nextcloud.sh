@@ -3,13 +3,15 @@
 export DAV=https://host1:8444 S3=https://host1:8445
 mkdir -p /mnt/laptops && cd /mnt/laptops && : >excluded
 
-# try_sync LAPTOP [OPTION...]: syncs once, and writes the client's log to LAPTOP.log.
+# try_sync LAPTOP [OPTION...]: syncs once, and writes the client's log to LAPTOP.log. Each has its own password.
 try_sync() {
-  local user=${1%-*}
+  local user=${1%-*} password=/mnt/home/${1%-*}/webdav.txt
+  [[ $1 = *-1 ]] || password=$1.password
+  [ -s "$password" ] || as "$user" eos password new "$1" >"$password"
   mkdir -p "$1" "$1.home"
   HOME=$PWD/$1.home OWNCLOUD_BLACKLIST_TIME_MIN=1 OWNCLOUD_BLACKLIST_TIME_MAX=1 QT_FORCE_STDERR_LOGGING=1 \
     ${LIMIT:+timeout -s KILL "$LIMIT"} "$NEXTCLOUDCMD" --non-interactive --trust --exclude excluded -u "$user" \
-    -p "$(cat "/mnt/home/$user/webdav.txt")" "${@:2}" "$1" "${SERVER:-$DAV}" >"$1.log" 2>&1
+    -p "$(cat "$password")" "${@:2}" "$1" "${SERVER:-$DAV}" >"$1.log" 2>&1
 }
 synced() { for laptop; do try_sync "$laptop" || { grep -iE 'warning|error' "$laptop.log" | tail -20 >&2; return 1; }; done; }
 
@@ -19,6 +21,9 @@ requests() { grep 'has X-Request-ID' "$1.log"; }
 # gets LAPTOP PATH TEXT: syncs, and checks a file. For `soon`, as a change needs a second for each directory above it.
 gets() { try_sync "$1" && [ "$(cat "$1/$2")" = "$3" ]; }
 loses() { try_sync "$1" && [ ! -e "$1/$2" ]; }
+tree_of() { find "$1" -mindepth 1 -printf '%P\n' | LC_ALL=C sort | xargs; }
+holds() { try_sync "$1" "${@:4}" && (is "$3" "$(tree_of "$1/$2")"); }
+is_idle() { synced "$1" && [ "$(requests "$1" | grep -c PROPFIND)" = 1 ]; }
 
 # save PATH TEXT [TIME]: writes a file with a time that differs from that of earlier saves.
 save() { mkdir -p "${1%/*}"; echo "$2" >"$1"; touch -d "@${3:-$((1700000000 + ++saves))}" "$1"; }

@@ -56,15 +56,17 @@ public sealed class ConfigurationDeltaTests
         Assert.Single(_kv.Ask<ConfigurationRead>(ReadConfiguration.Since(version + 5, "a/")).Values!);
     }
 
-    [Fact]
-    public void Issuing_a_token_does_not_fail_a_conditional_write()
+    [Theory]
+    [InlineData(Token)]
+    [InlineData(SystemConfiguration.SyncDevicePrefix + "1/:a")]
+    public void Rows_of_tokens_and_sync_clients_do_not_fail_a_conditional_write(string key)
     {
         var version = Set(("user", "enabled"));
-        Set((Token, "issued"));
+        Set((key, "issued"));
 
         _kv.Give<ConfigurationSet>(new SetConfiguration(version, Revision.None.Rows.Add("user", "disabled"), null));
 
-        Assert.Single(_kv.Ask<ConfigurationRead>(new ReadConfiguration(Token, null)).Values!);
+        Assert.Single(_kv.Ask<ConfigurationRead>(new ReadConfiguration(key, null)).Values!);
         Assert.Equal(version + 2, Set());
     }
 

@@ -49,6 +49,23 @@ public sealed class SyncRenameTests
     }
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Another_extension_stays_private_even_if_the_deletion_is_only_announced(bool onlyAnnounces)
+    {
+        _lab.Put(Ann, $"{Shared}/old.txt", "600");
+        Upload(Ann, $"{Shared}/old.md");
+
+        var delete = new RemoveFile(HeadOf(Ann), $"{Shared}/old.txt") { OnlyAnnounces = onlyAnnounces };
+        Assert.IsType<Done>(Eos.Do(delete));
+        Upload(Ann, $"{Shared}/old");
+
+        Assert.Equal(onlyAnnounces, Eos.Ls(Shared).Contains("old.txt"));
+        Assert.All(["old.md", "old"], name => Assert.True(_lab.Reads(Ann, $"{Shared}/{name}"), name));
+        Assert.All(["old.md", "old"], name => Assert.False(_lab.Reads(Bob, $"{Shared}/{name}"), name));
+    }
+
+    [Theory]
     [InlineData(Shared)]
     [InlineData(Lab)]
     public void Files_of_other_types_users_and_times_stay_open(string folder)

@@ -1,0 +1,59 @@
+namespace Eos.Host.Http;
+
+/// <summary>
+/// Stores the <see cref="KnownFolder"/>s of one device. A path is a name in the top folder, such as <c>/home/a</c>.
+/// </summary>
+/// <remarks>
+/// The key of that path is <c>home/:a</c>, with digests in place of the names. So one prefix selects the children of a
+/// folder, and another all its descendants.
+/// </remarks>
+internal sealed class FolderRows(DeviceRows rows)
+{
+    public string Device => rows.Device;
+
+    public async Task<KnownFolder?> FindAsync(string path) =>
+        path.Length == 0
+            ? null
+            : await rows.ReadAsync(KeyOf(path)).Select(row => KnownFolder.Parse(row.Value)).FirstOrDefaultAsync();
+
+    /// <summary>Returns the subfolders of a path by the digests of their names.</summary>
+    public async Task<Dictionary<string, KnownFolder>> ListAsync(string path)
+    {
+        var prefix = $"{PrefixBelow(path)}:";
+        return await rows.ReadAsync(prefix)
+            .ToDictionaryAsync(row => row.Key[prefix.Length..], row => KnownFolder.Parse(row.Value));
+    }
+
+    public Task SaveAsync(IEnumerable<(string Path, KnownFolder Folder)> folders) =>
+        rows.WriteAsync(folders.Select(one => (KeyOf(one.Path), (string?)one.Folder.Write())));
+
+    /// <summary>Removes a folder with its descendants.</summary>
+    public async Task RemoveAsync(string path)
+    {
+        await rows.RemoveAllAsync(PrefixBelow(path));
+        await rows.WriteAsync([(KeyOf(path), null)]);
+    }
+
+    /// <summary>Gives a folder and its descendants another path, at which the folder exists.</summary>
+    public async Task MoveAsync(string from, string to, KnownFolder folder)
+    {
+        var (source, target) = (PrefixBelow(from), PrefixBelow(to));
+        if (target.StartsWith(source, StringComparison.Ordinal))
+            return; // Only the form of the name has changed, or a new folder with that name contains the moved one.
+
+        await foreach (var some in rows.ReadAsync(source).Chunk(DeviceRows.RowsPerWrite))
+            await rows.WriteAsync(some.Select(row => (target + row.Key[source.Length..], (string?)row.Value)));
+        var moved = folder.Enter(FolderState.Present) with { Name = to[(to.LastIndexOf('/') + 1)..] };
+        await SaveAsync([(to, moved)]);
+        await RemoveAsync(from);
+    }
+
+    private static string PrefixBelow(string path) =>
+        string.Concat(path.Split('/').Skip(1).Select(name => $"{DeviceRows.DigestOf(name)}/"));
+
+    private static string KeyOf(string path)
+    {
+        var slash = path.LastIndexOf('/');
+        return $"{PrefixBelow(path[..slash])}:{DeviceRows.DigestOf(path[(slash + 1)..])}";
+    }
+}

@@ -1,0 +1,70 @@
+using System.Globalization;
+
+namespace Eos.Host.Http;
+
+/// <summary>The steps in which a folder leaves a device. The numbers are stored.</summary>
+internal enum FolderState
+{
+    /// <summary>The folder exists.</summary>
+    Present = 0,
+
+    /// <summary>It has another name now. It is listed but cannot be read, so the client leaves its copy alone.</summary>
+    Moved = 1,
+
+    /// <summary>It is listed without files, and the client has yet to read it.</summary>
+    Removed = 2,
+
+    /// <summary>The client has read it without files, and does so again until it has uploaded all changes.</summary>
+    Emptied = 3,
+}
+
+/// <summary>A folder of which a device has a copy.</summary>
+/// <param name="Id">The id of the directory, or 0 for a folder that only groups items.</param>
+internal sealed record KnownFolder(string Name, ulong Id)
+{
+    public FolderState State { get; private init; }
+
+    /// <summary>The number of further listings of the parent that keep the folder in its state.</summary>
+    public int ListingsLeft { get; private init; }
+
+    /// <summary>A part of the folder's ETag. Changing it makes the client list the folder again.</summary>
+    public string Salt { get; init; } = "";
+
+    /// <summary>Whether requests for the folder are answered although it does not exist.</summary>
+    public bool IsPlaceholder => State is FolderState.Removed or FolderState.Emptied;
+
+    public static KnownFolder Parse(string text)
+    {
+        var fields = text.Split(' ', 5);
+        return new(fields[4], ulong.Parse(fields[0], CultureInfo.InvariantCulture))
+        {
+            State = (FolderState)int.Parse(fields[1], CultureInfo.InvariantCulture),
+            ListingsLeft = int.Parse(fields[2], CultureInfo.InvariantCulture),
+            Salt = fields[3],
+        };
+    }
+
+    public string Write() => $"{Id} {(int)State} {ListingsLeft} {Salt} {Name}";
+
+    /// <remarks>
+    /// A client that skips a folder has finished with it, or has been interrupted, so a state lasts for two listings.
+    /// A client never reads a folder that is excluded from its sync, so the first read is not awaited forever.
+    /// </remarks>
+    public KnownFolder Enter(FolderState state) =>
+        this with
+        {
+            State = state,
+            ListingsLeft = state switch
+            {
+                FolderState.Present => 0,
+                FolderState.Removed => 8,
+                _ => 2,
+            },
+        };
+
+    /// <summary>Counts a listing of the parent. Returns null once the folder can be left out.</summary>
+    public KnownFolder? CountListing() =>
+        ListingsLeft > 0 ? this with { ListingsLeft = ListingsLeft - 1 }
+        : State == FolderState.Moved ? Enter(FolderState.Removed)
+        : null;
+}

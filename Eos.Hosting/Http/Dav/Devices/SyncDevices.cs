@@ -1,0 +1,58 @@
+using System.Collections.Concurrent;
+using Eos.Api;
+using Eos.Instance;
+using Eos.Kernel;
+
+namespace Eos.Host.Http;
+
+/// <summary>What the instance knows about the copy on one device.</summary>
+internal sealed record SyncDevice(DeviceFolders Folders, PrivateNames PrivateNames);
+
+/// <summary>A node's state for the devices that sync. Each password stands for one device. Thread-safe.</summary>
+internal sealed class SyncDevices(IInstanceBook store, IClock clock)
+{
+    /// <summary>A client that polls several nodes syncs after each poll until the request has expired.</summary>
+    private static readonly TimeSpan SyncRequestLifetime = TimeSpan.FromMinutes(10);
+
+    private readonly SemaphoreSlim[] _locks = [.. Enumerable.Range(0, 256).Select(_ => new SemaphoreSlim(1))];
+    private readonly ConcurrentDictionary<string, (string Salt, Instant Until)> _syncRequests = new();
+
+    /// <summary>Returns the device of a <c>user:password</c> pair, which is not verified, or null.</summary>
+    public SyncDevice? Find(string login) =>
+        login.Split(':', 2) is [_, var password]
+        && password.StartsWith(Passwords.Prefix, StringComparison.Ordinal)
+        && Passwords.IdOf(password).Length == Passwords.IdLength
+        && new DeviceRows(store, DeviceRows.DeviceOf(Passwords.DigestOf(password))) is var rows
+            ? new(new(this, new(rows)), new(rows, clock))
+            : null;
+
+    /// <summary>Makes the next poll of a device start a sync. This is not stored, so that polls read nothing.</summary>
+    public void RequestSync(string device, string salt) =>
+        _syncRequests[device] = (salt, clock.Now + SyncRequestLifetime);
+
+    /// <summary>Returns the text that <see cref="RequestSync"/> adds to the ETag of a polled folder.</summary>
+    public string PollSaltOf(string device)
+    {
+        if (!_syncRequests.TryGetValue(device, out var request))
+            return "";
+        if (clock.Now < request.Until)
+            return request.Salt;
+        _syncRequests.TryRemove(KeyValuePair.Create(device, request));
+        return "";
+    }
+
+    /// <summary>Runs one update of a device's rows at a time, since a client sends requests in parallel.</summary>
+    public async Task<T> UpdateAsync<T>(string device, Func<Task<T>> update)
+    {
+        var gate = _locks[(uint)device.GetHashCode(StringComparison.Ordinal) % _locks.Length];
+        await gate.WaitAsync();
+        try
+        {
+            return await update();
+        }
+        finally
+        {
+            gate.Release();
+        }
+    }
+}

@@ -1,0 +1,116 @@
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>Removes and moves folders in which the real <c>nextcloudcmd</c> has changes to upload.</summary>
+public sealed class NextcloudFolderTests(NextcloudSite site) : IClassFixture<NextcloudSite>
+{
+    [NextcloudFact]
+    public Task Changes_in_a_deleted_folder_are_uploaded_to_a_private_folder_and_the_rest_disappears() =>
+        site.RunAsync(
+            """
+            enroll ann; enroll bob; admin team add lab ann bob
+            soon eval 'synced ann-1; test -d ann-1/teams/lab'; cd ann-1/teams/lab
+            for file in p/same p/edited p/a/b/deep p/c/same 'ü 1/x/same' ./stays; do save "$file" first; done
+            cd ../../..; synced ann-1; soon gets bob-1 teams/lab/p/a/b/deep first
+
+            cd ann-1/teams/lab; save p/edited edited; save p/a/b/deep deep; save p/a/new/file new
+            cd ../../..; rm -r bob-1/teams/lab/{p,'ü 1'}; synced bob-1
+            soon loses ann-1 teams/lab/p/same
+            is 'deep new edited first' "$(cat ann-1/teams/lab/{p/a/b/deep,p/a/new/file,p/edited,stays} | xargs)"
+
+            left='p p/a p/a/b p/a/b/deep p/a/new p/a/new/file p/edited stays'
+            soon holds ann-1 teams/lab "$left"; soon holds ann-2 teams/lab "$left"; soon holds bob-1 teams/lab stays
+            soon is_idle ann-1; soon is_idle bob-1
+            """
+        );
+
+    [NextcloudFact]
+    public Task Changes_in_a_share_that_has_ended_stay_on_the_laptop_until_they_are_moved_away() =>
+        site.RunAsync(
+            """
+            enroll cem; enroll dan; H=/eos/dev/home/cem; S=shared/cem/p
+            synced cem-1; for file in same a/edited b/same; do save cem-1/home/p/$file first; done; synced cem-1
+            as cem eos share add $H/p --with dan --write; soon gets dan-1 $S/a/edited first
+
+            save dan-1/$S/a/edited edited; save dan-1/$S/new/file new
+            as cem eos share rm $H/p --with dan; as cem eos mkdir $H/p/later
+            soon eval 'try_sync dan-1; test ! -e dan-1/$S/same'
+            for _ in {1..14}; do ! try_sync dan-1 || exit 1; done
+            is 'a a/edited new new/file' "$(tree_of dan-1/$S)"
+            is first "$(dav cem /my/home/p/a/edited)"
+
+            mv dan-1/$S/{a,new} dan-1/home
+            soon holds dan-1 shared ''; soon is_idle dan-1
+            is 'edited new' "$(dav dan /my/home/a/edited) $(dav dan /my/home/new/file)"
+            """
+        );
+
+    [NextcloudFact]
+    public Task A_moved_folder_takes_the_changes_along_and_nothing_is_downloaded() =>
+        site.RunAsync(
+            """
+            enroll eva; H=/eos/dev/home/eva
+            synced eva-1; for file in m/f/{same,a/edited} a/b/c/x z/x; do save eva-1/home/$file first; done
+            synced eva-1
+            from=m/f
+            for to in z/f a/b/c/f a/g a/e; do
+              save eva-1/home/$from/a/edited $to; as eva eos mv $H/$from $H/$to; sleep 6 # For the ETags of both paths.
+              synced eva-1; is 0 "$(requests eva-1 | grep -c '"GET".*/home/' || true)"
+              test ! -e eva-1/home/$from; soon eval 'synced eva-1; dav eva /my/home/$to/a/edited | grep $to'
+              from=$to
+            done
+            soon is_idle eva-1
+            is 'a a/b a/b/c a/b/c/x a/e a/e/a a/e/a/edited a/e/same m z z/x' "$(tree_of eva-1/home)"
+
+            mv eva-1/home/a eva-1/home/z/own; synced eva-1
+            save eva-1/home/z/own/e/a/edited last; as eva eos rm -r $H/z
+            soon holds eva-1 home 'm z z/own z/own/e z/own/e/a z/own/e/a/edited'
+            is last "$(dav eva /my/home/z/own/e/a/edited)"
+            """
+        );
+
+    [NextcloudFact]
+    public Task Changes_are_kept_if_their_folder_is_moved_to_one_that_the_laptop_does_not_sync() =>
+        site.RunAsync(
+            """
+            enroll fay; H=/eos/dev/home/fay; echo home/archive/ >unsynced
+            as fay eos mkdir $H/archive; sync() { try_sync fay-1 --unsyncedfolders unsynced; }
+            sync; save fay-1/home/p/same first; save fay-1/home/p/a/edited first; sync
+
+            save fay-1/home/p/a/edited edited; as fay eos mv $H/p $H/archive/p
+            soon eval 'sync; dav fay /my/home/p/a/edited'
+            soon holds fay-1 home 'p p/a p/a/edited' --unsyncedfolders unsynced
+            is 'edited first' "$(dav fay /my/home/p/a/edited) $(dav fay /my/home/archive/p/a/edited)"
+            """
+        );
+
+    [NextcloudFact]
+    public Task A_laptop_can_delete_or_rename_a_folder_that_is_gone_and_a_restored_folder_comes_back() =>
+        site.RunAsync(
+            """
+            enroll gil; H=/eos/dev/home/gil
+            synced gil-1; for name in a b c; do save gil-1/home/$name/sub/f $name; done; synced gil-1
+
+            rm -r gil-1/home/a; mv gil-1/home/b gil-1/home/d; save gil-1/home/d/sub/f edited
+            for name in a b c; do as gil eos rm -r $H/$name; done
+            soon eval 'try_sync gil-1; test ! -e gil-1/home/c/sub/f'
+            as gil eos recycle restore $H/c
+            soon holds gil-1 home 'c c/sub c/sub/f d d/sub d/sub/f'; soon is_idle gil-1
+            is 'c edited' "$(dav gil /my/home/c/sub/f) $(dav gil /my/home/d/sub/f)"
+            """
+        );
+
+    [NextcloudFact]
+    public Task A_new_password_protects_the_folders_that_were_synced_with_the_old_one() =>
+        site.RunAsync(
+            """
+            enroll hal; H=/eos/dev/home/hal
+            synced hal-1; save hal-1/home/p/a/b/f first; synced hal-1; soon is_idle hal-1
+            keys hal; synced hal-1
+
+            save hal-1/home/p/a/b/f edited; as hal eos rm -r $H/p/a
+            soon eval 'synced hal-1; dav hal /my/home/p/a/b/f | grep edited'
+            """
+        );
+}
