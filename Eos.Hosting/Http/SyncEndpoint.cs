@@ -31,7 +31,7 @@ internal sealed class SyncEndpoint(
 
     private const int MaxFormBytes = 4096;
 
-    /// <summary>Each client asks for its avatar twice a minute, so that gets its 404 without a lookup.</summary>
+    /// <summary>The paths that this endpoint handles. Avatars are among them only to get a cheap 404.</summary>
     private static readonly string[] Prefixes =
     [
         "/status.php",

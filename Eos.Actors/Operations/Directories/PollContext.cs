@@ -14,7 +14,7 @@ namespace Eos.Operations;
 /// <summary>Answers the reads of one poll from a <see cref="PollCache"/>, and adds what that lacks.</summary>
 internal sealed class PollContext(IOperationContext inner, PollCache cache, IClock clock) : IOperationContext
 {
-    /// <summary>Set once a path leads nowhere, because a walk that retries needs new replies.</summary>
+    /// <summary>Set when an entry is missing. The operation then retries, and must not get the same replies.</summary>
     private bool _bypassesCache;
 
     /// <summary>Whether the poll has had to query a directory.</summary>

@@ -4,7 +4,7 @@ namespace Eos.Operations;
 
 /// <summary>
 /// Predicts the directories that polls are about to read, since each client repeats its poll after a fixed interval.
-/// Reading them in batches costs far less than waking another node for each one. Thread-safe.
+/// They can then be read in batches, which wake other nodes less often. Thread-safe.
 /// </summary>
 internal sealed class PollForecast
 {

@@ -8,7 +8,7 @@ internal enum FolderState
     /// <summary>The folder exists.</summary>
     Present = 0,
 
-    /// <summary>It has another name now. It is listed but cannot be read, so the client leaves its copy alone.</summary>
+    /// <summary>It has another path. It is listed but cannot be read, so the client leaves its copy alone.</summary>
     Moved = 1,
 
     /// <summary>It is listed without files, and the client has yet to read it.</summary>

@@ -1,5 +1,4 @@
 using Eos.Api;
-using Eos.Client;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
 using static Eos.Gateway.GatewayProtocol;
@@ -16,7 +15,7 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device)
     private static readonly uint PrivateMode = Modes.Parse("700");
 
     private readonly string _url = ChunkedUploads.FileOf(call);
-    private TopFolder? _top;
+    private readonly DeviceLookups _lookups = new(call);
     private KnownFolder? _folder;
 
     private string Path => DavTopFolder.NameOf(_url);
@@ -28,7 +27,7 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device)
         {
             await ServeAsync(serve);
         }
-        catch (EosException error) when (IsServerError(error) && Path.Length > 0 && IsPropfind(depth: 1))
+        catch (EosException error) when (DeviceLookups.IsServerError(error) && Path.Length > 0 && IsPropfind(depth: 1))
         {
             await RequestRetryAsync();
             throw;
@@ -44,31 +43,17 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device)
             Path,
             exists: _folder is not { IsPlaceholder: true },
             folder.Id == 0 ? entries : device.PrivateNames.TrackAsync(folder.Id, entries),
-            LocateSubfolderAsync
+            id =>
+                _folder is { IsPlaceholder: true }
+                    ? _lookups.LocateOutsideAsync(id, _folder.Id)
+                    : _lookups.LocateAsync(id)
         );
 
     /// <summary>Checks for the upload of a new file that may be one of the device's private files.</summary>
-    public async Task<bool> IsPrivateUploadAsync()
-    {
-        var name = _url[(_url.LastIndexOf('/') + 1)..];
-        return call.Request.Headers.IfMatch.Count == 0 && await device.PrivateNames.ContainsAsync(name, ProbeAsync);
-
-        async Task<bool?> ProbeAsync(ulong id)
-        {
-            if (await FindDirectoryAsync(id) is not { RealPath: var directory })
-                return null;
-            foreach (var form in UnicodeNames.FormsOf(name))
-            {
-                if (await FindAsync($"{directory}/{form}") is { Entry.Sync: { } file })
-                    return file.IsPrivate;
-            }
-
-            return null;
-        }
-    }
-
-    private static bool IsServerError(EosException error) =>
-        HttpFailure.StatusOf(error.Why) >= StatusCodes.Status500InternalServerError;
+    public async Task<bool> IsPrivateUploadAsync() =>
+        call.Request.Headers.IfMatch.Count == 0
+        && _url[(_url.LastIndexOf('/') + 1)..] is var name
+        && await device.PrivateNames.ContainsAsync(name, directory => _lookups.IsPrivateAsync(directory, name));
 
     private bool IsPropfind(int depth) => call.Request.Method == "PROPFIND" && DavHeaders.Depth(call.Request) == depth;
 
@@ -92,7 +77,7 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device)
         catch (EosException error) when (error.Why is Errno.NoEntry or Errno.NotADirectory && IsPropfind(depth: 0))
         {
             // A client that has found a folder at a new path moves its copy once the old path fails.
-            if (_folder is not null && await LocateAsync(_folder.Id) is { } moved)
+            if (_folder is not null && await _lookups.LocateAsync(_folder.Id) is { } moved)
                 await device.Folders.MoveAsync(Path, moved);
             throw;
         }
@@ -158,7 +143,7 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device)
         call.Response.StatusCode = StatusCodes.Status201Created;
     }
 
-    /// <summary>Creates the missing folders above a URL again. They may have been private, so the first one is.</summary>
+    /// <summary>Creates the missing folders above a URL. They may have been private, so the first one is.</summary>
     private async Task RestoreParentsAsync(string url)
     {
         var path = DavTopFolder.NameOf(url);
@@ -188,35 +173,6 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device)
         catch (EosException error) when (error.Why == Errno.Exists)
         {
             // An earlier upload has created it.
-        }
-    }
-
-    /// <summary>A subfolder that has moved with a folder which the client has not followed counts as gone.</summary>
-    private async Task<string?> LocateSubfolderAsync(ulong id)
-    {
-        var path = await LocateAsync(id);
-        var parent = path is not null && _folder is { IsPlaceholder: true } ? await LocateAsync(_folder.Id) : null;
-        return parent is not null && TopFolder.IsWithin(path!, parent) ? null : path;
-    }
-
-    /// <inheritdoc cref="FolderLocator"/>
-    private async Task<string?> LocateAsync(ulong id) =>
-        await FindDirectoryAsync(id) is { Entry.Sync: { } state } found && state.Rights.HasFlag(SyncRights.Read)
-            ? (_top ??= await DavTopFolder.ReadAsync(call, "")).NameOf(found.RealPath)
-            : null;
-
-    private Task<Status?> FindDirectoryAsync(ulong id) => FindAsync($"pid:{id}");
-
-    /// <summary>Returns null if the entry is missing or inaccessible.</summary>
-    private async Task<Status?> FindAsync(string path)
-    {
-        try
-        {
-            return await call.Client.AskAsync<Status>(head => new Stat(head, path) { IsOfStored = true }, call.Cancel);
-        }
-        catch (EosException error) when (!IsServerError(error))
-        {
-            return null;
         }
     }
 }

@@ -20,7 +20,7 @@ internal sealed class FolderChanges
 /// <param name="Exists">False for the listing of a folder that is gone.</param>
 internal sealed record FolderListing(string Path, bool Exists)
 {
-    /// <summary>The listed subfolders by the digests of their names. Null is a file with a known folder's name.</summary>
+    /// <summary>The listed subfolders by the digests of their names. Null is a file that replaces one.</summary>
     public Dictionary<string, KnownFolder?> Entries { get; } = [];
 
     public bool Matches(Dictionary<string, KnownFolder> known) =>
