@@ -22,7 +22,7 @@ internal enum SyncRights
 [Wire("sync-state")]
 internal sealed partial record SyncState([Field(1)] string Tag, [Field(2)] SyncRights Rights)
 {
-    /// <summary>Whether the entry is a private file.</summary>
+    /// <summary>Whether the entry is private.</summary>
     [Field(3)]
     public bool IsPrivate { get; init; }
 }

@@ -270,7 +270,8 @@ internal sealed class NamespaceEndpoint(
             await Preconditions.CheckAsync(call);
         try
         {
-            await call.Client.MakeDirectoryAsync(call.Path, cancel: call.Cancel);
+            var mode = call.Device is { } device ? await device.FindFolderModeAsync() : null;
+            await call.Client.MakeDirectoryAsync(call.Path, mode: mode, cancel: call.Cancel);
         }
         catch (EosException there) when (there.Why == Errno.Exists && !isForNew)
         {

@@ -95,7 +95,10 @@ internal sealed class SyncStates(DirectorySession session)
         var rights =
             Check(SyncRights.Read, caller, EntryAction.List, directory, null)
             | Check(SyncRights.Write, caller, EntryAction.Create, directory, null);
-        return new(MirrorKeys.Digest($"{_epoch} {directory.Id} {changes} {rights} {Groups}"), rights);
+        return new(MirrorKeys.Digest($"{_epoch} {directory.Id} {changes} {rights} {Groups}"), rights)
+        {
+            IsPrivate = PrivateEntries.IsPrivate(directory),
+        };
     }
 
     private SyncState OfFile(DirectoryRecord directory, FileEntry entry)

@@ -13,7 +13,7 @@ internal delegate Task<string?> FolderLocator(ulong id);
 /// folder that a listing lacks, with all changes that it has not uploaded, but it keeps a changed file that a listing
 /// lacks. So a folder that is gone stays in the listings without its files, until the client stops reading it.
 /// </summary>
-internal sealed class DeviceFolders(SyncDevices devices, FolderRows rows)
+internal sealed class DeviceFolders(SyncDevices devices, FolderRows rows, PrivateNames privateNames)
 {
     /// <summary>The max number of subfolders of one folder that are tracked.</summary>
     public const int MaxSubfolders = 100_000;
@@ -56,7 +56,9 @@ internal sealed class DeviceFolders(SyncDevices devices, FolderRows rows)
             var isFolder = entry.Kind == EntryKind.Directory;
             var old = isFolder || known.Count > 0 ? known.GetValueOrDefault(DeviceRows.DigestOf(entry.Name)) : null;
             if (old is not null || (isFolder && listing.Entries.Count < MaxSubfolders))
-                listing.Entries[DeviceRows.DigestOf(entry.Name)] = isFolder ? new(entry.Name, entry.Id) : null;
+                listing.Entries[DeviceRows.DigestOf(entry.Name)] = isFolder
+                    ? new(entry.Name, entry.Id, entry.Sync!.IsPrivate)
+                    : null;
             yield return isFolder ? entry with { Sync = entry.Sync! with { Tag = TagOf(entry.Sync.Tag, old) } } : entry;
         }
 
@@ -67,8 +69,8 @@ internal sealed class DeviceFolders(SyncDevices devices, FolderRows rows)
     }
 
     /// <summary>Records that the device has created a folder.</summary>
-    public Task AddAsync(string path, ulong id) =>
-        rows.SaveAsync([(path, new(path[(path.LastIndexOf('/') + 1)..], id))]);
+    public Task AddAsync(string path, ulong id, bool isPrivate) =>
+        rows.SaveAsync([(path, new(path[(path.LastIndexOf('/') + 1)..], id, isPrivate))]);
 
     /// <summary>Records that the device no longer has a folder.</summary>
     public Task RemoveAsync(string path) => rows.RemoveAsync(path);
@@ -111,6 +113,8 @@ internal sealed class DeviceFolders(SyncDevices devices, FolderRows rows)
     private async Task<List<KnownFolder>> UpdateAsync(FolderListing listing, FolderLocator locate)
     {
         var plan = await listing.PlanAsync(await rows.ListAsync(listing.Path), locate);
+        foreach (var folder in plan.Dropped.Concat(plan.Replaced))
+            await privateNames.AddFoldersAsync(await rows.FindPrivateAsync($"{listing.Path}/{folder.Name}", folder));
         foreach (var (folder, to) in plan.Renamed)
             await rows.MoveAsync($"{listing.Path}/{folder.Name}", $"{listing.Path}/{to}", folder);
         foreach (var folder in plan.Dropped)

@@ -27,15 +27,15 @@ internal sealed class DeviceLookups(NamespaceCall call)
         return await LocateAsync(parent) is { } top && TopFolder.IsWithin(path, top) ? null : path;
     }
 
-    /// <inheritdoc cref="PrivacyProbe"/>
-    public async Task<bool?> IsPrivateAsync(ulong directory, string name)
+    /// <summary>Returns a directory's entry, or null.</summary>
+    public async Task<Entry?> FindEntryAsync(ulong directory, string name)
     {
         if (await FindAsync($"pid:{directory}") is not { RealPath: var path })
             return null;
         foreach (var form in UnicodeNames.FormsOf(name))
         {
-            if (await FindAsync($"{path}/{form}") is { Entry.Sync: { } file })
-                return file.IsPrivate;
+            if (await FindAsync($"{path}/{form}") is { } found)
+                return found.Entry;
         }
 
         return null;

@@ -17,8 +17,11 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device)
     private readonly string _url = ChunkedUploads.FileOf(call);
     private readonly DeviceLookups _lookups = new(call);
     private KnownFolder? _folder;
+    private uint? _folderMode;
 
     private string Path => DavTopFolder.NameOf(_url);
+
+    private string OriginalPath => field ??= string.Join('/', Path.Split('/').Select(SyncRequests.OriginalOf));
 
     /// <param name="serve">Resolves the URL and responds, as for any other client.</param>
     public async Task RunAsync(Func<NamespaceCall, Task> serve)
@@ -49,11 +52,20 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device)
                     : _lookups.LocateAsync(id)
         );
 
-    /// <summary>Checks for the upload of a new file that may be one of the device's private files.</summary>
-    public async Task<bool> IsPrivateUploadAsync() =>
-        call.Request.Headers.IfMatch.Count == 0
-        && _url[(_url.LastIndexOf('/') + 1)..] is var name
-        && await device.PrivateNames.ContainsAsync(name, directory => _lookups.IsPrivateAsync(directory, name));
+    /// <summary>Checks for the upload of a new file that may have been private.</summary>
+    public async Task<bool> IsPrivateUploadAsync()
+    {
+        if (call.Request.Headers.IfMatch.Count > 0)
+            return false;
+        var name = OriginalPath[(OriginalPath.LastIndexOf('/') + 1)..];
+        if (await device.PrivateNames.ContainsFileAsync(name, directory => _lookups.FindEntryAsync(directory, name)))
+            return true;
+        return await device.PrivateNames.ContainsFolderAsync(OriginalPath);
+    }
+
+    /// <summary>Returns the mode for a new folder that may have been private, otherwise null.</summary>
+    public async Task<uint?> FindFolderModeAsync() =>
+        _folderMode = await device.PrivateNames.ContainsFolderAsync(OriginalPath) ? PrivateMode : null;
 
     private bool IsPropfind(int depth) => call.Request.Method == "PROPFIND" && DavHeaders.Depth(call.Request) == depth;
 
@@ -85,7 +97,7 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device)
         if (call.Response.StatusCode is not (StatusCodes.Status201Created or StatusCodes.Status204NoContent))
             return;
         if (method == "MKCOL" && Digits.TryParse(call.Response.Headers["OC-FileId"].ToString(), out ulong id))
-            await device.Folders.AddAsync(Path, id);
+            await device.Folders.AddAsync(Path, id, isPrivate: _folderMode is not null);
         else if (_folder is not null && method == "MOVE" && SyncRequests.Serves(target))
             await device.Folders.MoveAsync(Path, DavTopFolder.NameOf(target));
         else if (_folder is not null)
@@ -172,7 +184,10 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device)
         }
         catch (EosException error) when (error.Why == Errno.Exists)
         {
-            // An earlier upload has created it.
+            // An earlier upload may have created it. Otherwise, only a 403 makes the client wait before it retries.
+            var found = await call.FindAccessibleAsync(path);
+            if (found is not { Kind: EntryKind.Directory, Sync: { } state } || !state.Rights.HasFlag(SyncRights.Write))
+                throw new EosException(Errno.AccessDenied, $"{path} is closed to you; move your changes elsewhere");
         }
     }
 }

@@ -12,6 +12,9 @@ internal sealed class FolderChanges
     /// <summary>The subfolders that are gone but stay listed.</summary>
     public List<KnownFolder> Missing { get; } = [];
 
+    /// <summary>The subfolders whose names other directories have now.</summary>
+    public List<KnownFolder> Replaced { get; } = [];
+
     /// <summary>The subfolders that are no longer listed.</summary>
     public List<KnownFolder> Dropped { get; } = [];
 }
@@ -39,6 +42,8 @@ internal sealed record FolderListing(string Path, bool Exists)
                     changes.Dropped.Add(old); // The client keeps its folder as a conflicted copy.
                 else if (!IsSame(old, listed))
                     changes.Changed.Add(listed with { Salt = old.Salt });
+                if (listed is not null && listed.Id != old.Id)
+                    changes.Replaced.Add(old);
             }
             else if (old is { IsPlaceholder: false, Id: > 0 } && byId[old.Id].FirstOrDefault() is { } renamed)
                 changes.Renamed.Add((old, renamed.Name));

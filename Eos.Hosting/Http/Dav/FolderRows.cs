@@ -11,6 +11,10 @@ internal sealed class FolderRows(DeviceRows rows)
 {
     public string Device => rows.Device;
 
+    /// <summary>Returns the prefix of the keys of a folder's descendants.</summary>
+    public static string PrefixBelow(string path) =>
+        string.Concat(path.Split('/').Skip(1).Select(name => $"{DeviceRows.DigestOf(name)}/"));
+
     public async Task<KnownFolder?> FindAsync(string path) =>
         path.Length == 0
             ? null
@@ -23,6 +27,15 @@ internal sealed class FolderRows(DeviceRows rows)
         return await rows.ReadAsync(prefix)
             .ToDictionaryAsync(row => row.Key[prefix.Length..], row => KnownFolder.Parse(row.Value));
     }
+
+    /// <summary>Returns the prefixes of the private folders at or below a path.</summary>
+    public async Task<List<string>> FindPrivateAsync(string path, KnownFolder folder) =>
+        folder.IsPrivate
+            ? [PrefixBelow(path)]
+            : await rows.ReadAsync(PrefixBelow(path))
+                .Where(row => KnownFolder.Parse(row.Value).IsPrivate)
+                .Select(row => $"{row.Key.Replace(":", "", StringComparison.Ordinal)}/")
+                .ToListAsync();
 
     public Task SaveAsync(IEnumerable<(string Path, KnownFolder Folder)> folders) =>
         rows.WriteAsync(folders.Select(one => (KeyOf(one.Path), (string?)one.Folder.Write())));
@@ -47,9 +60,6 @@ internal sealed class FolderRows(DeviceRows rows)
         await SaveAsync([(to, moved)]);
         await RemoveAsync(from);
     }
-
-    private static string PrefixBelow(string path) =>
-        string.Concat(path.Split('/').Skip(1).Select(name => $"{DeviceRows.DigestOf(name)}/"));
 
     private static string KeyOf(string path)
     {

@@ -20,7 +20,7 @@ internal enum FolderState
 
 /// <summary>A folder of which a device has a copy.</summary>
 /// <param name="Id">The id of the directory, or 0 for a folder that only groups items.</param>
-internal sealed record KnownFolder(string Name, ulong Id)
+internal sealed record KnownFolder(string Name, ulong Id, bool IsPrivate)
 {
     public FolderState State { get; private init; }
 
@@ -35,8 +35,8 @@ internal sealed record KnownFolder(string Name, ulong Id)
 
     public static KnownFolder Parse(string text)
     {
-        var fields = text.Split(' ', 5);
-        return new(fields[4], ulong.Parse(fields[0], CultureInfo.InvariantCulture))
+        var fields = text.Split(' ', 6);
+        return new(fields[5], ulong.Parse(fields[0], CultureInfo.InvariantCulture), fields[4] == "1")
         {
             State = (FolderState)int.Parse(fields[1], CultureInfo.InvariantCulture),
             ListingsLeft = int.Parse(fields[2], CultureInfo.InvariantCulture),
@@ -44,7 +44,7 @@ internal sealed record KnownFolder(string Name, ulong Id)
         };
     }
 
-    public string Write() => $"{Id} {(int)State} {ListingsLeft} {Salt} {Name}";
+    public string Write() => $"{Id} {(int)State} {ListingsLeft} {Salt} {(IsPrivate ? 1 : 0)} {Name}";
 
     /// <remarks>
     /// A client that skips a folder has finished with it, or has been interrupted, so a state lasts for two listings.

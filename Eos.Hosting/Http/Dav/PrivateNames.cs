@@ -4,20 +4,23 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
-/// <summary>Checks whether a directory's file is private. Returns null if there is no such file.</summary>
-internal delegate Task<bool?> PrivacyProbe(ulong directory);
-
 /// <summary>
-/// Tracks the names of the private files that one device has. The client uploads a changed file as a new one if it has
-/// also been moved on the device, or deleted in the instance. Only its name then shows that it was private.
+/// Tracks the names of the private files that one device has, and the paths of its private folders that are gone. The
+/// client uploads a changed file as a new one if it has also been moved on the device, or deleted in the instance. Only
+/// its name then shows that it was private.
 /// </summary>
+/// <remarks>
+/// A file's row has the key <c>!NAME/DIRECTORY</c>, and holds its id and the time at which the row expires, or 0. A
+/// folder's row has the key <c>~PREFIX</c>, and holds that time.
+/// </remarks>
 internal sealed class PrivateNames(DeviceRows rows, IClock clock)
 {
-    /// <summary>How long the name of a file that is gone stays private after the first upload with that name.</summary>
+    /// <summary>How long a name stays private once its entry is known to be gone.</summary>
     public static readonly TimeSpan RetryTime = TimeSpan.FromDays(1);
 
-    /// <summary>The value of a row whose file has not been found missing.</summary>
-    private const string Listed = "0";
+    private const string Folders = "~";
+
+    private long Expiry => (clock.Now + RetryTime).Seconds;
 
     /// <summary>Passes a listing on, and stores the names of its private files before it ends.</summary>
     public async IAsyncEnumerable<Entry> TrackAsync(ulong directory, IAsyncEnumerable<Entry> entries)
@@ -25,8 +28,8 @@ internal sealed class PrivateNames(DeviceRows rows, IClock clock)
         var found = new List<(string Key, string? Value)>();
         await foreach (var entry in entries)
         {
-            if (entry.Sync!.IsPrivate)
-                found.Add(($"{PrefixOf(entry.Name)}{directory}", Listed));
+            if (entry is { Kind: EntryKind.File, Sync.IsPrivate: true })
+                found.Add(($"{PrefixOf(entry.Name)}{directory}", $"{SyncProperties.IdOf(entry)} 0"));
             if (found.Count == DeviceRows.RowsPerWrite)
             {
                 await rows.WriteAsync(found);
@@ -38,19 +41,25 @@ internal sealed class PrivateNames(DeviceRows rows, IClock clock)
         await rows.WriteAsync(found);
     }
 
-    /// <summary>Checks whether a new file must be private, because a private file has or had its name.</summary>
-    public async Task<bool> ContainsAsync(string name, PrivacyProbe probe)
+    /// <summary>Checks whether a private file has or had a name.</summary>
+    /// <param name="find">Returns the entry that has the name in a directory, or null.</param>
+    public async Task<bool> ContainsFileAsync(string name, Func<ulong, Task<Entry?>> find)
     {
-        var (prefix, now) = (PrefixOf(name), clock.Now.Seconds);
+        var prefix = PrefixOf(name);
         await foreach (var (key, value) in rows.ReadAsync(prefix))
         {
-            var isPrivate = await probe(ulong.Parse(key[prefix.Length..], CultureInfo.InvariantCulture));
-            if (isPrivate is null && value == Listed)
+            var entry = await find(ulong.Parse(key[prefix.Length..], CultureInfo.InvariantCulture));
+            if (entry is { Sync.IsPrivate: true })
+                return true;
+
+            var fields = value.Split(' ');
+            var isGone = entry is null || SyncProperties.IdOf(entry) != fields[0];
+            if (isGone && fields[1] == "0")
             {
-                await rows.WriteAsync([(key, $"{now}")]);
+                await rows.WriteAsync([(key, $"{fields[0]} {Expiry}")]);
                 return true;
             }
-            if (isPrivate ?? now - long.Parse(value, CultureInfo.InvariantCulture) < RetryTime.TotalSeconds)
+            if (isGone && !HasPassed(fields[1]))
                 return true;
             await rows.WriteAsync([(key, null)]);
         }
@@ -58,5 +67,20 @@ internal sealed class PrivateNames(DeviceRows rows, IClock clock)
         return false;
     }
 
+    /// <param name="prefixes">The <see cref="FolderRows.PrefixBelow"/> each private folder that is gone.</param>
+    public Task AddFoldersAsync(IEnumerable<string> prefixes) =>
+        rows.WriteAsync(prefixes.Select(prefix => (Folders + prefix, (string?)$"{Expiry}")));
+
+    /// <summary>Checks whether a path is at or below that of a private folder that is gone.</summary>
+    public async Task<bool> ContainsFolderAsync(string path)
+    {
+        var folders = await rows.ReadAsync(Folders).ToLookupAsync(row => HasPassed(row.Value), row => row.Key);
+        await rows.WriteAsync(folders[true].Select(key => (key, default(string))));
+        var wanted = Folders + FolderRows.PrefixBelow(path);
+        return folders[false].Any(key => wanted.StartsWith(key, StringComparison.Ordinal));
+    }
+
     private static string PrefixOf(string name) => $"!{DeviceRows.DigestOf(name)}/";
+
+    private bool HasPassed(string time) => long.Parse(time, CultureInfo.InvariantCulture) <= clock.Now.Seconds;
 }

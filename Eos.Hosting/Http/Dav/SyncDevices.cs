@@ -18,13 +18,19 @@ internal sealed class SyncDevices(IInstanceBook store, IClock clock)
     private readonly ConcurrentDictionary<string, (string Salt, Instant Until)> _syncRequests = new();
 
     /// <summary>Returns the device of a <c>user:password</c> pair, which is not verified, or null.</summary>
-    public SyncDevice? Find(string login) =>
-        login.Split(':', 2) is [_, var password]
-        && password.StartsWith(Passwords.Prefix, StringComparison.Ordinal)
-        && Passwords.IdOf(password).Length == Passwords.IdLength
-        && new DeviceRows(store, DeviceRows.DeviceOf(Passwords.DigestOf(password))) is var rows
-            ? new(new(this, new(rows)), new(rows, clock))
-            : null;
+    public SyncDevice? Find(string login)
+    {
+        if (
+            login.Split(':', 2) is not [_, var password]
+            || !password.StartsWith(Passwords.Prefix, StringComparison.Ordinal)
+            || Passwords.IdOf(password).Length != Passwords.IdLength
+        )
+            return null;
+
+        var rows = new DeviceRows(store, DeviceRows.DeviceOf(Passwords.DigestOf(password)));
+        var privateNames = new PrivateNames(rows, clock);
+        return new(new(this, new(rows), privateNames), privateNames);
+    }
 
     /// <summary>Makes the next poll of a device start a sync. This is not stored, so that polls read nothing.</summary>
     public void RequestSync(string device, string salt) =>

@@ -63,15 +63,15 @@ internal static class SyncProperties
 
     /// <param name="isInItem">False for the names of the top folder itself, which cannot be removed or renamed.</param>
     /// <remarks>
-    /// Every directory allows new entries, because older clients delete a local file that they may not upload. If the
-    /// upload fails instead, they keep the file and show the error.
+    /// Everything allows new entries, because older clients delete a local file that they may not upload, also in a
+    /// folder that a file has replaced. If the upload fails instead, they keep the file and show the error.
     /// </remarks>
     private static string PermissionsOf(string name, EntryKind kind, SyncRights rights, bool isInItem) =>
         string.Concat(
             name.StartsWith($"{TopFolder.Shared}/", StringComparison.Ordinal) ? "SG" : "G",
             isInItem && rights.HasFlag(SyncRights.Delete) ? "D" : "",
             isInItem && rights.HasFlag(SyncRights.Move) ? "NV" : "",
-            kind == EntryKind.Directory ? "CK" : "",
+            "CK",
             kind != EntryKind.Directory && rights.HasFlag(SyncRights.Write) ? "W" : ""
         );
 }

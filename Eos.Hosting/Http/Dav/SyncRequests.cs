@@ -60,12 +60,16 @@ internal static partial class SyncRequests
         ImmutableSortedDictionary<string, string> query
     )
     {
-        if (call.IsSync && ConflictedCopy().Match(ChunkedUploads.FileOf(call)) is { Success: true } name)
-            return query.SetItem(CopyOptions.Source, await UnicodeNames.ResolveAsync(call, name.Result("$1$2")));
-        return call.Device is { } device && await device.IsPrivateUploadAsync()
-            ? query.SetItem(CopyOptions.Private, "1")
-            : query;
+        if (call.Device is { } device && await device.IsPrivateUploadAsync())
+            return query.SetItem(CopyOptions.Private, "1");
+        if (!call.IsSync || !ConflictedCopy().IsMatch(ChunkedUploads.FileOf(call)))
+            return query;
+        var original = OriginalOf(ChunkedUploads.FileOf(call));
+        return query.SetItem(CopyOptions.Source, await UnicodeNames.ResolveAsync(call, original));
     }
+
+    /// <summary>Returns the name of which a name is the conflicted copy, or else that name.</summary>
+    public static string OriginalOf(string name) => ConflictedCopy().Replace(name, "$1$2");
 
     /// <summary>
     /// Rejects the desktop client's deletion of a file that has just changed. The request has no condition, so the

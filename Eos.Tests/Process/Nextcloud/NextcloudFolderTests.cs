@@ -102,6 +102,40 @@ public sealed class NextcloudFolderTests(NextcloudSite site) : IClassFixture<Nex
         );
 
     [NextcloudFact]
+    public Task Private_contents_stay_private_if_somebody_else_takes_their_name() =>
+        site.RunAsync(
+            """
+            enroll ida; enroll jon; admin team add crew ida jon; T=/eos/dev/teams/crew; L=ida-1/teams/crew
+            soon eval 'synced ida-1; test -d $L'
+            for file in again/a/f file/a/f outer/inner/f taken.txt; do save $L/$file first; done; synced ida-1
+            for name in again file outer/inner taken.txt; do as ida eos share close $T/$name; done
+            sleep 4; synced ida-1 # For the ETags.
+
+            for file in again/a/f again/new/f file/a/f taken.txt; do save $L/$file secret; done
+            as ida eos rm -r $T/{again,file,outer,taken.txt}; as jon eos mkdir -p $T/again/a
+            echo open >text; for name in file outer taken.txt; do dav jon /my/teams/crew/$name -T text; done
+            soon eval 'try_sync ida-1; try_sync ida-2; [ "$(grep -rl secret ida-2/teams | wc -l)" = 4 ]'
+            soon gets jon-1 teams/crew/taken.txt open
+            is '' "$(grep -rlE 'first|secret' jon-1/teams || true)"
+            """
+        );
+
+    [NextcloudFact]
+    public Task An_upload_to_a_folder_that_has_become_private_is_forbidden_and_stays_on_the_laptop() =>
+        site.RunAsync(
+            """
+            enroll kim; enroll leo; H=/eos/dev/home/kim; S=leo-1/shared/kim/p
+            synced kim-1; save kim-1/home/p/a/f first; synced kim-1
+            as kim eos share add $H/p --with leo --write; soon gets leo-1 shared/kim/p/a/f first
+
+            save $S/a/f edited; as kim eos share close $H/p/a
+            soon eval 'try_sync leo-1; requests leo-1 | grep "PROPFIND.*/p/a"'
+            fails 403 dav leo /remote.php/webdav/shared/kim/p/a/f -A mirall/35.0.0 -T excluded
+            is 'edited first' "$(cat $S/a/f) $(dav kim /my/home/p/a/f)"
+            """
+        );
+
+    [NextcloudFact]
     public Task A_new_password_protects_the_folders_that_were_synced_with_the_old_one() =>
         site.RunAsync(
             """

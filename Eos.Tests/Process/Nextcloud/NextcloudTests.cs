@@ -136,7 +136,8 @@ public sealed class NextcloudTests(NextcloudSite site) : IClassFixture<Nextcloud
             enroll eva; enroll fay; H=/eos/dev/home/eva
             synced eva-1 fay-1; save eva-1/home/p/q/open text; save eva-1/home/p/q/closed text; synced eva-1
             as eva eos share add $H/p --with fay; soon gets fay-1 shared/eva/p/q/closed text
-            is SG "$(property fay shared/eva/p/q/open oc:permissions)"
+            is SGCK "$(property fay shared/eva/p/q/open oc:permissions)"
+            has -r-- "$(stat -c %A fay-1/shared/eva/p/q/open)"
             as eva eos share close $H/p/q/closed; soon loses fay-1 shared/eva/p/q/closed
 
             as eva eos share add $H/p --with fay --write

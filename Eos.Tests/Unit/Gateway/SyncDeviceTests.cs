@@ -229,17 +229,33 @@ public sealed class SyncDeviceTests : IAsyncLifetime, IInstanceBook, IClock
         await Device.PrivateNames.TrackAsync(2, entries.ToAsyncEnumerable()).ToListAsync();
         Now += TimeSpan.FromDays(100);
 
-        Assert.False(await ContainsAsync("open", true));
-        Assert.True(await ContainsAsync("opened", true));
-        Assert.False(await ContainsAsync("opened", false));
+        Assert.False(await ContainsAsync("open", closed));
+        Assert.True(await ContainsAsync("opened", closed));
+        Assert.False(await ContainsAsync("opened", open));
         Assert.False(await ContainsAsync("opened", null));
         Assert.True(await ContainsAsync("gone", null));
-        Assert.True(await ContainsAsync("gone", null));
+        Assert.True(await ContainsAsync("gone", open with { Id = 8 }));
         Now += PrivateNames.RetryTime;
         Assert.False(await ContainsAsync("gone", null));
 
-        Task<bool> ContainsAsync(string name, bool? isPrivate) =>
-            Device.PrivateNames.ContainsAsync(name, directory => Task.FromResult(directory == 2 ? isPrivate : false));
+        Task<bool> ContainsAsync(string name, Entry? found) =>
+            Device.PrivateNames.ContainsFileAsync(name, directory => Task.FromResult(directory == 2 ? found : open));
+    }
+
+    [Fact]
+    public async Task The_path_of_a_private_folder_stays_private_for_a_day_after_it_was_replaced()
+    {
+        await Device.Folders.AddAsync("/home/a/ü", 3, isPrivate: true);
+        await ListAsync("/home");
+        Assert.False(await Device.PrivateNames.ContainsFolderAsync("/home/a/ü/f"));
+
+        _tree["/home/a"] = 9;
+        await ListAsync("/home");
+
+        Assert.True(await Device.PrivateNames.ContainsFolderAsync("/home/a/ü/c/f"));
+        Assert.False(await Device.PrivateNames.ContainsFolderAsync("/home/a/f"));
+        Now += PrivateNames.RetryTime;
+        Assert.False(await Device.PrivateNames.ContainsFolderAsync("/home/a/ü/c/f"));
     }
 
     private static string ParentOf(string path) => path[..path.LastIndexOf('/')];
