@@ -54,8 +54,7 @@ internal sealed class FolderRows(DeviceRows rows)
         if (target.StartsWith(source, StringComparison.Ordinal))
             return; // Only the form of the name has changed, or a new folder with that name contains the moved one.
 
-        await foreach (var some in rows.ReadAsync(source).Chunk(DeviceRows.RowsPerWrite))
-            await rows.WriteAsync(some.Select(row => (target + row.Key[source.Length..], (string?)row.Value)));
+        await rows.CopyAsync(source, target);
         var moved = folder.Enter(FolderState.Present) with { Name = to[(to.LastIndexOf('/') + 1)..] };
         await SaveAsync([(to, moved)]);
         await RemoveAsync(from);

@@ -30,7 +30,7 @@ internal sealed class PrivateNames(DeviceRows rows, IClock clock)
         {
             if (entry is { Kind: EntryKind.File, Sync.IsPrivate: true })
                 found.Add(($"{PrefixOf(entry.Name)}{directory}", $"{SyncProperties.IdOf(entry)} 0"));
-            if (found.Count == DeviceRows.RowsPerWrite)
+            if (found.Count == DeviceStore.RowsPerWrite)
             {
                 await rows.WriteAsync(found);
                 found.Clear();

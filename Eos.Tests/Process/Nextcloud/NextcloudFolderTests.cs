@@ -145,6 +145,10 @@ public sealed class NextcloudFolderTests(NextcloudSite site) : IClassFixture<Nex
 
             save hal-1/home/p/a/b/f edited; as hal eos rm -r $H/p/a
             soon eval 'synced hal-1; dav hal /my/home/p/a/b/f | grep edited'
+
+            synced hal-1; save hal-1/home/p/a/b/f again; as hal eos rm -r $H/p; sleep 2 # For the ETags.
+            dav hal /ocs/v2.php/core/apppassword -X DELETE; keys hal
+            synced hal-1; is again "$(dav hal /my/home/p/a/b/f)"
             """
         );
 }

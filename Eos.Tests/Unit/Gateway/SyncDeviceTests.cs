@@ -167,24 +167,42 @@ public sealed class SyncDeviceTests : IAsyncLifetime, IInstanceBook, IClock
     }
 
     [Fact]
-    public async Task Devices_share_nothing_and_a_new_one_removes_the_rows_of_removed_passwords()
+    public async Task Devices_with_valid_passwords_share_nothing()
     {
         var (first, tag) = (Device, (await ListAsync(""))["home"]);
         Delete("/home/z");
-        var removed = _password;
+
         _password = await AddPasswordAsync();
+
         Assert.NotEqual(tag, (await ListAsync(""))["home"]);
         Assert.Equal(["a"], (await ListAsync("/home")).Keys);
         Assert.NotNull(await first.Folders.FindAsync("/home/z"));
-
-        var second = Device;
-        await SetPasswordAsync(removed, null);
-        _password = await AddPasswordAsync();
-        await ListAsync("");
-
-        Assert.Null(await first.Folders.FindAsync("/home/z"));
-        Assert.NotNull(await second.Folders.FindAsync("/home/a"));
         Assert.Null(_node.Find("ann:her-own-password"));
+    }
+
+    [Fact]
+    public async Task The_rows_of_a_removed_password_go_to_its_users_new_ones_until_they_expire()
+    {
+        var first = Device;
+        Delete("/home/z");
+        await SetPasswordAsync(_password, null);
+
+        Assert.Equal(["a"], await LogInAsync(uid: 2));
+        Assert.Equal(["a", "z"], await LogInAsync(uid: 1));
+        var second = Device;
+        Assert.Equal(["a", "z"], await LogInAsync(uid: 1));
+
+        Now += DeviceStore.RetentionTime;
+        Assert.Equal(["a"], await LogInAsync(uid: 1));
+        Assert.Null(await first.Folders.FindAsync("/home/a"));
+        Assert.NotNull(await second.Folders.FindAsync("/home/a"));
+
+        async Task<IEnumerable<string>> LogInAsync(uint uid)
+        {
+            _password = await AddPasswordAsync(uid);
+            await ListAsync("");
+            return (await ListAsync("/home")).Keys;
+        }
     }
 
     [Fact]
@@ -267,10 +285,10 @@ public sealed class SyncDeviceTests : IAsyncLifetime, IInstanceBook, IClock
             Sync = new($"{id}", SyncRights.Read),
         };
 
-    private async Task<string> AddPasswordAsync()
+    private async Task<string> AddPasswordAsync(uint uid = 1)
     {
         var password = Passwords.Create();
-        await SetPasswordAsync(password, new PasswordRow(1, 1, Passwords.DigestOf(password), 0, "laptop").Write());
+        await SetPasswordAsync(password, new PasswordRow(uid, 1, Passwords.DigestOf(password), 0, "laptop").Write());
         return password;
     }
 
