@@ -18,6 +18,7 @@ internal sealed record Outcome(int Code, string Output, string Error)
 internal static class Child
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(120);
+    private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>
     /// Returns the path of one of this solution's programs. It is beside the tests, unless <c>./eos</c> sets
@@ -90,9 +91,13 @@ internal static class Child
         }
         catch (TimeoutException)
         {
-            process.Kill();
+            process.Kill(entireProcessTree: true);
+            // A daemon is outside the tree, and may keep the pipes open.
+            var printed = Task.WhenAll(output, error);
+            await Task.WhenAny(printed.WaitAsync(DrainTimeout));
+            var text = printed.IsCompletedSuccessfully ? string.Concat(await printed) : "its output is still open";
             throw new TimeoutException(
-                $"{program} {string.Join(' ', args)} did not end within {timeout ?? Limit}\n{await output}{await error}"
+                $"{program} {string.Join(' ', args)} did not end within {timeout ?? Limit}\n{text}"
             );
         }
         return new Outcome(process.ExitCode, await output, await error);
