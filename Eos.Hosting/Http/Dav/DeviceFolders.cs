@@ -78,19 +78,15 @@ internal sealed class DeviceFolders(SyncDevices devices, FolderRows rows, Privat
     /// <summary>Records that the device gives a folder another path.</summary>
     public Task MoveAsync(string from, string to) => devices.UpdateAsync(rows.Device, async () =>
         {
-            if (await rows.FindAsync(from) is not { } folder)
-                return false;
-            await rows.MoveAsync(from, to, folder);
-            return true;
+            if (await rows.FindAsync(from) is { } folder)
+                await rows.MoveAsync(from, to, folder);
         });
 
     /// <summary>Makes the next sync list a folder again.</summary>
     public Task ListAgainAsync(string path) => devices.UpdateAsync(rows.Device, async () =>
         {
-            if (await rows.FindAsync(path) is null)
-                return false;
-            await rows.SaveAsync(await ChangeTagsAsync(path));
-            return true;
+            if (await rows.FindAsync(path) is not null)
+                await rows.SaveAsync(await ChangeTagsAsync(path));
         });
 
     /// <summary>Records that the device has changes for a folder that is gone, which therefore must stay.</summary>

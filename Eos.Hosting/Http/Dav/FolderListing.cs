@@ -3,7 +3,7 @@ namespace Eos.Host.Http;
 /// <summary>The changes of a device's rows that follow from one listing.</summary>
 internal sealed class FolderChanges
 {
-    /// <summary>The subfolders that exist, and whose rows are new or differ.</summary>
+    /// <summary>The rows to store for listed subfolders that are new or have changed.</summary>
     public List<KnownFolder> Changed { get; } = [];
 
     /// <summary>The subfolders that have another name in the same folder, which the client always follows.</summary>
@@ -12,7 +12,7 @@ internal sealed class FolderChanges
     /// <summary>The subfolders that are gone but stay listed.</summary>
     public List<KnownFolder> Missing { get; } = [];
 
-    /// <summary>The subfolders whose names other directories have now.</summary>
+    /// <summary>The subfolders that were replaced by another directory of the same name.</summary>
     public List<KnownFolder> Replaced { get; } = [];
 
     /// <summary>The subfolders that are no longer listed.</summary>

@@ -48,17 +48,28 @@ internal sealed class SyncDevices(IInstanceBook store, IClock clock)
     }
 
     /// <summary>Runs one update of a device's rows at a time, since a client sends requests in parallel.</summary>
-    public async Task<T> UpdateAsync<T>(string device, Func<Task<T>> update)
+    public async Task UpdateAsync(string device, Func<Task> update)
     {
         var gate = _locks[(uint)device.GetHashCode(StringComparison.Ordinal) % _locks.Length];
         await gate.WaitAsync();
         try
         {
-            return await update();
+            await update();
         }
         finally
         {
             gate.Release();
         }
+    }
+
+    /// <inheritdoc cref="UpdateAsync(string, Func{Task})"/>
+    public async Task<T> UpdateAsync<T>(string device, Func<Task<T>> update)
+    {
+        T result = default!;
+        await UpdateAsync(device, async () =>
+        {
+            result = await update();
+        });
+        return result;
     }
 }
