@@ -23,8 +23,8 @@ internal sealed class DeviceStore(IInstanceBook store, IClock clock)
     private const int PageBytes = 256 << 10,
         DeviceLength = 24;
 
-    /// <summary>The max number of removed devices that one registration copies, and that it deletes.</summary>
-    private const int MaxRemoved = 4;
+    /// <summary>The max number of devices that one registration copies, and that it deletes.</summary>
+    private const int MaxDevices = 4;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
@@ -35,7 +35,7 @@ internal sealed class DeviceStore(IInstanceBook store, IClock clock)
 
     /// <summary>
     /// Registers a device unless it is known. It may be a laptop that has logged in again, so it gets the rows of its
-    /// user's removed passwords.
+    /// user's removed passwords, and of those with the same label.
     /// </summary>
     public async Task RegisterAsync(string device)
     {
@@ -44,25 +44,31 @@ internal sealed class DeviceStore(IInstanceBook store, IClock clock)
 
         // Passwords are read last, so that they include those of all registered devices.
         var registered = await ScanAsync(Registry).Select(row => Registration.Parse(row.Key, row.Value)).ToListAsync();
-        var users = new Dictionary<string, uint>();
+        var passwords = new Dictionary<string, PasswordRow>();
         await foreach (var (_, text) in ScanAsync(InstanceRows.PrefixOf(PasswordRow.Section)))
         {
             if (PasswordRow.Parse(text) is { } password)
-                users[DeviceOf(password.Digest)] = password.Uid;
+                passwords[DeviceOf(password.Digest)] = password;
         }
 
-        var (uid, now) = (users.GetValueOrDefault(device), clock.Now.Seconds);
-        var removed = registered.FindAll(one => !users.ContainsKey(one.Device));
+        var own = passwords.GetValueOrDefault(device);
+        var (uid, now) = (own?.Uid ?? 0, clock.Now.Seconds);
+        var removed = registered.FindAll(one => !passwords.ContainsKey(one.Device));
         await CommitAsync(removed.Where(one => one.RemovedAt == 0).Select(one => (one with { RemovedAt = now }).Row));
         var byExpiry = removed.ToLookup(one => one.RemovedAt > 0 && now - one.RemovedAt >= RetentionTime.TotalSeconds);
-        foreach (var expired in byExpiry[true].Take(MaxRemoved))
+        foreach (var expired in byExpiry[true].Take(MaxDevices))
         {
             await ClearAsync(PrefixOf(expired.Device));
             await CommitAsync([(expired.Row.Key, null)]);
         }
 
-        var earlier = byExpiry[false].Where(one => one.Uid == uid);
-        foreach (var source in earlier.OrderBy(one => one.RemovedAt > 0 ? one.RemovedAt : now).TakeLast(MaxRemoved))
+        var sameLabel = registered
+            .Where(one =>
+                one.Device != device && passwords.TryGetValue(one.Device, out var row) && row.Label == own?.Label
+            )
+            .OrderBy(one => passwords[one.Device].Made);
+        var earlier = byExpiry[false].OrderBy(one => one.RemovedAt > 0 ? one.RemovedAt : now).Concat(sameLabel);
+        foreach (var source in earlier.Where(one => one.Uid == uid).TakeLast(MaxDevices))
             await CopyAsync(PrefixOf(source.Device), PrefixOf(device));
         await CommitAsync([new Registration(device, uid, 0).Row]);
     }

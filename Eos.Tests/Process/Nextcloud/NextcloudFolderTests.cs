@@ -149,6 +149,11 @@ public sealed class NextcloudFolderTests(NextcloudSite site) : IClassFixture<Nex
             synced hal-1; save hal-1/home/p/a/b/f again; as hal eos rm -r $H/p; sleep 2 # For the ETags.
             dav hal /ocs/v2.php/core/apppassword -X DELETE; keys hal
             synced hal-1; is again "$(dav hal /my/home/p/a/b/f)"
+
+            # The laptop has lost its password, which stays valid.
+            save hal-1/home/q/r/f first; synced hal-1; soon is_idle hal-1
+            save hal-1/home/q/r/f edited; as hal eos rm -r $H/q; sleep 2; keys hal
+            synced hal-1; is edited "$(dav hal /my/home/q/r/f)"
             """
         );
 }

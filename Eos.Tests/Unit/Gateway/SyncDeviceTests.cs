@@ -12,6 +12,8 @@ namespace Eos.Tests.Unit.Gateway;
 
 public sealed class SyncDeviceTests : IAsyncLifetime, IInstanceBook, IClock
 {
+    private const string FirstLabel = "ann's laptop";
+
     private readonly MemoryConfigurationStore _store = new();
     private readonly Dictionary<string, ulong> _tree = new()
     {
@@ -33,7 +35,7 @@ public sealed class SyncDeviceTests : IAsyncLifetime, IInstanceBook, IClock
     public async Task InitializeAsync()
     {
         _node = new(this, this);
-        _password = await AddPasswordAsync();
+        _password = await AddPasswordAsync(label: FirstLabel);
         foreach (var path in _tree.Keys.Prepend(""))
             await ListAsync(path);
     }
@@ -167,7 +169,7 @@ public sealed class SyncDeviceTests : IAsyncLifetime, IInstanceBook, IClock
     }
 
     [Fact]
-    public async Task Devices_with_valid_passwords_share_nothing()
+    public async Task Devices_with_valid_passwords_and_different_labels_share_nothing()
     {
         var (first, tag) = (Device, (await ListAsync(""))["home"]);
         Delete("/home/z");
@@ -178,6 +180,19 @@ public sealed class SyncDeviceTests : IAsyncLifetime, IInstanceBook, IClock
         Assert.Equal(["a"], (await ListAsync("/home")).Keys);
         Assert.NotNull(await first.Folders.FindAsync("/home/z"));
         Assert.Null(_node.Find("ann:her-own-password"));
+    }
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public async Task A_new_password_gets_the_rows_of_its_users_valid_one_with_the_same_label(uint uid, bool isShared)
+    {
+        Delete("/home/z");
+
+        _password = await AddPasswordAsync(uid, FirstLabel);
+        await ListAsync("");
+
+        Assert.Equal(isShared, (await ListAsync("/home")).ContainsKey("z"));
     }
 
     [Fact]
@@ -285,10 +300,11 @@ public sealed class SyncDeviceTests : IAsyncLifetime, IInstanceBook, IClock
             Sync = new($"{id}", SyncRights.Read),
         };
 
-    private async Task<string> AddPasswordAsync(uint uid = 1)
+    private async Task<string> AddPasswordAsync(uint uid = 1, string? label = null)
     {
         var password = Passwords.Create();
-        await SetPasswordAsync(password, new PasswordRow(uid, 1, Passwords.DigestOf(password), 0, "laptop").Write());
+        var row = new PasswordRow(uid, 1, Passwords.DigestOf(password), 0, label ?? Passwords.IdOf(password));
+        await SetPasswordAsync(password, row.Write());
         return password;
     }
 
