@@ -35,6 +35,7 @@ internal sealed class Incarnation
     private readonly Action _changed;
     private readonly KvGroup _group;
     private readonly ActorMeter _actors;
+    private readonly NodeMeter _meter;
     private readonly CancellationTokenSource _ended = new();
     private readonly object _stateLock = new();
     private RespDoor? _redis;
@@ -67,6 +68,7 @@ internal sealed class Incarnation
         {
             IsInService = () => _uplink?.HasRecentResponse ?? IsAlive,
         };
+        _meter = new NodeMeter(system.Settings.Config, () => _member, () => Runtime.CertificateExpiry);
     }
 
     public NodeRuntime Runtime { get; }
@@ -153,6 +155,8 @@ internal sealed class Incarnation
     public async Task CloseAsync()
     {
         SetState(Down);
+        // A meter that is disposed after the next incarnation has started removes that one's metrics too.
+        _meter.Dispose();
         _actors.Dispose();
         await Runtime.DisposeAsync();
         if (_redis is not null)
@@ -241,7 +245,6 @@ internal sealed class Incarnation
     /// </summary>
     private async Task WatchAsync(IActorRef member)
     {
-        using var meter = new NodeMeter(_system.Settings.Config, () => _member, () => Runtime.CertificateExpiry);
         using var timer = new PollTimer(PollInterval);
         do
         {

@@ -15,6 +15,9 @@ internal sealed class LongPause(Action<string> tell)
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
+    /// <summary>Longer than the last poll of a node's previous incarnation can take.</summary>
+    private static readonly TimeSpan MetricsWatch = TimeSpan.FromSeconds(6);
+
     /// <param name="victims">The number of nodes to pause, one at a time.</param>
     /// <returns>Whether all paused nodes recovered in time.</returns>
     public async Task<bool> RunAsync(TimeSpan pause, int victims)
@@ -78,7 +81,16 @@ internal sealed class LongPause(Action<string> tell)
                     + $"{took[1].TotalSeconds:0.0} s"
             )
         );
+        await Eventually.Stays(() => ReportsMemberAsync(node), MetricsWatch, $"{node.Name} has lost its metrics");
         return took.Max() < Limit;
+    }
+
+    private static async Task<bool> ReportsMemberAsync(QdbProcess node)
+    {
+        using var http = DirectHttp.Client(Timeout);
+        var endpoint = NodeStatus.Read(System.IO.Path.Combine(node.Folder, "node.status"))!.Http;
+        var page = await http.GetStringAsync($"http://{endpoint}/metrics");
+        return page.Contains("\neos_qdb_has_leader ", StringComparison.Ordinal);
     }
 
     /// <summary>
