@@ -23,7 +23,10 @@ internal sealed class DeviceStore(IInstanceBook store, IClock clock)
     private const int PageBytes = 256 << 10,
         DeviceLength = 24;
 
-    /// <summary>The max number of devices that one registration copies, and that it deletes.</summary>
+    /// <summary>
+    /// Limits the work of a new device's first request. It copies the rows of at most this many earlier devices, and
+    /// deletes those of at most this many expired ones.
+    /// </summary>
     private const int MaxDevices = 4;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);

@@ -15,7 +15,10 @@ internal sealed class LongPause(Action<string> tell)
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>Longer than the last poll of a node's previous incarnation can take.</summary>
+    /// <summary>
+    /// How long a node that has rejoined must keep its metrics. Its previous incarnation can still be polling the
+    /// member's state for a few seconds, and must not remove the metrics when it ends.
+    /// </summary>
     private static readonly TimeSpan MetricsWatch = TimeSpan.FromSeconds(6);
 
     /// <param name="victims">The number of nodes to pause, one at a time.</param>
