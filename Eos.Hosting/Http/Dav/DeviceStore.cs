@@ -1,3 +1,4 @@
+using Eos.Api;
 using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
@@ -7,13 +8,16 @@ using static Eos.Kv.SystemProtocol;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// Stores the rows of all devices, whose keys begin with <c>sync-device/DEVICE/</c>. The row <c>sync-device/:DEVICE</c>
+/// Stores the rows of all devices, whose keys begin with <c>sync-device/UID/</c>. The row <c>sync-device/:DEVICE</c>
 /// registers a device. It holds the uid, and the time at which the password was found to be removed, or 0.
 /// </summary>
 /// <remarks>Methods fail with EAGAIN if the metadata store does not respond.</remarks>
 internal sealed class DeviceStore(IInstanceBook store, IClock clock)
 {
     public const int RowsPerWrite = 2_000;
+
+    /// <summary>Precedes the device in a key.</summary>
+    public const char Separator = '@';
 
     /// <summary>How long the rows of a removed password are kept for a laptop that logs in again.</summary>
     public static readonly TimeSpan RetentionTime = TimeSpan.FromDays(30);
@@ -23,56 +27,38 @@ internal sealed class DeviceStore(IInstanceBook store, IClock clock)
     private const int PageBytes = 256 << 10,
         DeviceLength = 24;
 
-    /// <summary>
-    /// Limits the work of a new device's first request. It copies the rows of at most this many earlier devices, and
-    /// deletes those of at most this many expired ones.
-    /// </summary>
-    private const int MaxDevices = 4;
+    /// <summary>The max number of expired devices whose rows a new device's first request deletes.</summary>
+    private const int MaxExpired = 4;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
     /// <summary>Returns the name of the device that has the password with this digest.</summary>
     public static string DeviceOf(string digest) => digest[..DeviceLength];
 
-    public static string PrefixOf(string device) => $"{SystemConfiguration.SyncDevicePrefix}{device}/";
+    public static string PrefixOf(uint uid) => $"{SystemConfiguration.SyncDevicePrefix}{uid}/";
 
-    /// <summary>
-    /// Registers a device unless it is known. It may be a laptop that has logged in again, so it gets the rows of its
-    /// user's removed passwords, and of those with the same label.
-    /// </summary>
-    public async Task RegisterAsync(string device)
+    /// <summary>Returns the uid that a password belongs to, or null.</summary>
+    public async Task<uint?> FindUserAsync(string password) =>
+        await ReadPasswordsAsync(Passwords.IdOf(password))
+            .FirstOrDefaultAsync(row => Passwords.HasDigest(password, row.Digest))
+            is { } found
+            ? found.Uid
+            : null;
+
+    /// <summary>Registers a device unless it is known, and then deletes the rows of expired ones.</summary>
+    public async Task RegisterAsync(string device, uint uid)
     {
         if (await ScanAsync(Registry + device).AnyAsync())
             return;
 
         // Passwords are read last, so that they include those of all registered devices.
         var registered = await ScanAsync(Registry).Select(row => Registration.Parse(row.Key, row.Value)).ToListAsync();
-        var passwords = new Dictionary<string, PasswordRow>();
-        await foreach (var (_, text) in ScanAsync(InstanceRows.PrefixOf(PasswordRow.Section)))
-        {
-            if (PasswordRow.Parse(text) is { } password)
-                passwords[DeviceOf(password.Digest)] = password;
-        }
-
-        var own = passwords.GetValueOrDefault(device);
-        var (uid, now) = (own?.Uid ?? 0, clock.Now.Seconds);
-        var removed = registered.FindAll(one => !passwords.ContainsKey(one.Device));
+        var valid = await ReadPasswordsAsync("").Select(row => DeviceOf(row.Digest)).ToHashSetAsync();
+        var (removed, now) = (registered.FindAll(one => !valid.Contains(one.Device)), clock.Now.Seconds);
         await CommitAsync(removed.Where(one => one.RemovedAt == 0).Select(one => (one with { RemovedAt = now }).Row));
-        var byExpiry = removed.ToLookup(one => one.RemovedAt > 0 && now - one.RemovedAt >= RetentionTime.TotalSeconds);
-        foreach (var expired in byExpiry[true].Take(MaxDevices))
-        {
-            await ClearAsync(PrefixOf(expired.Device));
-            await CommitAsync([(expired.Row.Key, null)]);
-        }
-
-        var sameLabel = registered
-            .Where(one =>
-                one.Device != device && passwords.TryGetValue(one.Device, out var row) && row.Label == own?.Label
-            )
-            .OrderBy(one => passwords[one.Device].Made);
-        var earlier = byExpiry[false].OrderBy(one => one.RemovedAt > 0 ? one.RemovedAt : now).Concat(sameLabel);
-        foreach (var source in earlier.Where(one => one.Uid == uid).TakeLast(MaxDevices))
-            await CopyAsync(PrefixOf(source.Device), PrefixOf(device));
+        var expired = removed.Where(one => one.RemovedAt > 0 && now - one.RemovedAt >= RetentionTime.TotalSeconds);
+        foreach (var one in expired.Take(MaxExpired))
+            await DeleteAsync(one);
         await CommitAsync([new Registration(device, uid, 0).Row]);
     }
 
@@ -100,19 +86,21 @@ internal sealed class DeviceStore(IInstanceBook store, IClock clock)
         }
     }
 
-    public async Task CopyAsync(string from, string to)
-    {
-        await foreach (var some in ScanAsync(from).Chunk(RowsPerWrite))
-            await CommitAsync(some.Select(row => (to + row.Key[from.Length..], (string?)row.Value)));
-    }
-
-    public async Task ClearAsync(string prefix)
-    {
-        await foreach (var some in ScanAsync(prefix).Chunk(RowsPerWrite))
-            await CommitAsync(some.Select(row => (row.Key, default(string))));
-    }
-
     private static EosException Unavailable() => new(Errno.TryAgain, "the metadata store does not respond");
+
+    private IAsyncEnumerable<PasswordRow> ReadPasswordsAsync(string idPrefix) =>
+        ScanAsync(InstanceRows.PrefixOf(PasswordRow.Section) + idPrefix)
+            .Select(row => PasswordRow.Parse(row.Value))
+            .OfType<PasswordRow>();
+
+    private async Task DeleteAsync(Registration device)
+    {
+        var suffix = Separator + device.Device;
+        var rows = ScanAsync(PrefixOf(device.Uid)).Where(row => row.Key.Contains(suffix, StringComparison.Ordinal));
+        await foreach (var some in rows.Chunk(RowsPerWrite))
+            await CommitAsync(some.Select(row => (row.Key, default(string))));
+        await CommitAsync([(device.Row.Key, null)]);
+    }
 
     private sealed record Registration(string Device, uint Uid, long RemovedAt)
     {

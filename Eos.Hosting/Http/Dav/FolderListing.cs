@@ -33,7 +33,11 @@ internal sealed record FolderListing(string Path, bool Exists)
     {
         var changes = new FolderChanges();
         var added = Entries.Where(one => !known.ContainsKey(one.Key)).Select(one => one.Value).OfType<KnownFolder>();
-        var byId = added.ToLookup(folder => folder.Id);
+        var byId = Entries
+            .Where(one => known.GetValueOrDefault(one.Key) is null or { IsInherited: true })
+            .Select(one => one.Value)
+            .OfType<KnownFolder>()
+            .ToLookup(folder => folder.Id);
         foreach (var (digest, old) in known)
         {
             if (Entries.TryGetValue(digest, out var listed))
@@ -57,7 +61,7 @@ internal sealed record FolderListing(string Path, bool Exists)
         return changes;
     }
 
-    private static bool IsSame(KnownFolder old, KnownFolder? listed) => old with { Salt = "" } == listed;
+    private static bool IsSame(KnownFolder old, KnownFolder? listed) => old with { Salt = "", SeenAt = null } == listed;
 
     private async Task<KnownFolder?> AdvanceAsync(KnownFolder folder, FolderLocator locate)
     {

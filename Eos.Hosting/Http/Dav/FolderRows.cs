@@ -15,17 +15,17 @@ internal sealed class FolderRows(DeviceRows rows)
     public static string PrefixBelow(string path) =>
         string.Concat(path.Split('/').Skip(1).Select(name => $"{DeviceRows.DigestOf(name)}/"));
 
+    /// <summary>Can be called before the request is authenticated.</summary>
     public async Task<KnownFolder?> FindAsync(string path) =>
-        path.Length == 0
-            ? null
-            : await rows.ReadAsync(KeyOf(path)).Select(row => KnownFolder.Parse(row.Value)).FirstOrDefaultAsync();
+        path.Length > 0 && await rows.HasUserAsync()
+            ? await rows.ReadAsync(KeyOf(path)).Select(KnownFolder.From).FirstOrDefaultAsync()
+            : null;
 
     /// <summary>Returns the subfolders of a path by the digests of their names.</summary>
     public async Task<Dictionary<string, KnownFolder>> ListAsync(string path)
     {
         var prefix = $"{PrefixBelow(path)}:";
-        return await rows.ReadAsync(prefix)
-            .ToDictionaryAsync(row => row.Key[prefix.Length..], row => KnownFolder.Parse(row.Value));
+        return await rows.ReadAsync(prefix).ToDictionaryAsync(row => row.Key[prefix.Length..], KnownFolder.From);
     }
 
     /// <summary>Returns the prefixes of the private folders at or below a path.</summary>
@@ -33,18 +33,19 @@ internal sealed class FolderRows(DeviceRows rows)
         folder.IsPrivate
             ? [PrefixBelow(path)]
             : await rows.ReadAsync(PrefixBelow(path))
-                .Where(row => KnownFolder.Parse(row.Value).IsPrivate)
+                .Where(row => KnownFolder.From(row).IsPrivate)
                 .Select(row => $"{row.Key.Replace(":", "", StringComparison.Ordinal)}/")
                 .ToListAsync();
 
     public Task SaveAsync(IEnumerable<(string Path, KnownFolder Folder)> folders) =>
-        rows.WriteAsync(folders.Select(one => (KeyOf(one.Path), (string?)one.Folder.Write())));
+        rows.WriteAsync(folders.Select(one => (KeyOf(one.Path), one.Folder.Write(), one.Folder.SeenAt)));
 
     /// <summary>Removes a folder with its descendants.</summary>
     public async Task RemoveAsync(string path)
     {
-        await rows.RemoveAllAsync(PrefixBelow(path));
-        await rows.WriteAsync([(KeyOf(path), null)]);
+        var all = rows.ReadAsync(PrefixBelow(path)).Concat(rows.ReadAsync(KeyOf(path)));
+        await foreach (var some in all.Chunk(DeviceStore.RowsPerWrite))
+            await rows.RemoveAsync(some);
     }
 
     /// <summary>Gives a folder and its descendants another path, at which the folder exists.</summary>
@@ -54,8 +55,11 @@ internal sealed class FolderRows(DeviceRows rows)
         if (target.StartsWith(source, StringComparison.Ordinal))
             return; // Only the form of the name has changed, or a new folder with that name contains the moved one.
 
-        await rows.CopyAsync(source, target);
-        var moved = folder.Enter(FolderState.Present) with { Name = to[(to.LastIndexOf('/') + 1)..] };
+        await foreach (var some in rows.ReadAsync(source).Chunk(DeviceStore.RowsPerWrite))
+            await rows.WriteAsync(
+                some.Select(row => (target + row.Key[source.Length..], KnownFolder.From(row).Write(), default(long?)))
+            );
+        var moved = folder.Enter(FolderState.Present) with { Name = to[(to.LastIndexOf('/') + 1)..], SeenAt = null };
         await SaveAsync([(to, moved)]);
         await RemoveAsync(from);
     }

@@ -19,7 +19,7 @@ internal enum FolderState
 }
 
 /// <summary>A folder of which a device has a copy.</summary>
-/// <param name="Id">The id of the directory, or 0 for a folder that only groups items.</param>
+/// <param name="Id">The id of the directory, or 0 if it is unknown, or the folder only groups items.</param>
 internal sealed record KnownFolder(string Name, ulong Id, bool IsPrivate)
 {
     public FolderState State { get; private init; }
@@ -33,15 +33,36 @@ internal sealed record KnownFolder(string Name, ulong Id, bool IsPrivate)
     /// <summary>Whether requests for the folder are answered although it does not exist.</summary>
     public bool IsPlaceholder => State is FolderState.Removed or FolderState.Emptied;
 
-    public static KnownFolder Parse(string text)
+    /// <summary>The <see cref="DeviceValue.SeenAt"/> of a stored folder.</summary>
+    public long? SeenAt { get; init; }
+
+    /// <summary>Whether only other devices of the user have stored the folder.</summary>
+    public bool IsInherited { get; private init; }
+
+    /// <summary>Whether the folder must be stored again if it exists, even unchanged.</summary>
+    public bool IsOutdated { get; private init; }
+
+    /// <summary>
+    /// Returns what is safe to assume about a device's copy. If another device has seen the folder more recently, the
+    /// copy may be that one, with all its files.
+    /// </summary>
+    public static KnownFolder From(DeviceRow row)
     {
-        var fields = text.Split(' ', 6);
-        return new(fields[5], ulong.Parse(fields[0], CultureInfo.InvariantCulture), fields[4] == "1")
-        {
-            State = (FolderState)int.Parse(fields[1], CultureInfo.InvariantCulture),
-            ListingsLeft = int.Parse(fields[2], CultureInfo.InvariantCulture),
-            Salt = fields[3],
-        };
+        var own = row.Own is { } text ? Parse(text) : null;
+        var newer = row.Newer.Select(Parse).ToList();
+        var folder = own ?? newer[0] with { Salt = "", IsInherited = true };
+        foreach (var other in newer)
+            folder = folder.Enter(FolderState.Present) with
+            {
+                Id = folder.Id == other.Id ? other.Id : 0,
+                IsPrivate = folder.IsPrivate || other.IsPrivate,
+            };
+
+        // Devices that take the folder for gone must learn that it has come back.
+        var isGoneElsewhere = row.Others.Any(other =>
+            other.SeenAt >= row.OwnSeenAt && (other.Text is null || Parse(other.Text).State != FolderState.Present)
+        );
+        return folder with { SeenAt = row.SeenAt, IsOutdated = folder != own || isGoneElsewhere };
     }
 
     public string Write() => $"{Id} {(int)State} {ListingsLeft} {Salt} {(IsPrivate ? 1 : 0)} {Name}";
@@ -67,4 +88,15 @@ internal sealed record KnownFolder(string Name, ulong Id, bool IsPrivate)
         ListingsLeft > 0 ? this with { ListingsLeft = ListingsLeft - 1 }
         : State == FolderState.Moved ? Enter(FolderState.Removed)
         : null;
+
+    private static KnownFolder Parse(string text)
+    {
+        var fields = text.Split(' ', 6);
+        return new(fields[5], ulong.Parse(fields[0], CultureInfo.InvariantCulture), fields[4] == "1")
+        {
+            State = (FolderState)int.Parse(fields[1], CultureInfo.InvariantCulture),
+            ListingsLeft = int.Parse(fields[2], CultureInfo.InvariantCulture),
+            Salt = fields[3],
+        };
+    }
 }

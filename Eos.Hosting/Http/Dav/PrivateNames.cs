@@ -25,11 +25,11 @@ internal sealed class PrivateNames(DeviceRows rows, IClock clock)
     /// <summary>Passes a listing on, and stores the names of its private files before it ends.</summary>
     public async IAsyncEnumerable<Entry> TrackAsync(ulong directory, IAsyncEnumerable<Entry> entries)
     {
-        var found = new List<(string Key, string? Value)>();
+        var found = new List<(string Key, string Text, long? SeenAt)>();
         await foreach (var entry in entries)
         {
             if (entry is { Kind: EntryKind.File, Sync.IsPrivate: true })
-                found.Add(($"{PrefixOf(entry.Name)}{directory}", $"{SyncProperties.IdOf(entry)} 0"));
+                found.Add(($"{PrefixOf(entry.Name)}{directory}", $"{SyncProperties.IdOf(entry)} 0", null));
             if (found.Count == DeviceStore.RowsPerWrite)
             {
                 await rows.WriteAsync(found);
@@ -46,22 +46,22 @@ internal sealed class PrivateNames(DeviceRows rows, IClock clock)
     public async Task<bool> ContainsFileAsync(string name, Func<ulong, Task<Entry?>> find)
     {
         var prefix = PrefixOf(name);
-        await foreach (var (key, value) in rows.ReadAsync(prefix))
+        await foreach (var row in rows.ReadAsync(prefix))
         {
-            var entry = await find(ulong.Parse(key[prefix.Length..], CultureInfo.InvariantCulture));
+            var entry = await find(ulong.Parse(row.Key[prefix.Length..], CultureInfo.InvariantCulture));
             if (entry is { Sync.IsPrivate: true })
                 return true;
 
-            var fields = value.Split(' ');
-            var isGone = entry is null || SyncProperties.IdOf(entry) != fields[0];
-            if (isGone && fields[1] == "0")
+            var id = entry is null ? null : SyncProperties.IdOf(entry);
+            var gone = row.Candidates.Select(text => text.Split(' ')).FirstOrDefault(fields => fields[0] != id);
+            if (gone is not null && (gone[1] == "0" || row.Newer.Any()))
             {
-                await rows.WriteAsync([(key, $"{fields[0]} {Expiry}")]);
+                await rows.WriteAsync([(row.Key, $"{gone[0]} {Expiry}", row.SeenAt)]);
                 return true;
             }
-            if (isGone && !HasPassed(fields[1]))
+            if (gone is not null && !HasPassed(gone[1]))
                 return true;
-            await rows.WriteAsync([(key, null)]);
+            await rows.RemoveAsync([row]);
         }
 
         return false;
@@ -69,15 +69,15 @@ internal sealed class PrivateNames(DeviceRows rows, IClock clock)
 
     /// <param name="prefixes">The <see cref="FolderRows.PrefixBelow"/> each private folder that is gone.</param>
     public Task AddFoldersAsync(IEnumerable<string> prefixes) =>
-        rows.WriteAsync(prefixes.Select(prefix => (Folders + prefix, (string?)$"{Expiry}")));
+        rows.WriteAsync(prefixes.Select(prefix => (Folders + prefix, $"{Expiry}", default(long?))));
 
     /// <summary>Checks whether a path is at or below that of a private folder that is gone.</summary>
     public async Task<bool> ContainsFolderAsync(string path)
     {
-        var folders = await rows.ReadAsync(Folders).ToLookupAsync(row => HasPassed(row.Value), row => row.Key);
-        await rows.WriteAsync(folders[true].Select(key => (key, default(string))));
+        var folders = await rows.ReadAsync(Folders).ToLookupAsync(row => row.Candidates.All(HasPassed));
+        await rows.RemoveAsync(folders[true]);
         var wanted = Folders + FolderRows.PrefixBelow(path);
-        return folders[false].Any(key => wanted.StartsWith(key, StringComparison.Ordinal));
+        return folders[false].Any(row => wanted.StartsWith(row.Key, StringComparison.Ordinal));
     }
 
     private static string PrefixOf(string name) => $"!{DeviceRows.DigestOf(name)}/";

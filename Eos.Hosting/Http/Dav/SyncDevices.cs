@@ -27,7 +27,7 @@ internal sealed class SyncDevices(IInstanceBook store, IClock clock)
         )
             return null;
 
-        var rows = new DeviceRows(new(store, clock), DeviceStore.DeviceOf(Passwords.DigestOf(password)));
+        var rows = new DeviceRows(new(store, clock), clock, password);
         var privateNames = new PrivateNames(rows, clock);
         return new(new(this, new(rows), privateNames), privateNames);
     }

@@ -156,4 +156,44 @@ public sealed class NextcloudFolderTests(NextcloudSite site) : IClassFixture<Nex
             synced hal-1; is edited "$(dav hal /my/home/q/r/f)"
             """
         );
+
+    [NextcloudFact]
+    public Task A_laptop_that_switches_between_valid_passwords_keeps_its_changes_and_their_privacy() =>
+        site.RunAsync(
+            """
+            enroll max; enroll nia; admin team add pair max nia; T=/eos/dev/teams/pair; L=max-2/teams/pair
+            use() { [ -s $1.txt ] || as max eos password new $1 >$1.txt; cp $1.txt max-2.password; }
+            use first; soon eval 'synced max-2; test -d $L'
+            round=0
+            for next in second first third second; do
+              round=$((round + 1)); save $L/$round/a/f first; save $L/$round.txt first; synced max-2
+              as max eos share close $T/$round.txt; sleep 4; synced max-2 # For the ETags.
+
+              save $L/$round/a/f edited; save $L/$round.txt secret; as max eos rm -r $T/$round{,.txt}; sleep 4
+              use $next; synced max-2
+              is 'edited secret' "$(dav max /my/teams/pair/$round/a/f) $(dav max /my/teams/pair/$round.txt)"
+              fails 403 dav nia /my/teams/pair/$round.txt
+            done
+            """
+        );
+
+    [NextcloudFact]
+    public Task A_new_laptop_is_not_disturbed_by_the_folders_of_one_that_is_switched_off() =>
+        site.RunAsync(
+            """
+            enroll oda; H=/eos/dev/home/oda
+            synced oda-1; for name in deleted moved renamed own z; do save oda-1/home/$name/a/f $name; done
+            synced oda-1; soon is_idle oda-1
+            as oda eos rm -r $H/deleted; as oda eos mv $H/moved $H/z/moved; as oda eos mv $H/renamed $H/new; sleep 4
+
+            synced oda-2; rm -r oda-2/home/own
+            for _ in {1..10}; do synced oda-2; test ! -e oda-2/home/own; done
+            left='new new/a new/a/f z z/a z/a/f z/moved z/moved/a z/moved/a/f'
+            is "$left" "$(tree_of oda-2/home)"; is_idle oda-2
+
+            save oda-1/home/own/a/f edited
+            left=${left/ z / own own/a own/a/f z }
+            soon holds oda-1 home "$left"; soon holds oda-2 home "$left"; soon is_idle oda-1; soon is_idle oda-2
+            """
+        );
 }

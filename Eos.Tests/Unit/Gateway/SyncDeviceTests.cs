@@ -12,8 +12,6 @@ namespace Eos.Tests.Unit.Gateway;
 
 public sealed class SyncDeviceTests : IAsyncLifetime, IInstanceBook, IClock
 {
-    private const string FirstLabel = "ann's laptop";
-
     private readonly MemoryConfigurationStore _store = new();
     private readonly Dictionary<string, ulong> _tree = new()
     {
@@ -35,7 +33,7 @@ public sealed class SyncDeviceTests : IAsyncLifetime, IInstanceBook, IClock
     public async Task InitializeAsync()
     {
         _node = new(this, this);
-        _password = await AddPasswordAsync(label: FirstLabel);
+        _password = await AddPasswordAsync();
         foreach (var path in _tree.Keys.Prepend(""))
             await ListAsync(path);
     }
@@ -168,71 +166,110 @@ public sealed class SyncDeviceTests : IAsyncLifetime, IInstanceBook, IClock
         Assert.Equal(Errno.TryAgain, (await Assert.ThrowsAsync<EosException>(() => ListAsync("/home"))).Why);
     }
 
-    [Fact]
-    public async Task Devices_with_valid_passwords_and_different_labels_share_nothing()
-    {
-        var (first, tag) = (Device, (await ListAsync(""))["home"]);
-        Delete("/home/z");
-
-        _password = await AddPasswordAsync();
-
-        Assert.NotEqual(tag, (await ListAsync(""))["home"]);
-        Assert.Equal(["a"], (await ListAsync("/home")).Keys);
-        Assert.NotNull(await first.Folders.FindAsync("/home/z"));
-        Assert.Null(_node.Find("ann:her-own-password"));
-    }
-
     [Theory]
     [InlineData(1, true)]
     [InlineData(2, false)]
-    public async Task A_new_password_gets_the_rows_of_its_users_valid_one_with_the_same_label(uint uid, bool isShared)
+    public async Task A_new_password_gets_other_tags_and_the_folders_of_its_own_user(uint uid, bool isShared)
     {
+        var tag = (await ListAsync(""))["home"];
         Delete("/home/z");
 
-        _password = await AddPasswordAsync(uid, FirstLabel);
-        await ListAsync("");
+        _password = await AddPasswordAsync(uid);
 
+        Assert.NotEqual(tag, (await ListAsync(""))["home"]);
         Assert.Equal(isShared, (await ListAsync("/home")).ContainsKey("z"));
     }
 
     [Fact]
-    public async Task The_rows_of_a_removed_password_go_to_its_users_new_ones_until_they_expire()
+    public async Task A_wrong_or_removed_password_finds_nothing_and_its_listing_fails()
     {
-        var first = Device;
+        var wrong = _node.Find($"ann:{_password[..^1]}x")!;
+        Assert.Null(await wrong.Folders.FindAsync("/home"));
+        Assert.Null(_node.Find("ann:her-own-password"));
+
+        await SetPasswordAsync(_password, null);
+
+        Assert.Null(await Device.Folders.FindAsync("/home"));
+        Assert.Equal(Errno.TryAgain, (await Assert.ThrowsAsync<EosException>(() => ListAsync("/home"))).Why);
+    }
+
+    [Fact]
+    public async Task The_rows_of_a_removed_password_serve_its_users_new_ones_until_they_expire()
+    {
         Delete("/home/z");
         await SetPasswordAsync(_password, null);
 
-        Assert.Equal(["a"], await LogInAsync(uid: 2));
-        Assert.Equal(["a", "z"], await LogInAsync(uid: 1));
-        var second = Device;
-        Assert.Equal(["a", "z"], await LogInAsync(uid: 1));
+        await LogInAsync();
+        Now += DeviceStore.RetentionTime - TimeSpan.FromMinutes(1);
+        Assert.NotNull(await LogInAsync());
 
-        Now += DeviceStore.RetentionTime;
-        Assert.Equal(["a"], await LogInAsync(uid: 1));
-        Assert.Null(await first.Folders.FindAsync("/home/a"));
-        Assert.NotNull(await second.Folders.FindAsync("/home/a"));
+        Now += TimeSpan.FromMinutes(1);
+        Assert.Null(await LogInAsync());
+        Assert.NotNull(await Device.Folders.FindAsync("/home"));
 
-        async Task<IEnumerable<string>> LogInAsync(uint uid)
+        async Task<KnownFolder?> LogInAsync()
         {
-            _password = await AddPasswordAsync(uid);
+            _password = await AddPasswordAsync();
             await ListAsync("");
-            return (await ListAsync("/home")).Keys;
+            return await Device.Folders.FindAsync("/home/z");
         }
     }
 
     [Fact]
-    public Task No_folder_leaves_a_device_before_it_was_listed_without_files() =>
+    public async Task A_folder_leaves_each_device_once_and_then_leaves_no_rows()
+    {
+        string[] passwords = [_password, await AddPasswordAsync(), await AddPasswordAsync()];
+        Delete("/home/a");
+        Delete("/home/z");
+
+        foreach (var password in passwords.Reverse())
+        {
+            _password = password;
+            Assert.Equal(9, await CountListingsAsync("/home", "a"));
+        }
+
+        foreach (var password in passwords)
+        {
+            _password = password;
+            Assert.Empty(await ListAsync("/home"));
+        }
+        var below = DeviceStore.PrefixOf(1) + FolderRows.PrefixBelow("/home");
+        Assert.Empty(await new DeviceStore(this, this).ScanAsync(below).ToListAsync());
+    }
+
+    [Fact]
+    public async Task Two_devices_with_the_same_folders_write_nothing_and_both_follow_a_rename()
+    {
+        string[] passwords = [_password, await AddPasswordAsync()];
+        Move("/home/a", "/home/b");
+
+        foreach (var (index, password) in passwords.Concat(passwords).Concat(passwords).Index())
+        {
+            (_password, _isStoreDown) = (password, index >= 2);
+            Assert.Equal(["b", "z"], (await ListAsync("/home")).Keys.Order());
+        }
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public Task No_folder_leaves_a_laptop_before_it_was_listed_without_files_whichever_password_it_uses(int count) =>
         Seeds.RunAsync(async seed =>
         {
             var (random, copy) = (new Random(seed), _tree.Keys.ToHashSet());
             var emptied = new HashSet<string>();
-            for (var step = 0; step < 200; step++)
+            var passwords = new List<string> { _password };
+            while (passwords.Count < count)
+                passwords.Add(await AddPasswordAsync());
+            for (var step = 0; step < 400; step++)
             {
                 var path = _tree.Keys.Order().ElementAt(random.Next(_tree.Count));
                 if (random.Next(3) > 0)
                     _tree.TryAdd($"{path}/{random.Next(3)}", 10 + (ulong)random.NextInt64(1L << 40));
                 else if (path != "/home")
                     Delete(path);
+                if (random.Next(4) == 0)
+                    _password = passwords[random.Next(count)];
                 await SyncAsync("");
             }
 
@@ -246,12 +283,58 @@ public sealed class SyncDeviceTests : IAsyncLifetime, IInstanceBook, IClock
                     copy.RemoveWhere(one => TopFolder.IsWithin(one, gone));
                 }
 
+                emptied.ExceptWith(listed.Except(copy).Concat(_tree.Keys));
                 copy.UnionWith(listed);
-                emptied.ExceptWith(_tree.Keys);
                 foreach (var child in listed.Where(one => !emptied.Contains(one)))
                     await SyncAsync(child);
             }
         });
+
+    [Fact]
+    public async Task A_name_that_another_password_has_seen_is_private_for_a_day_on_each()
+    {
+        Entry[] entries =
+        [
+            Folder("gone", 7) with
+            {
+                Kind = EntryKind.File,
+                Sync = new("", default) { IsPrivate = true },
+            },
+        ];
+        string[] passwords = [await AddPasswordAsync(), _password];
+        await Device.PrivateNames.TrackAsync(2, entries.ToAsyncEnumerable()).ToListAsync();
+
+        foreach (var password in passwords)
+        {
+            _password = password;
+            Assert.True(await ContainsAsync());
+            Now += PrivateNames.RetryTime;
+            Assert.False(await ContainsAsync());
+            Assert.False(await ContainsAsync());
+        }
+
+        Task<bool> ContainsAsync() => Device.PrivateNames.ContainsFileAsync("gone", _ => Task.FromResult<Entry?>(null));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task A_replaced_folder_stays_private_whichever_password_has_seen_it_private(int seenBy)
+    {
+        string[] passwords = [_password, await AddPasswordAsync()];
+        _password = passwords[seenBy];
+        await Device.Folders.AddAsync("/home/z", 5, isPrivate: true);
+        _tree["/home/z"] = 9;
+
+        _password = passwords[1];
+        await ListAsync("/home");
+        Assert.True(await Device.PrivateNames.ContainsFolderAsync("/home/z/f"));
+
+        Now += PrivateNames.RetryTime;
+        _password = passwords[0];
+        await ListAsync("/home");
+        Assert.Equal(seenBy == 0, await Device.PrivateNames.ContainsFolderAsync("/home/z/f"));
+    }
 
     [Fact]
     public async Task A_name_is_private_while_its_file_is_and_for_a_day_after_the_first_upload_without_it()
@@ -300,10 +383,10 @@ public sealed class SyncDeviceTests : IAsyncLifetime, IInstanceBook, IClock
             Sync = new($"{id}", SyncRights.Read),
         };
 
-    private async Task<string> AddPasswordAsync(uint uid = 1, string? label = null)
+    private async Task<string> AddPasswordAsync(uint uid = 1)
     {
         var password = Passwords.Create();
-        var row = new PasswordRow(uid, 1, Passwords.DigestOf(password), 0, label ?? Passwords.IdOf(password));
+        var row = new PasswordRow(uid, 1, Passwords.DigestOf(password), 0, Passwords.IdOf(password));
         await SetPasswordAsync(password, row.Write());
         return password;
     }
@@ -332,6 +415,7 @@ public sealed class SyncDeviceTests : IAsyncLifetime, IInstanceBook, IClock
     /// <summary>Returns the tags of the listed subfolders by name.</summary>
     private async Task<Dictionary<string, string>> ListAsync(string path)
     {
+        Now += TimeSpan.FromMilliseconds(1);
         var entries = _tree
             .Where(one => ParentOf(one.Key) == path)
             .Select(one => Folder(one.Key[(path.Length + 1)..], one.Value));
