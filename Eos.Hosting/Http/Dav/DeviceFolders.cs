@@ -12,6 +12,7 @@ internal delegate Task<string?> FolderLocator(ulong id);
 /// Tracks the folders that one device has, so that none leaves it before it is empty. Nextcloud's client deletes a
 /// folder that a listing lacks, with all changes that it has not uploaded, but it keeps a changed file that a listing
 /// lacks. So a folder that is gone stays in the listings without its files, until the client stops reading it.
+/// It is then renamed, and the same happens once more.
 /// </summary>
 internal sealed class DeviceFolders(SyncDevices devices, FolderRows rows, PrivateNames privateNames)
 {
@@ -95,9 +96,7 @@ internal sealed class DeviceFolders(SyncDevices devices, FolderRows rows, Privat
         {
             var folders = await ChangeTagsAsync(path);
             await rows.SaveAsync([
-                .. folders.Select(one =>
-                    one.Folder.IsPlaceholder ? (one.Path, one.Folder.Enter(FolderState.Removed)) : one
-                ),
+                .. folders.Select(one => one.Folder.IsPlaceholder ? (one.Path, one.Folder.Keep()) : one),
             ]);
             return folders.TakeWhile(one => one.Folder.IsPlaceholder).Select(one => one.Path).Reverse().ToList();
         });
@@ -109,21 +108,24 @@ internal sealed class DeviceFolders(SyncDevices devices, FolderRows rows, Privat
     private async Task<List<KnownFolder>> UpdateAsync(FolderListing listing, FolderLocator locate)
     {
         var plan = await listing.PlanAsync(await rows.ListAsync(listing.Path), locate);
-        foreach (var folder in plan.Dropped.Concat(plan.Replaced))
+        foreach (var folder in plan.Dropped.Concat(plan.Replaced).Concat(plan.SetAside.Select(one => one.Folder)))
             await privateNames.AddFoldersAsync(await rows.FindPrivateAsync($"{listing.Path}/{folder.Name}", folder));
         foreach (var (folder, to) in plan.Renamed)
             await rows.MoveAsync($"{listing.Path}/{folder.Name}", $"{listing.Path}/{to}", folder);
+        foreach (var (folder, renamed) in plan.SetAside)
+            await rows.SetAsideAsync($"{listing.Path}/{folder.Name}", renamed);
         foreach (var folder in plan.Dropped)
             await rows.RemoveAsync($"{listing.Path}/{folder.Name}");
 
         // A client that has finished with a missing folder shows that by skipping it, so its tag must not change.
-        var needsSync = plan.Missing.Exists(folder => listing.Exists || folder.State != FolderState.Emptied);
+        List<KnownFolder> missing = [.. plan.Missing, .. plan.SetAside.Select(one => one.Renamed)];
+        var needsSync = missing.Exists(folder => listing.Exists || folder.State != FolderState.Emptied);
         var changes = needsSync ? await ChangeTagsAsync(listing.Path) : [];
         changes.AddRange(plan.Changed.Concat(plan.Missing).Select(folder => ($"{listing.Path}/{folder.Name}", folder)));
         await rows.SaveAsync(changes);
         if (!listing.Exists && await rows.FindAsync(listing.Path) is { IsPlaceholder: true } self)
             await rows.SaveAsync([(listing.Path, self.Enter(FolderState.Emptied))]);
-        return plan.Missing;
+        return missing;
     }
 
     /// <summary>Returns a folder and its ancestors with new salts, which lead the next sync to that folder.</summary>

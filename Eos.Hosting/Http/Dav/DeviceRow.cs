@@ -3,7 +3,11 @@ namespace Eos.Host.Http;
 /// <summary>What one device has stored for a key.</summary>
 /// <param name="SeenAt">When the entry was last recorded as existing, in Unix nanoseconds.</param>
 /// <param name="Text">Null if the device no longer has the entry, although another device does.</param>
-internal sealed record DeviceValue(string Device, long SeenAt, string? Text);
+internal sealed record DeviceValue(string Device, long SeenAt, string? Text)
+{
+    /// <summary>The time of a value that no other device inherits.</summary>
+    public const long NeverSeen = 0;
+}
 
 /// <summary>
 /// The values that all devices of a user have for one key, as one of them sees them. A laptop can change its password
@@ -24,5 +28,6 @@ internal sealed record DeviceRow(string Key, string Device, IReadOnlyList<Device
 
     public long SeenAt => Values.Max(value => value.SeenAt);
 
-    public long OwnSeenAt => Values.Where(value => value.Device == Device).Max(value => (long?)value.SeenAt) ?? -1;
+    public long OwnSeenAt =>
+        Values.Where(value => value.Device == Device).Max(value => (long?)value.SeenAt) ?? DeviceValue.NeverSeen;
 }

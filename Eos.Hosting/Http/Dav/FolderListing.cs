@@ -12,6 +12,9 @@ internal sealed class FolderChanges
     /// <summary>The subfolders that are gone but stay listed.</summary>
     public List<KnownFolder> Missing { get; } = [];
 
+    /// <summary>The emptied subfolders that get their last name.</summary>
+    public List<(KnownFolder Folder, KnownFolder Renamed)> SetAside { get; } = [];
+
     /// <summary>The subfolders that were replaced by another directory of the same name.</summary>
     public List<KnownFolder> Replaced { get; } = [];
 
@@ -53,6 +56,8 @@ internal sealed record FolderListing(string Path, bool Exists)
                 changes.Renamed.Add((old, renamed.Name));
             else if (await AdvanceAsync(old, locate) is { } missing)
                 changes.Missing.Add(missing);
+            else if (old is { State: FolderState.Emptied, IsSetAside: false })
+                changes.SetAside.Add((old, old.SetAside()));
             else
                 changes.Dropped.Add(old);
         }

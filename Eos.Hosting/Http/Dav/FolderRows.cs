@@ -49,24 +49,29 @@ internal sealed class FolderRows(DeviceRows rows)
     }
 
     /// <summary>Gives a folder and its descendants another path, at which the folder exists.</summary>
-    public async Task MoveAsync(string from, string to, KnownFolder folder)
-    {
-        var (source, target) = (PrefixBelow(from), PrefixBelow(to));
-        if (target.StartsWith(source, StringComparison.Ordinal))
-            return; // Only the form of the name has changed, or a new folder with that name contains the moved one.
+    public Task MoveAsync(string from, string to, KnownFolder folder) =>
+        PrefixBelow(to).StartsWith(PrefixBelow(from), StringComparison.Ordinal)
+            ? Task.CompletedTask // Only the form of the name has changed, or the folder lies in a new one of its name.
+            : TransferAsync(from, to, folder.Enter(FolderState.Present), seenAt: null);
 
-        await foreach (var some in rows.ReadAsync(source).Chunk(DeviceStore.RowsPerWrite))
-            await rows.WriteAsync(
-                some.Select(row => (target + row.Key[source.Length..], KnownFolder.From(row).Write(), default(long?)))
-            );
-        var moved = folder.Enter(FolderState.Present) with { Name = to[(to.LastIndexOf('/') + 1)..], SeenAt = null };
-        await SaveAsync([(to, moved)]);
-        await RemoveAsync(from);
-    }
+    /// <summary>Gives a folder and its descendants the name that no other device knows.</summary>
+    public Task SetAsideAsync(string path, KnownFolder renamed) =>
+        TransferAsync(path, path[..(path.LastIndexOf('/') + 1)] + renamed.Name, renamed, DeviceValue.NeverSeen);
 
     private static string KeyOf(string path)
     {
         var slash = path.LastIndexOf('/');
         return $"{PrefixBelow(path[..slash])}:{DeviceRows.DigestOf(path[(slash + 1)..])}";
+    }
+
+    private async Task TransferAsync(string from, string to, KnownFolder folder, long? seenAt)
+    {
+        var (source, target) = (PrefixBelow(from), PrefixBelow(to));
+        var below = rows.ReadAsync(source)
+            .Select(row => (Key: target + row.Key[source.Length..], Folder: KnownFolder.From(row)));
+        await foreach (var some in below.Chunk(DeviceStore.RowsPerWrite))
+            await rows.WriteAsync(some.Select(one => (one.Key, one.Folder.Enter(one.Folder.State).Write(), seenAt)));
+        await SaveAsync([(to, folder with { Name = to[(to.LastIndexOf('/') + 1)..], SeenAt = seenAt })]);
+        await RemoveAsync(from);
     }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Security.Cryptography;
 
 namespace Eos.Host.Http;
 
@@ -22,7 +23,13 @@ internal enum FolderState
 /// <param name="Id">The id of the directory, or 0 if it is unknown, or the folder only groups items.</param>
 internal sealed record KnownFolder(string Name, ulong Id, bool IsPrivate)
 {
+    /// <summary>Leaves room for the suffix of <see cref="SetAside"/> in a name of 255 bytes.</summary>
+    private const int MaxStemRunes = 58;
+
     public FolderState State { get; private init; }
+
+    /// <summary>Whether the folder has the name that <see cref="SetAside"/> has given it.</summary>
+    public bool IsSetAside { get; private init; }
 
     /// <summary>The number of further listings of the parent that keep the folder in its state.</summary>
     public int ListingsLeft { get; private init; }
@@ -65,7 +72,8 @@ internal sealed record KnownFolder(string Name, ulong Id, bool IsPrivate)
         return folder with { SeenAt = row.SeenAt, IsOutdated = folder != own || isGoneElsewhere };
     }
 
-    public string Write() => $"{Id} {(int)State} {ListingsLeft} {Salt} {(IsPrivate ? 1 : 0)} {Name}";
+    public string Write() =>
+        $"{Id} {(int)State} {ListingsLeft} {Salt} {(IsPrivate ? 1 : 0)} {(IsSetAside ? 1 : 0)} {Name}";
 
     /// <remarks>
     /// A client that skips a folder has finished with it, or has been interrupted, so a state lasts for two listings.
@@ -74,6 +82,8 @@ internal sealed record KnownFolder(string Name, ulong Id, bool IsPrivate)
     public KnownFolder Enter(FolderState state) =>
         this with
         {
+            // The client follows a rename by the id, and that of a folder without one is made from its name.
+            Id = state == FolderState.Removed && Id == 0 ? (ulong)Random.Shared.NextInt64() | 1UL << 63 : Id,
             State = state,
             ListingsLeft = state switch
             {
@@ -81,6 +91,24 @@ internal sealed record KnownFolder(string Name, ulong Id, bool IsPrivate)
                 FolderState.Removed => 8,
                 _ => 2,
             },
+        };
+
+    /// <summary>
+    /// Renames an emptied folder. A file that was saved in it since the last sync moves along and is uploaded, whereas
+    /// it would be deleted with the folder. From then on, no program saves there by the path that it knows.
+    /// </summary>
+    public KnownFolder SetAside()
+    {
+        var tag = RandomNumberGenerator.GetHexString(6, lowercase: true);
+        var name = $"{string.Concat(Name.EnumerateRunes().Take(MaxStemRunes))} (removed {tag})";
+        return Enter(FolderState.Removed) with { Name = name, Salt = tag, IsSetAside = true };
+    }
+
+    /// <summary>Restarts the removal of a folder with changes, which a new password must inherit too.</summary>
+    public KnownFolder Keep() =>
+        Enter(FolderState.Removed) with
+        {
+            SeenAt = SeenAt == DeviceValue.NeverSeen ? null : SeenAt,
         };
 
     /// <summary>Counts a listing of the parent. Returns null once the folder can be left out.</summary>
@@ -91,12 +119,13 @@ internal sealed record KnownFolder(string Name, ulong Id, bool IsPrivate)
 
     private static KnownFolder Parse(string text)
     {
-        var fields = text.Split(' ', 6);
-        return new(fields[5], ulong.Parse(fields[0], CultureInfo.InvariantCulture), fields[4] == "1")
+        var fields = text.Split(' ', 7);
+        return new(fields[6], ulong.Parse(fields[0], CultureInfo.InvariantCulture), fields[4] == "1")
         {
             State = (FolderState)int.Parse(fields[1], CultureInfo.InvariantCulture),
             ListingsLeft = int.Parse(fields[2], CultureInfo.InvariantCulture),
             Salt = fields[3],
+            IsSetAside = fields[5] == "1",
         };
     }
 }

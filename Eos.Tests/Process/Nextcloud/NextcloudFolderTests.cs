@@ -47,6 +47,43 @@ public sealed class NextcloudFolderTests(NextcloudSite site) : IClassFixture<Nex
         );
 
     [NextcloudFact]
+    public Task A_file_that_is_saved_into_a_deleted_folder_survives_whenever_that_happens() =>
+        site.RunAsync(
+            """
+            enroll pia; H=/eos/dev/home/pia; L=pia-1/home
+            synced pia-1; for n in {1..6}; do save $L/p$n/a/f first; done; synced pia-1; soon is_idle pia-1
+            for n in {1..6}; do as pia eos rm -r $H/p$n; done; sleep 4 # For the ETags.
+
+            # One folder gets a file after each sync, for as long as its path exists.
+            saved=
+            for n in {1..6}; do
+              synced pia-1; [ -d $L/p$n/a ] || continue
+              save $L/p$n/a/late $n; saved+=" $n"
+            done
+            soon eval 'synced pia-1; test -z "$(find $L -type d -empty)"'; soon is_idle pia-1
+            synced pia-2; is "${saved# }" "$(cat pia-2/home/*/a/late | sort | xargs)"
+            is '1 2 3 4' "${saved# }"; diff -r pia-1/home pia-2/home
+            """
+        );
+
+    [NextcloudFact]
+    public Task A_file_that_is_saved_into_an_emptied_share_stays_on_the_laptop() =>
+        site.RunAsync(
+            """
+            enroll quy; enroll rob; H=/eos/dev/home/quy; S=rob-1/shared
+            synced quy-1; save quy-1/home/p/f first; synced quy-1
+            as quy eos share add $H/p --with rob --write; soon gets rob-1 shared/quy/p/f first; soon is_idle rob-1
+            as quy eos share rm $H/p --with rob; soon loses rob-1 shared/quy/p/f
+            synced rob-1 rob-1 rob-1; test -d $S/quy/p; save $S/quy/p/late late
+
+            for _ in {1..14}; do ! try_sync rob-1 || exit 1; done
+            keys rob; ! try_sync rob-1 || exit 1
+            mv $S/quy*/p/late rob-1/home
+            soon holds rob-1 shared ''; is late "$(dav rob /my/home/late)"
+            """
+        );
+
+    [NextcloudFact]
     public Task A_moved_folder_takes_the_changes_along_and_nothing_is_downloaded() =>
         site.RunAsync(
             """
@@ -187,7 +224,7 @@ public sealed class NextcloudFolderTests(NextcloudSite site) : IClassFixture<Nex
             as oda eos rm -r $H/deleted; as oda eos mv $H/moved $H/z/moved; as oda eos mv $H/renamed $H/new; sleep 4
 
             synced oda-2; rm -r oda-2/home/own
-            for _ in {1..10}; do synced oda-2; test ! -e oda-2/home/own; done
+            for _ in {1..12}; do synced oda-2; test ! -e oda-2/home/own; done
             left='new new/a new/a/f z z/a z/a/f z/moved z/moved/a z/moved/a/f'
             is "$left" "$(tree_of oda-2/home)"; is_idle oda-2
 
