@@ -130,6 +130,8 @@ internal static class ErrorText
 
     private static string OfTls(Exception error)
     {
+        if (error.InnerException is AuthenticationException cause)
+            return OfTls(cause);
         foreach (var (marker, text) in CertificateErrors)
             if (error.Message.Contains(marker, StringComparison.Ordinal))
                 return text;

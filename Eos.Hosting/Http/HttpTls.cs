@@ -7,6 +7,8 @@ using Eos.Host.Authentication;
 using Eos.Identity;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.Logging;
 
@@ -53,7 +55,6 @@ internal static class HttpTls
             ServerCertificate = certificate.Context.TargetCertificate,
             ServerCertificateChain = [.. certificate.Context.IntermediateCertificates],
             SslProtocols = ServerCertificate.Protocols,
-            TlsClientHelloBytesCallback = (connection, record) => connection.Features.Set(ClientHello.Parse(record)),
             // Unlike a handshake callback, this runs in the handshake's async flow, which ProxyHandshake needs.
             OnAuthenticate = (connection, tls) =>
             {
@@ -69,6 +70,15 @@ internal static class HttpTls
                 RequestClientCertificate(connection, tls, users);
             },
         };
+
+    /// <summary>Adds TLS to a port, and sets each connection's <see cref="ClientHello"/> as a feature.</summary>
+    public static void Encrypt(ListenOptions listen, HttpsConnectionAdapterOptions options) =>
+        listen
+            .UseTlsClientHelloListener(
+                (connection, record) => connection.Features.Set(ClientHello.Parse(record)),
+                options.HandshakeTimeout
+            )
+            .UseHttps(options);
 
     /// <summary>Creates the client certificate validator, or returns null without TLS or CAs.</summary>
     /// <exception cref="ConfigurationException">The CAs can't be read.</exception>

@@ -1,7 +1,6 @@
 using System.Net;
 using Eos.Host.Authentication;
 using Eos.Host.Callers;
-using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 
@@ -39,7 +38,7 @@ internal sealed class NamespacePorts
         void Encrypt(ListenOptions listen)
         {
             listen.Use(next => connection => HttpConnections.DropUnreadableAsync(connection, next));
-            listen.UseHttps(options);
+            HttpTls.Encrypt(listen, options);
             listen.Use(next => connection => HttpConnections.IdentifyAsync(connection, next));
         }
     }

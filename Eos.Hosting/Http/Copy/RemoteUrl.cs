@@ -34,7 +34,9 @@ internal static partial class RemoteUrl
             "" => null,
             ['/', '/', ..] => Parse($"{origin.Scheme}:{location}"),
             ['/', ..] => Parse(origin.GetLeftPart(UriPartial.Authority) + location),
-            _ => Parse(location) ?? (Uri.TryCreate(origin, location, out var next) ? Parse(next.AbsoluteUri) : null),
+            // Without a fragment, Uri drops a final %20 from a URL in which it has decoded anything.
+            _ => Parse(location)
+                ?? (Uri.TryCreate(origin, $"{location}#", out var next) ? Parse(next.AbsoluteUri) : null),
         };
     }
 

@@ -12,7 +12,7 @@ public sealed class BuildScriptTests : IDisposable
           build | publish)
             kind=$1; [[ $* != *OptimizeFor=linux* ]] || { kind=optimized; touch artifacts/host/eos.r2r.dll; }
             echo $kind >>builds; echo "  step: compiling Eos.Actors"; echo "  other output"
-            mkdir -p Eos.Tests/bin/Release/net10.0; touch Eos.Tests/bin/Release/net10.0/Eos.Tests.dll
+            mkdir -p Eos.Tests/bin/Release/net11.0; touch Eos.Tests/bin/Release/net11.0/Eos.Tests.dll
             [ ! -f broken ] ;;
           test)
             echo "${!#}" >>filters
@@ -75,7 +75,7 @@ public sealed class BuildScriptTests : IDisposable
         var outcome = await _script.RunAsync("./eos demo");
 
         Assert.Equal(1, outcome.Code);
-        Assert.Matches(@"\n    (sudo \S+ install dotnet-sdk-10\.0|curl .* --channel 10\.0)", outcome.Error);
+        Assert.Matches(@"\n    (sudo \S+ install dotnet-sdk-11\.0|curl .* --channel 11\.0)", outcome.Error);
     }
 
     [Theory]

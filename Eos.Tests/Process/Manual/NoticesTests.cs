@@ -10,7 +10,7 @@ public sealed class NoticesTests : IDisposable
     private const string Dependencies = """
         {
           "targets": {
-            ".NETCoreApp,Version=v10.0": {
+            ".NETCoreApp,Version=v11.0": {
               "eos/1.0.0": {
                 "dependencies": {
                   "Build.Tool": "1.0.0",

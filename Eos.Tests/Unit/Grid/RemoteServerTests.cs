@@ -27,6 +27,7 @@ public sealed class RemoteServerTests
     [InlineData("c?d", "http://host/a/c?d")]
     [InlineData("ftp://other/", null)]
     [InlineData("", null)]
+    [InlineData("%C3%A9%20", "http://host/a/%C3%A9%20")]
     public void A_redirect_location_is_resolved_relative_to_the_request_URL(string location, string? url) =>
         Assert.Equal(url, RemoteUrl.Resolve(RemoteUrl.Parse("http://host/a/b")!, location)?.OriginalString);
 

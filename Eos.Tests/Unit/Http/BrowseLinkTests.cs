@@ -23,7 +23,8 @@ public sealed class BrowseLinkTests
 
             var link = DirectoryPages.BrowseLinkOf(directory, name);
 
-            var target = new Uri(new Uri($"http://node/browse{HttpUrl.Escape(directory)}/"), link);
+            // Unlike browsers, Uri can drop a final %20 unless a fragment follows.
+            var target = new Uri(new Uri($"http://node/browse{HttpUrl.Escape(directory)}/"), $"{link}#");
             Assert.Equal($"/browse{directory}/{name}", RequestPath.Of(target.AbsolutePath));
             Assert.DoesNotMatch("^http|^//|[\"'<>&:\\s]", link);
         });

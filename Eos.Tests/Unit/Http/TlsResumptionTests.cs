@@ -60,11 +60,7 @@ public sealed class TlsResumptionTests : IDisposable
     public async Task The_key_of_a_data_port_is_checked_in_a_resumed_session_too()
     {
         var key = new ClusterKey(ClusterKey.NewSecret());
-        var options = new HttpsConnectionAdapterOptions
-        {
-            ServerCertificate = key.Certificate.TargetCertificate,
-            TlsClientHelloBytesCallback = (connection, record) => connection.Features.Set(ClientHello.Parse(record)),
-        };
+        var options = new HttpsConnectionAdapterOptions { ServerCertificate = key.Certificate.TargetCertificate };
         await using var server = await StartAsync(options);
         var url = new Uri(server.Urls.Single().Replace("https", "http") + "/");
         var sameHint = key.Fingerprint[..8].PadRight(key.Fingerprint.Length, '0');
@@ -118,7 +114,9 @@ public sealed class TlsResumptionTests : IDisposable
         var builder = WebApplication.CreateEmptyBuilder(new());
         builder
             .WebHost.UseKestrelCore()
-            .ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, listen => listen.UseHttps(options)));
+            .ConfigureKestrel(kestrel =>
+                kestrel.Listen(IPAddress.Loopback, 0, listen => HttpTls.Encrypt(listen, options))
+            );
         var server = builder.Build();
         server.Run(http =>
         {
