@@ -198,6 +198,17 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
     }
 
     [Fact]
+    public async Task A_name_is_valid_although_its_decomposed_form_is_too_long()
+    {
+        var (composed, decomposed) = (new string('\u00e9', 100), string.Concat(Enumerable.Repeat("e\u0301", 100)));
+        await _dav.MustAsync(201, "MKCOL", composed);
+        await _dav.MustAsync(201, "PUT", $"{composed}/{composed}", "text");
+
+        Assert.Equal("text", await _dav.ReadAsync($"{decomposed}/{decomposed}"));
+        await _dav.MustAsync(414, "MKCOL", $"{decomposed}x");
+    }
+
+    [Fact]
     public async Task Names_are_escaped_in_HTML_and_XML()
     {
         string[] names = ["\u0001", "\"><script>alert(1)<", "%2F +;?#&amp;", "javascript:alert(1)"];

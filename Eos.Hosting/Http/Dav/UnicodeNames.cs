@@ -1,5 +1,6 @@
 using System.Text;
 using ADRaffy.ENSNormalize;
+using Eos.Kernel;
 
 namespace Eos.Host.Http;
 
@@ -12,11 +13,7 @@ internal static class UnicodeNames
     /// <summary>Returns the path with each name in its stored form. Names that do not exist are unchanged.</summary>
     public static async ValueTask<string> ResolveAsync(NamespaceCall call, string path)
     {
-        if (
-            !call.IsDav
-            || Ascii.IsValid(path)
-            || await call.FindAsync(NamespaceCall.TrimTrailingSlash(path)) is not null
-        )
+        if (!call.IsDav || Ascii.IsValid(path) || await ExistsAsync(call, NamespaceCall.TrimTrailingSlash(path)))
             return path;
 
         var resolved = "";
@@ -44,10 +41,23 @@ internal static class UnicodeNames
     {
         foreach (var form in forms)
         {
-            if (await call.FindAsync($"{directory}/{form}") is not null)
+            if (await ExistsAsync(call, $"{directory}/{form}"))
                 return form;
         }
 
         return null;
+    }
+
+    /// <summary>A name can be valid in one form and too long in another.</summary>
+    private static async Task<bool> ExistsAsync(NamespaceCall call, string path)
+    {
+        try
+        {
+            return await call.FindAsync(path) is not null;
+        }
+        catch (EosException error) when (error.Why == Errno.NameTooLong)
+        {
+            return false;
+        }
     }
 }
