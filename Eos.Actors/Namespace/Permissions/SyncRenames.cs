@@ -18,6 +18,9 @@ internal static class SyncRenames
     public static string[] PatternsOf(string name) =>
         [$"*{Path.GetExtension(name).ToLowerInvariant()}", $"{Path.GetFileNameWithoutExtension(name)}.*"];
 
+    /// <summary>Checks whether two names have the same stem or extension.</summary>
+    public static bool AreSimilar(string name, string other) => PatternsOf(name).Intersect(PatternsOf(other)).Any();
+
     /// <summary>Returns the deleted private file that a new file may be, or null.</summary>
     public static FileRecord? FindOriginal(DirectoryState s, string name, uint uid, Instant now) =>
         !s.Saves.Vacated.IsEmpty && EntryRoles.OfName(name).IsListed()
@@ -33,5 +36,5 @@ internal static class SyncRenames
         && file.File.Owner.Uid == uid
         && now - file.File.Times.Born <= Window
         && EntryRoles.OfName(file.Name).IsListed()
-        && PatternsOf(file.Name).Intersect(PatternsOf(deleted)).Any();
+        && AreSimilar(file.Name, deleted);
 }

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Eos.Api;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
@@ -14,7 +13,12 @@ internal delegate Task<string?> FolderLocator(ulong id);
 /// lacks. So a folder that is gone stays in the listings without its files, until the client stops reading it.
 /// It is then renamed, and the same happens once more.
 /// </summary>
-internal sealed class DeviceFolders(SyncDevices devices, FolderRows rows, PrivateNames privateNames)
+internal sealed class DeviceFolders(
+    SyncDevices devices,
+    FolderRows rows,
+    PrivateNames privateNames,
+    PrivateMoves privateMoves
+)
 {
     /// <summary>The max number of subfolders of one folder that are tracked.</summary>
     public const int MaxSubfolders = 100_000;
@@ -108,6 +112,13 @@ internal sealed class DeviceFolders(SyncDevices devices, FolderRows rows, Privat
     private async Task<List<KnownFolder>> UpdateAsync(FolderListing listing, FolderLocator locate)
     {
         var plan = await listing.PlanAsync(await rows.ListAsync(listing.Path), locate);
+        foreach (var folder in plan.Departed)
+        {
+            if (await rows.FindPrivateAsync($"{listing.Path}/{folder.Name}", folder) is [])
+                continue;
+            await privateMoves.AddFolderAsync();
+            break;
+        }
         foreach (var folder in plan.Dropped.Concat(plan.Replaced).Concat(plan.SetAside.Select(one => one.Folder)))
             await privateNames.AddFoldersAsync(await rows.FindPrivateAsync($"{listing.Path}/{folder.Name}", folder));
         foreach (var (folder, to) in plan.Renamed)
@@ -131,8 +142,7 @@ internal sealed class DeviceFolders(SyncDevices devices, FolderRows rows, Privat
     /// <summary>Returns a folder and its ancestors with new salts, which lead the next sync to that folder.</summary>
     private async Task<List<(string Path, KnownFolder Folder)>> ChangeTagsAsync(string path)
     {
-        var salt = RandomNumberGenerator.GetHexString(12, lowercase: true);
-        devices.RequestSync(rows.Device, salt);
+        var salt = devices.RequestSync(rows.Device);
         var folders = new List<(string, KnownFolder)>();
         for (; path.Length > 0; path = path[..path.LastIndexOf('/')])
         {

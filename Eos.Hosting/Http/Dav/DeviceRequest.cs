@@ -23,6 +23,8 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device)
 
     private string OriginalPath => field ??= string.Join('/', Path.Split('/').Select(SyncRequests.OriginalOf));
 
+    private string Name => OriginalPath[(OriginalPath.LastIndexOf('/') + 1)..];
+
     /// <param name="serve">Resolves the URL and responds, as for any other client.</param>
     public async Task RunAsync(Func<NamespaceCall, Task> serve)
     {
@@ -41,8 +43,12 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device)
     public Entry ForPoll(Entry entry) => device.Folders.ForPoll(entry);
 
     /// <summary>Adds the folders that the device must empty to the listing of the requested folder.</summary>
-    public IAsyncEnumerable<Entry> Complete(Entry folder, IAsyncEnumerable<Entry> entries) =>
-        device.Folders.ListAsync(
+    public async IAsyncEnumerable<Entry> CompleteAsync(Entry folder, IAsyncEnumerable<Entry> entries)
+    {
+        // A sync begins with the one folder that no other listing has shown.
+        if (_folder is null)
+            await device.PrivateMoves.CountSyncAsync();
+        var all = device.Folders.ListAsync(
             Path,
             exists: _folder is not { IsPlaceholder: true },
             folder.Id == 0 ? entries : device.PrivateNames.TrackAsync(folder.Id, entries),
@@ -51,21 +57,32 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device)
                     ? _lookups.LocateOutsideAsync(id, _folder.Id)
                     : _lookups.LocateAsync(id)
         );
+        await foreach (var entry in all)
+            yield return entry;
+    }
 
     /// <summary>Checks for the upload of a new file that may have been private.</summary>
     public async Task<bool> IsPrivateUploadAsync()
     {
         if (call.Request.Headers.IfMatch.Count > 0)
             return false;
-        var name = OriginalPath[(OriginalPath.LastIndexOf('/') + 1)..];
-        if (await device.PrivateNames.ContainsFileAsync(name, directory => _lookups.FindEntryAsync(directory, name)))
+        if (await HasPrivateNameAsync())
+            return true;
+        if (await device.PrivateMoves.ExpectsFileAsync(Name))
             return true;
         return await device.PrivateNames.ContainsFolderAsync(OriginalPath);
     }
 
     /// <summary>Returns the mode for a new folder that may have been private, otherwise null.</summary>
-    public async Task<uint?> FindFolderModeAsync() =>
-        _folderMode = await device.PrivateNames.ContainsFolderAsync(OriginalPath) ? PrivateMode : null;
+    public async Task<uint?> FindFolderModeAsync()
+    {
+        var isExpected = await device.PrivateMoves.ExpectsFolderAsync();
+        var isPrivate = isExpected || await device.PrivateNames.ContainsFolderAsync(OriginalPath);
+        return _folderMode = isPrivate ? PrivateMode : null;
+    }
+
+    private Task<bool> HasPrivateNameAsync() =>
+        device.PrivateNames.ContainsFileAsync(Name, directory => _lookups.FindEntryAsync(directory, Name));
 
     private bool IsPropfind(int depth) => call.Request.Method == "PROPFIND" && DavHeaders.Depth(call.Request) == depth;
 
@@ -82,6 +99,8 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device)
         var target = method == "MOVE" ? DavHeaders.Destination(call.Request) : _url;
         if (method is "PUT" or "MKCOL" or "MOVE" && SyncRequests.Serves(target))
             await RestoreParentsAsync(target);
+        if (Path.Length > 0 && SyncRequests.Serves(target))
+            await PrepareMoveAsync(target);
         try
         {
             await serve(call with { Device = this });
@@ -102,6 +121,25 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device)
             await device.Folders.MoveAsync(Path, DavTopFolder.NameOf(target));
         else if (_folder is not null)
             await device.Folders.RemoveAsync(Path);
+        else if (method == "MOVE")
+            await device.PrivateMoves.RemoveFileAsync(Name);
+    }
+
+    /// <summary>Records a move before the response, after which the client may upload at once.</summary>
+    private async Task PrepareMoveAsync(string target)
+    {
+        if (_folder is not null && call.Request.Method == "MOVE")
+        {
+            await AuthenticateAsync();
+            await device.PrivateNames.CopyFoldersAsync(Path, DavTopFolder.NameOf(target));
+        }
+        else if (_folder is null && IsPropfind(depth: 0))
+        {
+            // The client asks for a single file only to find out whether it can be moved.
+            await AuthenticateAsync();
+            if (await HasPrivateNameAsync())
+                await device.PrivateMoves.AddFileAsync(Name);
+        }
     }
 
     /// <summary>

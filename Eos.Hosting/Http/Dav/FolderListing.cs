@@ -18,6 +18,9 @@ internal sealed class FolderChanges
     /// <summary>The subfolders that were replaced by another directory of the same name.</summary>
     public List<KnownFolder> Replaced { get; } = [];
 
+    /// <summary>The subfolders that existed at their path until this listing, whatever has become of them.</summary>
+    public List<KnownFolder> Departed { get; } = [];
+
     /// <summary>The subfolders that are no longer listed.</summary>
     public List<KnownFolder> Dropped { get; } = [];
 }
@@ -43,6 +46,8 @@ internal sealed record FolderListing(string Path, bool Exists)
             .ToLookup(folder => folder.Id);
         foreach (var (digest, old) in known)
         {
+            if (old.State == FolderState.Present && Entries.GetValueOrDefault(digest)?.Id != old.Id)
+                changes.Departed.Add(old);
             if (Entries.TryGetValue(digest, out var listed))
             {
                 if (listed is null)

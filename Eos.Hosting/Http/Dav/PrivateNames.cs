@@ -71,6 +71,14 @@ internal sealed class PrivateNames(DeviceRows rows, IClock clock)
     public Task AddFoldersAsync(IEnumerable<string> prefixes) =>
         rows.WriteAsync(prefixes.Select(prefix => (Folders + prefix, $"{Expiry}", default(long?))));
 
+    /// <summary>Gives the paths at or below a folder also the path to which the device moves that folder.</summary>
+    public async Task CopyFoldersAsync(string from, string to)
+    {
+        var source = Folders + FolderRows.PrefixBelow(from);
+        var gone = await rows.ReadAsync(source).Where(row => !row.Candidates.All(HasPassed)).ToListAsync();
+        await AddFoldersAsync(gone.Select(row => FolderRows.PrefixBelow(to) + row.Key[source.Length..]));
+    }
+
     /// <summary>Checks whether a path is at or below that of a private folder that is gone.</summary>
     public async Task<bool> ContainsFolderAsync(string path)
     {

@@ -79,7 +79,7 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? r
 
         // The client's dialogs also list folders, but only a sync asks for ETags.
         if (call.Device is { } device && requested?.Contains(Dav + "getetag") == true)
-            entries = device.Complete(top, entries);
+            entries = device.CompleteAsync(top, entries);
         await foreach (var listed in entries)
         {
             var path = NamespaceCall.Join(call.Name, listed.Name);

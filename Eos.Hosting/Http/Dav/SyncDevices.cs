@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Security.Cryptography;
 using Eos.Api;
 using Eos.Instance;
 using Eos.Kernel;
@@ -6,7 +7,7 @@ using Eos.Kernel;
 namespace Eos.Host.Http;
 
 /// <summary>What the instance knows about the copy on one device.</summary>
-internal sealed record SyncDevice(DeviceFolders Folders, PrivateNames PrivateNames);
+internal sealed record SyncDevice(DeviceFolders Folders, PrivateNames PrivateNames, PrivateMoves PrivateMoves);
 
 /// <summary>A node's state for the devices that sync. Each password stands for one device. Thread-safe.</summary>
 internal sealed class SyncDevices(IInstanceBook store, IClock clock)
@@ -29,12 +30,18 @@ internal sealed class SyncDevices(IInstanceBook store, IClock clock)
 
         var rows = new DeviceRows(new(store, clock), clock, password);
         var privateNames = new PrivateNames(rows, clock);
-        return new(new(this, new(rows), privateNames), privateNames);
+        var privateMoves = new PrivateMoves(this, rows, clock);
+        return new(new(this, new(rows), privateNames, privateMoves), privateNames, privateMoves);
     }
 
     /// <summary>Makes the next poll of a device start a sync. This is not stored, so that polls read nothing.</summary>
-    public void RequestSync(string device, string salt) =>
+    /// <returns>A new random text for the ETags.</returns>
+    public string RequestSync(string device)
+    {
+        var salt = RandomNumberGenerator.GetHexString(12, lowercase: true);
         _syncRequests[device] = (salt, clock.Now + SyncRequestLifetime);
+        return salt;
+    }
 
     /// <summary>Returns the text that <see cref="RequestSync"/> adds to the ETag of a polled folder.</summary>
     public string PollSaltOf(string device)

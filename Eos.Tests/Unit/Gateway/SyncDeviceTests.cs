@@ -174,6 +174,47 @@ public sealed class SyncDeviceTests : SyncDeviceFixture
             Device.PrivateNames.ContainsFileAsync(name, directory => Task.FromResult(directory == 2 ? found : open));
     }
 
+    [Theory]
+    [InlineData("/home/b", true)]
+    [InlineData("/home/z/a", true)]
+    [InlineData(null, true)]
+    [InlineData("/home/b", false)]
+    public async Task New_folders_are_private_for_some_syncs_after_a_private_one_has_left_its_path(
+        string? to,
+        bool isPrivate
+    )
+    {
+        await Device.Folders.AddAsync("/home/a/ü/c", 4, isPrivate);
+        Move("/home/a", to);
+        Assert.False(await Device.PrivateMoves.ExpectsFolderAsync());
+
+        for (var sync = 0; sync < PrivateMoves.Syncs; sync++)
+        {
+            await ListAsync("/home");
+            Assert.Equal(isPrivate, await Device.PrivateMoves.ExpectsFolderAsync());
+            Assert.False(await Device.PrivateMoves.ExpectsFileAsync("f"));
+            await Device.PrivateMoves.CountSyncAsync();
+        }
+
+        Assert.False(await Device.PrivateMoves.ExpectsFolderAsync());
+    }
+
+    [Fact]
+    public async Task A_private_file_is_expected_with_any_password_until_it_is_moved_or_a_day_has_passed()
+    {
+        await Device.PrivateMoves.AddFileAsync("a b.txt");
+        await Device.PrivateMoves.AddFileAsync("c.pdf");
+        Password = await AddPasswordAsync();
+        await Device.PrivateMoves.RemoveFileAsync("c.pdf");
+
+        Assert.True(await Device.PrivateMoves.ExpectsFileAsync("x.TXT"));
+        Assert.True(await Device.PrivateMoves.ExpectsFileAsync("a b.md"));
+        Assert.False(await Device.PrivateMoves.ExpectsFileAsync("x.pdf"));
+        Assert.False(await Device.PrivateMoves.ExpectsFolderAsync());
+        Now += PrivateNames.RetryTime;
+        Assert.False(await Device.PrivateMoves.ExpectsFileAsync("x.txt"));
+    }
+
     [Fact]
     public async Task The_path_of_a_private_folder_stays_private_for_a_day_after_it_was_replaced()
     {
