@@ -48,7 +48,10 @@ public sealed record HttpTlsSettings(int Port, string CertificatePath, string Ce
 /// <summary>Configures the server certificate and the validation of client certificates.</summary>
 internal static class HttpTls
 {
-    /// <summary>Creates the TLS options. If <c>users</c> is null, no client certificate is requested.</summary>
+    private static readonly object RejectedKey = new();
+
+    /// <summary>Creates the TLS options for <see cref="Encrypt"/>.</summary>
+    /// <param name="users">Null to request no client certificate.</param>
     public static HttpsConnectionAdapterOptions CreateOptions(ServerCertificate certificate, CertificateUsers? users) =>
         new()
         {
@@ -72,13 +75,20 @@ internal static class HttpTls
         };
 
     /// <summary>Adds TLS to a port, and sets each connection's <see cref="ClientHello"/> as a feature.</summary>
+    /// <remarks>
+    /// A connection with a rejected certificate is closed after the handshake. Failing the handshake would send an
+    /// alert, which clients of Eos take for a broken connection and retry.
+    /// </remarks>
     public static void Encrypt(ListenOptions listen, HttpsConnectionAdapterOptions options) =>
         listen
             .UseTlsClientHelloListener(
                 (connection, record) => connection.Features.Set(ClientHello.Parse(record)),
                 options.HandshakeTimeout
             )
-            .UseHttps(options);
+            .UseHttps(options)
+            .Use(next =>
+                connection => connection.Items.ContainsKey(RejectedKey) ? Task.CompletedTask : next(connection)
+            );
 
     /// <summary>Creates the client certificate validator, or returns null without TLS or CAs.</summary>
     /// <exception cref="ConfigurationException">The CAs can't be read.</exception>
@@ -117,12 +127,12 @@ internal static class HttpTls
                     connection.Features.Set(
                         users.Identify(Proof.Certificate, shown, chain?.ChainPolicy.ExtraStore ?? [])
                     );
-                return true;
             }
             catch (Exception e) when (e is CredentialException or CryptographicException)
             {
-                return false;
+                connection.Items[RejectedKey] = e;
             }
+            return true;
         };
     }
 }

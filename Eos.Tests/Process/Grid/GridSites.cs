@@ -116,7 +116,7 @@ public sealed class GridSites : IAsyncLifetime
             ("TOKEN", Issuer.Sign("storage.read:/ storage.modify:/")),
             ("X509_USER_PROXY", Files.Of("proxy")),
             ("X509_CERT_DIR", Files.Authorities),
-            ("CURL_CA_BUNDLE", Directory.GetFiles(Files.Authorities).Single()),
+            ("CURL_CA_BUNDLE", Directory.GetFiles(Files.Authorities, "*.0").Single()),
             ("GFAL_PYTHONBIN", "/usr/bin/python3"),
             ("BEARER_TOKEN", null),
             ("no_proxy", "*"),

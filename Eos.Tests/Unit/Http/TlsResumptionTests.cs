@@ -38,9 +38,10 @@ public sealed class TlsResumptionTests : IDisposable
         Assert.Equal("localhost new /CN=ann", await GetAsync(withChain));
         Assert.Equal("localhost offered /CN=ann", await GetAsync(withChain));
         Assert.DoesNotContain("ann", await GetAsync(null));
-        await Assert.ThrowsAsync<HttpRequestException>(() =>
+        var rejection = await Assert.ThrowsAsync<HttpRequestException>(() =>
             GetAsync(SslStreamCertificateContext.Create(ann, null, offline: true))
         );
+        Assert.DoesNotContain("alert", $"{rejection}"); // Clients of Eos would retry.
 
         async Task<string> GetAsync(SslStreamCertificateContext? certificate)
         {
