@@ -122,7 +122,7 @@ public sealed class NextcloudTests(NextcloudSite site) : IClassFixture<Nextcloud
             listed() {
               dav dan /remote.php/webdav/ -X PROPFIND -H 'Depth: 1' | grep -oP 'getetag[^>]*>\K[^<]+' | head -1
             }
-            polls_as_listed() { is "$(listed)" "$(property dan '' getetag)"; }
+            polls_as_listed() { (is "$(listed)" "$(property dan '' getetag)"); }
             soon polls_as_listed
             before=$(listed); dav dan /my/$D/late -T text
             soon eval '[ "$(property dan "" getetag)" != "$before" ] && polls_as_listed'
