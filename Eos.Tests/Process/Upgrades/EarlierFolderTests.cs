@@ -301,6 +301,9 @@ public sealed class EarlierFolderTests
     {
         // The port is part of the Raft member's id.
         var port = File.ReadAllText(Path.Combine(node.Data, "remoting.port")).Trim();
-        return node.StartAsync(["--set", $"akka.remote.dot-netty.tcp.port={port}", .. options]);
+
+        // The downtime then always suspends expiry, so that a folder's contents do not depend on today's date.
+        string[] suspendExpiry = ["--set", "eos.services.max-downtime=2h"];
+        return node.StartAsync(["--set", $"akka.remote.dot-netty.tcp.port={port}", .. suspendExpiry, .. options]);
     }
 }

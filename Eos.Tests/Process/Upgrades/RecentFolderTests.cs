@@ -66,6 +66,7 @@ public sealed class RecentFolderTests
         Assert.Equal(32, (await CompleteOpenUploadAsync(owner)).Length);
         Assert.Equal(["rules/expired", "rules/kept"], await ListAsync());
 
+        await MustAsync(node, "service release");
         await MustAsync(node, "space config default space.lru.interval=1");
         await MustAsync(node, "space config default space.lifecycle=on");
         await Eventually.Is(ListAsync, keys => keys is ["rules/kept"], "the rule has removed its object");
