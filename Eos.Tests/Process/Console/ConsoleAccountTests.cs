@@ -14,30 +14,30 @@ public sealed class ConsoleAccountTests(ConsoleInstance eos)
         await using var admin = await eos.LogInAsync();
         await admin.GoAsync("#people");
         await admin.ClickAsync("Add a user");
-        await admin.SubmitAsync(("name", "invited"), ("quota", "10 GB"));
+        await admin.SubmitAsync(("name", "newcomer"), ("quota", "10 GB"));
         var link = await admin.TextOfAsync("dialog textarea");
         await admin.ClickAsync("Close");
         await admin.ClickAsync("Add a team");
-        await admin.SubmitAsync(("name", "crew"), ("members", "invited"));
+        await admin.SubmitAsync(("name", "crew"), ("members", "newcomer"));
         await admin.SeesAsync("crew", "[data-route=users]");
 
         await using var user = await eos.OpenAsync(link);
-        await user.SeesAsync("Accept the invitation for invited");
+        await user.SeesAsync("Accept the invitation for newcomer");
         await user.Page.TypeAsync("[name=password]", "a first password");
         await user.Page.TypeAsync("[name=repeated]", "a first password\n");
-        await user.SeesAsync("eos ls -l /eos/dev/home/invited");
+        await user.SeesAsync("eos ls -l /eos/dev/home/newcomer");
         await user.GoAsync("#buckets");
         await user.ClickAsync("Create a bucket");
-        await user.SubmitAsync(("name", "of-invited"));
-        await user.ClickAsync("Read-only key", "of-invited");
+        await user.SubmitAsync(("name", "of-newcomer"));
+        await user.ClickAsync("Read-only key", "of-newcomer");
         await user.SubmitAsync();
         await user.ClickAsync("Close");
         await user.GoAsync("#account");
-        await user.SeesAsync("of-invited/, read-only", "[data-route=credentials]");
+        await user.SeesAsync("of-newcomer/, read-only", "[data-route=credentials]");
         await user.ClickAsync("Change your password");
         await user.SubmitAsync(("password", "a first password"), ("replacement", "a second password"));
 
-        await admin.ClickAsync("Disable", "invited");
+        await admin.ClickAsync("Disable", "newcomer");
         await admin.SubmitAsync();
         await user.SeesAsync("Log in with password");
         Assert.Empty(admin.Faults.Concat(user.Faults));
