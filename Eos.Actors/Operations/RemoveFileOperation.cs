@@ -59,10 +59,8 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
 
         var ((removal, parent), end) = await InspectAsync(home, real);
         end ??= await Saves.AnnounceFileAsync(home.Directory, real);
-        if (request.Head.Claim.IsSyncClient)
-            end ??= await Saves.AnnounceSyncDeletionAsync(home.Directory, real);
-        if (end is not null || request.OnlyAnnounces)
-            return end ?? new Done(Op);
+        if (end is not null)
+            return end;
 
         return PlanRemoval(removal) switch
         {

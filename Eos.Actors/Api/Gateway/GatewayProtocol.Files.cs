@@ -56,10 +56,6 @@ public static partial class GatewayProtocol
         [Field(15)]
         internal bool IsTemporary { get; init; }
 
-        /// <summary>Whether the file stays, and only its possible successors become as private as it is.</summary>
-        [Field(16)]
-        internal bool OnlyAnnounces { get; init; }
-
         string IRequest.Command => "Rm";
     }
 

@@ -43,9 +43,7 @@ internal static class SaveRules
             {
                 Headers = (plan.Headers ?? None).SetItem(PendingKey, $"{backup.File.ShareId}/{backup.Name}"),
             };
-        var uid = c.Call.Caller.Uid;
-        var old = FindPrivate(s, c.Name, uid, facts.Now) ?? SyncRenames.FindOriginal(s, c.Name, uid, facts.Now);
-        if (!c.Call.Caller.HasNoModes || old is null)
+        if (!c.Call.Caller.HasNoModes || FindPrivate(s, c.Name, c.Call.Caller.Uid, facts.Now) is not { } old)
             return plan;
 
         var closed = Close(file, old);
@@ -256,14 +254,6 @@ internal static class SaveRules
 
     private static Decision FinishUpload(DirectoryState s, OpenRecord open, Decision decision, Facts facts)
     {
-        // A sync client may have deleted the original while this upload was running.
-        if (
-            open.Plan is { Mode: null, Import: null, Restored: null }
-            && SyncRenames.FindOriginal(s, open.Name, open.Owner.Uid, facts.Now) is { } original
-            && s.Entries.Find(open.Name) is null
-        )
-            decision = KeepPrivacy(s, open.Name, original, decision, facts);
-
         if (open.Plan.Headers?.GetValueOrDefault(PendingKey)?.Split('/') is not [var id, var name])
             return decision;
 

@@ -34,44 +34,11 @@ internal sealed class SaveRequests(DirectorySession session)
         return reply is DirectoryProtocol.Done ? null : session.OutcomeOf(reply, path);
     }
 
-    /// <summary>
-    /// Precedes a sync client's deletion of a file. If that is private, its possible <see cref="SyncRenames"/> become
-    /// private too: the directory closes those that are yet to be stored, and this method the others.
-    /// </summary>
-    public async Task<IFinal?> AnnounceSyncDeletionAsync(DirectoryId directory, EosPath path)
-    {
-        if (await Folders.FindAsync(directory, path.Name) is not { Entry: FileEntry entry } found)
-            return null;
-        var old = await ReadPermissionsAsync(directory, entry) ?? entry.File;
-        if (!PrivateEntries.IsPrivate(found.Self, old))
-            return null;
-        if (session.Authorize(EntryAction.Delete, path, found.Self, entry) is not null)
-            return null; // The deletion itself reports the error.
-
-        foreach (var pattern in SyncRenames.PatternsOf(path.Name))
-        {
-            var reply = await session.ChangeWithOwnIdAsync(call => new VacateLink(directory, call, pattern, old));
-            if (reply is not DirectoryProtocol.Done)
-                return session.OutcomeOf(reply, path);
-        }
-
-        await foreach (var (page, end) in session.ReadPagesAsync(directory))
-        {
-            if (end is not null)
-                return end;
-            session.Context.NoteProgress();
-            var files = page.Entries.OfType<FileEntry>();
-            foreach (
-                var file in files.Where(one => SyncRenames.MayBeRenamed(one, path.Name, session.Caller.Uid, Facts.Now))
-            )
-            {
-                var failed = await Folders.CloseFileAsync(page.Self, file, path);
-                if (failed is not (null or Refused { Why: Errno.NoEntry }))
-                    return failed;
-            }
-        }
-        return null;
-    }
+    /// <summary>Makes the caller's own file private, also where modes do not apply. Other entries stay as they are.</summary>
+    public async Task<IFinal?> CloseUploadAsync(FoundEntry found, EosPath shown) =>
+        found is FoundFile { Above: { } directory } file && file.Record.Owner.Uid == session.Caller.Uid
+            ? await Folders.CloseFileAsync(directory, file.Entry, shown)
+            : null;
 
     /// <summary>Precedes the creation of a directory, which may be a private document's temporary folder.</summary>
     public async Task<IFinal?> PrepareFolderAsync(DirectoryId parent, EosPath path)

@@ -25,6 +25,8 @@ internal sealed class DeviceFolders(
 
     public Task<KnownFolder?> FindAsync(string path) => rows.FindAsync(path);
 
+    public Task<List<ulong>> ListIdsBelowAsync(string path) => rows.ListIdsBelowAsync(path);
+
     /// <summary>Describes a folder that no longer exists.</summary>
     public Entry Describe(KnownFolder folder) =>
         TopFolder.DescribeFolder(folder.Name, SystemClock.Instance.Now) with

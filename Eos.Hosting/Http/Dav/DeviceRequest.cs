@@ -19,11 +19,9 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device)
     private KnownFolder? _folder;
     private uint? _folderMode;
 
+    public UploadPrivacy Privacy => field ??= new(call, device, _lookups, Path);
+
     private string Path => DavTopFolder.NameOf(_url);
-
-    private string OriginalPath => field ??= string.Join('/', Path.Split('/').Select(SyncRequests.OriginalOf));
-
-    private string Name => OriginalPath[(OriginalPath.LastIndexOf('/') + 1)..];
 
     /// <param name="serve">Resolves the URL and responds, as for any other client.</param>
     public async Task RunAsync(Func<NamespaceCall, Task> serve)
@@ -47,7 +45,7 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device)
     {
         // A sync begins with the one folder that no other listing has shown.
         if (_folder is null)
-            await device.PrivateMoves.CountSyncAsync();
+            await Privacy.BeginSyncAsync();
         var all = device.Folders.ListAsync(
             Path,
             exists: _folder is not { IsPlaceholder: true },
@@ -61,28 +59,9 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device)
             yield return entry;
     }
 
-    /// <summary>Checks for the upload of a new file that may have been private.</summary>
-    public async Task<bool> IsPrivateUploadAsync()
-    {
-        if (call.Request.Headers.IfMatch.Count > 0)
-            return false;
-        if (await HasPrivateNameAsync())
-            return true;
-        if (await device.PrivateMoves.ExpectsFileAsync(Name))
-            return true;
-        return await device.PrivateNames.ContainsFolderAsync(OriginalPath);
-    }
-
     /// <summary>Returns the mode for a new folder that may have been private, otherwise null.</summary>
-    public async Task<uint?> FindFolderModeAsync()
-    {
-        var isExpected = await device.PrivateMoves.ExpectsFolderAsync();
-        var isPrivate = isExpected || await device.PrivateNames.ContainsFolderAsync(OriginalPath);
-        return _folderMode = isPrivate ? PrivateMode : null;
-    }
-
-    private Task<bool> HasPrivateNameAsync() =>
-        device.PrivateNames.ContainsFileAsync(Name, directory => _lookups.FindEntryAsync(directory, Name));
+    public async Task<uint?> FindFolderModeAsync() =>
+        _folderMode = await Privacy.IsPrivateFolderAsync() ? PrivateMode : null;
 
     private bool IsPropfind(int depth) => call.Request.Method == "PROPFIND" && DavHeaders.Depth(call.Request) == depth;
 
@@ -100,7 +79,7 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device)
         if (method is "PUT" or "MKCOL" or "MOVE" && SyncRequests.Serves(target))
             await RestoreParentsAsync(target);
         if (Path.Length > 0 && SyncRequests.Serves(target))
-            await PrepareMoveAsync(target);
+            await TrackPrivateMoveAsync(target);
         try
         {
             await serve(call with { Device = this });
@@ -122,11 +101,13 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device)
         else if (_folder is not null)
             await device.Folders.RemoveAsync(Path);
         else if (method == "MOVE")
-            await device.PrivateMoves.RemoveFileAsync(Name);
+            await Privacy.FinishMoveAsync();
+        else if (method == "PUT" && call.Response.Headers.ETag.Count > 0)
+            await Privacy.FinishUploadAsync();
     }
 
-    /// <summary>Records a move before the response, after which the client may upload at once.</summary>
-    private async Task PrepareMoveAsync(string target)
+    /// <summary>Records that private entries may get another path, before the client can upload them there.</summary>
+    private async Task TrackPrivateMoveAsync(string target)
     {
         if (_folder is not null && call.Request.Method == "MOVE")
         {
@@ -137,8 +118,7 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device)
         {
             // The client asks for a single file only to find out whether it can be moved.
             await AuthenticateAsync();
-            if (await HasPrivateNameAsync())
-                await device.PrivateMoves.AddFileAsync(Name);
+            await Privacy.BeginMoveCheckAsync();
         }
     }
 

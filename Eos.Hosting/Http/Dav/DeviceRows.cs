@@ -29,6 +29,10 @@ internal sealed class DeviceRows(DeviceStore store, IClock clock, string passwor
     /// <summary>Returns the rows of the entries that the device may have.</summary>
     public IAsyncEnumerable<DeviceRow> ReadAsync(string prefix) => ScanAsync(prefix).Where(row => row.Candidates.Any());
 
+    /// <summary>Checks whether any device of the user has stored a key with a prefix.</summary>
+    public async Task<bool> AnyAsync(string prefix) =>
+        await store.AnyAsync(DeviceStore.PrefixOf(await GetUserAsync()) + prefix);
+
     /// <summary>Sets the device's values. One without a time stands for an entry that exists now.</summary>
     public Task WriteAsync(IEnumerable<(string Key, string Text, long? SeenAt)> rows) =>
         CommitAsync(

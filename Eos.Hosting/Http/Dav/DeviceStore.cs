@@ -48,7 +48,7 @@ internal sealed class DeviceStore(IInstanceBook store, IClock clock)
     /// <summary>Registers a device unless it is known, and then deletes the rows of expired ones.</summary>
     public async Task RegisterAsync(string device, uint uid)
     {
-        if (await ScanAsync(Registry + device).AnyAsync())
+        if (await AnyAsync(Registry + device))
             return;
 
         // Passwords are read last, so that they include those of all registered devices.
@@ -62,9 +62,11 @@ internal sealed class DeviceStore(IInstanceBook store, IClock clock)
         await CommitAsync([new Registration(device, uid, 0).Row]);
     }
 
-    public async IAsyncEnumerable<KeyValuePair<string, string>> ScanAsync(string prefix)
+    public async Task<bool> AnyAsync(string prefix) => await ScanAsync(prefix, pageBytes: 1).AnyAsync();
+
+    public async IAsyncEnumerable<KeyValuePair<string, string>> ScanAsync(string prefix, int pageBytes = PageBytes)
     {
-        var query = new ReadConfiguration(prefix, null) { MaxBytes = PageBytes };
+        var query = new ReadConfiguration(prefix, null) { MaxBytes = pageBytes };
         do
         {
             if (await store.ReadAsync(query, Timeout) is not ConfigurationRead { Values: { } rows } page)

@@ -28,6 +28,9 @@ internal sealed class FolderRows(DeviceRows rows)
         return await rows.ReadAsync(prefix).ToDictionaryAsync(row => row.Key[prefix.Length..], KnownFolder.From);
     }
 
+    public async Task<List<ulong>> ListIdsBelowAsync(string path) =>
+        await rows.ReadAsync(PrefixBelow(path)).Select(row => KnownFolder.From(row).Id).ToListAsync();
+
     /// <summary>Returns the prefixes of the private folders at or below a path.</summary>
     public async Task<List<string>> FindPrivateAsync(string path, KnownFolder folder) =>
         folder.IsPrivate

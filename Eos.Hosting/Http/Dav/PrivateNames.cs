@@ -10,15 +10,16 @@ namespace Eos.Host.Http;
 /// its name then shows that it was private.
 /// </summary>
 /// <remarks>
-/// A file's row has the key <c>!NAME/DIRECTORY</c>, and holds its id and the time at which the row expires, or 0. A
-/// folder's row has the key <c>~PREFIX</c>, and holds that time.
+/// A file's row has the key <c>!NAME/DIRECTORY</c>, and holds its id, the time at which the row expires or 0, and
+/// its name. A folder's row has the key <c>~PREFIX</c>, and holds that time.
 /// </remarks>
 internal sealed class PrivateNames(DeviceRows rows, IClock clock)
 {
     /// <summary>How long a name stays private once its entry is known to be gone.</summary>
     public static readonly TimeSpan RetryTime = TimeSpan.FromDays(1);
 
-    private const string Folders = "~";
+    private const string Files = "!",
+        Folders = "~";
 
     private long Expiry => (clock.Now + RetryTime).Seconds;
 
@@ -29,7 +30,7 @@ internal sealed class PrivateNames(DeviceRows rows, IClock clock)
         await foreach (var entry in entries)
         {
             if (entry is { Kind: EntryKind.File, Sync.IsPrivate: true })
-                found.Add(($"{PrefixOf(entry.Name)}{directory}", $"{SyncProperties.IdOf(entry)} 0", null));
+                found.Add(($"{PrefixOf(entry.Name)}{directory}", $"{SyncProperties.IdOf(entry)} 0 {entry.Name}", null));
             if (found.Count == DeviceStore.RowsPerWrite)
             {
                 await rows.WriteAsync(found);
@@ -41,14 +42,23 @@ internal sealed class PrivateNames(DeviceRows rows, IClock clock)
         await rows.WriteAsync(found);
     }
 
+    /// <summary>Checks whether any of the user's devices may have a private file.</summary>
+    public Task<bool> HasFilesAsync() => rows.AnyAsync(Files);
+
+    /// <summary>Returns the names of the private files that the device may have in some directories.</summary>
+    public async Task<HashSet<string>> ListFilesAsync(HashSet<ulong> directories) =>
+        await rows.ReadAsync(Files)
+            .Where(row => directories.Contains(DirectoryOf(row)))
+            .SelectMany(row => row.Candidates.SelectMany(text => text.Split(' ', 3).Skip(2)))
+            .ToHashSetAsync();
+
     /// <summary>Checks whether a private file has or had a name.</summary>
     /// <param name="find">Returns the entry that has the name in a directory, or null.</param>
     public async Task<bool> ContainsFileAsync(string name, Func<ulong, Task<Entry?>> find)
     {
-        var prefix = PrefixOf(name);
-        await foreach (var row in rows.ReadAsync(prefix))
+        await foreach (var row in rows.ReadAsync(PrefixOf(name)))
         {
-            var entry = await find(ulong.Parse(row.Key[prefix.Length..], CultureInfo.InvariantCulture));
+            var entry = await find(DirectoryOf(row));
             if (entry is { Sync.IsPrivate: true })
                 return true;
 
@@ -56,7 +66,7 @@ internal sealed class PrivateNames(DeviceRows rows, IClock clock)
             var gone = row.Candidates.Select(text => text.Split(' ')).FirstOrDefault(fields => fields[0] != id);
             if (gone is not null && (gone[1] == "0" || row.Newer.Any()))
             {
-                await rows.WriteAsync([(row.Key, $"{gone[0]} {Expiry}", row.SeenAt)]);
+                await rows.WriteAsync([(row.Key, $"{gone[0]} {Expiry} {name}", row.SeenAt)]);
                 return true;
             }
             if (gone is not null && !HasPassed(gone[1]))
@@ -71,7 +81,7 @@ internal sealed class PrivateNames(DeviceRows rows, IClock clock)
     public Task AddFoldersAsync(IEnumerable<string> prefixes) =>
         rows.WriteAsync(prefixes.Select(prefix => (Folders + prefix, $"{Expiry}", default(long?))));
 
-    /// <summary>Gives the paths at or below a folder also the path to which the device moves that folder.</summary>
+    /// <summary>Keeps the private paths at or below a folder private when the device moves that folder.</summary>
     public async Task CopyFoldersAsync(string from, string to)
     {
         var source = Folders + FolderRows.PrefixBelow(from);
@@ -88,7 +98,10 @@ internal sealed class PrivateNames(DeviceRows rows, IClock clock)
         return folders[false].Any(row => wanted.StartsWith(row.Key, StringComparison.Ordinal));
     }
 
-    private static string PrefixOf(string name) => $"!{DeviceRows.DigestOf(name)}/";
+    private static string PrefixOf(string name) => $"{Files}{DeviceRows.DigestOf(name)}/";
+
+    private static ulong DirectoryOf(DeviceRow row) =>
+        ulong.Parse(row.Key.AsSpan(row.Key.IndexOf('/') + 1), CultureInfo.InvariantCulture);
 
     private bool HasPassed(string time) => long.Parse(time, CultureInfo.InvariantCulture) <= clock.Now.Seconds;
 }

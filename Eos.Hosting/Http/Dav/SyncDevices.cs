@@ -7,7 +7,12 @@ using Eos.Kernel;
 namespace Eos.Host.Http;
 
 /// <summary>What the instance knows about the copy on one device.</summary>
-internal sealed record SyncDevice(DeviceFolders Folders, PrivateNames PrivateNames, PrivateMoves PrivateMoves);
+internal sealed record SyncDevice(
+    DeviceFolders Folders,
+    PrivateNames PrivateNames,
+    PrivateMoves PrivateMoves,
+    RecentUploads RecentUploads
+);
 
 /// <summary>A node's state for the devices that sync. Each password stands for one device. Thread-safe.</summary>
 internal sealed class SyncDevices(IInstanceBook store, IClock clock)
@@ -31,7 +36,7 @@ internal sealed class SyncDevices(IInstanceBook store, IClock clock)
         var rows = new DeviceRows(new(store, clock), clock, password);
         var privateNames = new PrivateNames(rows, clock);
         var privateMoves = new PrivateMoves(this, rows, clock);
-        return new(new(this, new(rows), privateNames, privateMoves), privateNames, privateMoves);
+        return new(new(this, new(rows), privateNames, privateMoves), privateNames, privateMoves, new(rows, clock));
     }
 
     /// <summary>Makes the next poll of a device start a sync. This is not stored, so that polls read nothing.</summary>

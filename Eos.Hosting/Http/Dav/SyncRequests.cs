@@ -60,7 +60,7 @@ internal static partial class SyncRequests
         ImmutableSortedDictionary<string, string> query
     )
     {
-        if (call.Device is { } device && await device.IsPrivateUploadAsync())
+        if (call.Device is { } device && await device.Privacy.BeginUploadAsync(ChunkedUploads.FileOf(call)))
             return query.SetItem(CopyOptions.Private, "1");
         if (!call.IsSync || !ConflictedCopy().IsMatch(ChunkedUploads.FileOf(call)))
             return query;
@@ -80,18 +80,15 @@ internal static partial class SyncRequests
     {
         if (!call.IsSync || !IsDesktopClient(call.Request))
             return null;
-        if (await call.FindAsync(call.Path) is not { Kind: EntryKind.File } file)
+        var entry = await call.FindAsync(call.Path);
+        if (entry is not null && call.Device is { } device)
+            await device.Privacy.BeginDeletionAsync(entry);
+        if (entry is not { Kind: EntryKind.File } file)
             return null;
 
         if ((SystemClock.Instance.Now - file.Attributes.Times.Changed).Duration() >= UnseenChangeTime)
             return new FileId(file.Id);
 
-        // The client may be uploading the same file under another name.
-        if (file.Sync!.IsPrivate)
-            await call.Client.AskAsync<Done>(
-                head => new RemoveFile(head, call.Path) { OnlyAnnounces = true },
-                call.Cancel
-            );
         throw new HttpStatusException(
             StatusCodes.Status423Locked,
             Errno.Busy,

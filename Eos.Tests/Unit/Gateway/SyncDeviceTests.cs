@@ -192,7 +192,7 @@ public sealed class SyncDeviceTests : SyncDeviceFixture
         {
             await ListAsync("/home");
             Assert.Equal(isPrivate, await Device.PrivateMoves.ExpectsFolderAsync());
-            Assert.False(await Device.PrivateMoves.ExpectsFileAsync("f"));
+            Assert.False(await Device.PrivateMoves.ExpectsFileAsync(new(Name: "f")));
             await Device.PrivateMoves.CountSyncAsync();
         }
 
@@ -202,17 +202,16 @@ public sealed class SyncDeviceTests : SyncDeviceFixture
     [Fact]
     public async Task A_private_file_is_expected_with_any_password_until_it_is_moved_or_a_day_has_passed()
     {
-        await Device.PrivateMoves.AddFileAsync("a b.txt");
-        await Device.PrivateMoves.AddFileAsync("c.pdf");
+        await Device.PrivateMoves.AddFilesAsync([new(Name: "a b.txt"), new(Name: "c.pdf")]);
         Password = await AddPasswordAsync();
         await Device.PrivateMoves.RemoveFileAsync("c.pdf");
 
-        Assert.True(await Device.PrivateMoves.ExpectsFileAsync("x.TXT"));
-        Assert.True(await Device.PrivateMoves.ExpectsFileAsync("a b.md"));
-        Assert.False(await Device.PrivateMoves.ExpectsFileAsync("x.pdf"));
+        Assert.True(await Device.PrivateMoves.ExpectsFileAsync(new(Name: "x.TXT")));
+        Assert.True(await Device.PrivateMoves.ExpectsFileAsync(new(Name: "a b.md")));
+        Assert.False(await Device.PrivateMoves.ExpectsFileAsync(new(Name: "x.pdf")));
         Assert.False(await Device.PrivateMoves.ExpectsFolderAsync());
         Now += PrivateNames.RetryTime;
-        Assert.False(await Device.PrivateMoves.ExpectsFileAsync("x.txt"));
+        Assert.False(await Device.PrivateMoves.ExpectsFileAsync(new(Name: "x.txt")));
     }
 
     [Fact]
