@@ -14,6 +14,13 @@ internal sealed class AttributeRequests(MountContext mount)
 
     public async Task GetAsync(FuseRequest request)
     {
+        if (mount.TemporaryInodes.Find(request.Node) is { } renamed)
+        {
+            await KernelNames.AwaitInvalidationAsync(renamed);
+            request.Respond(new FuseResponse().Attributes(renamed.Attributes with { KernelModified = null }, default));
+            return;
+        }
+
         var node = mount.Nodes[request.Node];
         var isForKernel = (request.U32() & ForDescriptorFlag) != 0;
         await KernelNames.AwaitInvalidationAsync(node);

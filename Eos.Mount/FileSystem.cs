@@ -96,11 +96,11 @@ internal sealed class FileSystem
         switch (request.Opcode)
         {
             case Opcode.Forget:
-                _mount.Nodes.Forget(request.Node, request.U64());
+                Forget(request.Node, request.U64());
                 break;
             case Opcode.ForgetMany:
                 for (var left = (uint)request.U64(); left > 0; left--)
-                    _mount.Nodes.Forget(request.U64(), request.U64());
+                    Forget(request.U64(), request.U64());
                 break;
             case Opcode.Interrupt:
                 _mount.PendingRequests.Interrupt(request.U64());
@@ -155,6 +155,12 @@ internal sealed class FileSystem
                 or Opcode.SetLock
                 or Opcode.AwaitLock
             );
+
+    private void Forget(ulong inode, ulong lookups)
+    {
+        _mount.Nodes.Forget(inode, lookups);
+        _mount.TemporaryInodes.Forget(inode);
+    }
 
     private void Save(FuseRequest request, int code, ReadOnlySpan<byte> body)
     {

@@ -97,7 +97,7 @@ internal sealed class LookupRequests(MountContext mount)
 
     /// <summary>
     /// Answers a lookup. Linux does nothing for a rename between two names of one inode, so a file whose old name the
-    /// call may have used gets an inode that no node has. Any request for that fails with ESTALE, and is retried.
+    /// call may have used gets one of the <see cref="TemporaryInodes"/>.
     /// </summary>
     private void AnswerLookup(FuseRequest request, Node parent, Node node, TimeSpan life)
     {
@@ -114,10 +114,7 @@ internal sealed class LookupRequests(MountContext mount)
         }
 
         node.StaleName?.WasReported = true;
-
-        // A stat of the old name must not be answered from the kernel's cache, or both names would show one inode.
-        mount.Channel.InvalidateAttributes(node.Id);
-        request.Respond(new FuseResponse().Entry(Nodes.NewLocalId(), node.Attributes, TimeSpan.Zero, life));
+        request.Respond(mount.TemporaryInodes.Add(node, life));
         Nodes.Forget(node.Id, 1);
     }
 

@@ -69,6 +69,8 @@ internal sealed record MountContext(
             CallerState.AgeOf
         );
 
+    public TemporaryInodes TemporaryInodes { get; } = new(Nodes);
+
     public NodeLocator Locator => field ??= new NodeLocator(Nodes, Leases, Top, NotifyKernelOfMove);
 
     public DirectoryWalker Walker => field ??= new DirectoryWalker(Nodes, Locator, Names);

@@ -360,8 +360,10 @@ def misnamed(mount):
     fcntl.flock(lock, fcntl.LOCK_SH)
     assert os.fstat(lock).st_nlink == 0
 
-    rotate("seen")
-    assert os.stat(f"{mount}/seen.1").st_ino != os.stat(f"{mount}/seen").st_ino
+    # The second stat races with the invalidation of the old name.
+    for name in (f"seen-{number}" for number in range(30)):
+        rotate(name)
+        assert os.stat(f"{mount}/{name}.1").st_ino != os.stat(f"{mount}/{name}").st_ino, name
 
 
 def fails(number, call, *arguments):
