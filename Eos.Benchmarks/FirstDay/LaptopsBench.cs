@@ -39,15 +39,15 @@ public sealed class LaptopsBench : IBenchmark
 
             // The members of a team do not poll at the same moment.
             new Random(1).Shuffle(CollectionsMarshal.AsSpan(laptops));
-            await SendAllAsync(laptops, SendDesktopRequestsAsync); // This opens the connections.
-            await SendAllAsync(laptops, SendDesktopRequestsAsync);
-            var polls = await MeasureAsync(nodes, () => SendAllAsync(laptops, (laptop, _) => PollAsync(laptop)));
-            var all = await MeasureAsync(nodes, () => SendAllAsync(laptops, SendDesktopRequestsAsync));
+            await SendAllAsync(laptops, PollWithSettingsAsync); // This opens the connections.
+            await SendAllAsync(laptops, PollWithSettingsAsync);
+            var polls = await MeasureAsync(nodes, () => SendAllAsync(laptops, PollAsync));
+            var all = await MeasureAsync(nodes, () => SendAllAsync(laptops, PollWithSettingsAsync));
             var idle = await MeasureAsync(nodes, () => Task.Delay(Interval / 3));
             Report.TableHeader($"Requests of {count} clients", "Share of one core", "Added by the clients");
             Report.TableRow(["None", $"{idle:p0}", ""]);
             Report.TableRow(["Polls", $"{polls:p0}", $"{polls - idle:p0}"]);
-            Report.TableRow(["All of the desktop client", $"{all:p0}", $"{all - idle:p0}"]);
+            Report.TableRow(["Polls, with the settings open", $"{all:p0}", $"{all - idle:p0}"]);
         }
         finally
         {
@@ -86,34 +86,30 @@ public sealed class LaptopsBench : IBenchmark
     }
 
     /// <summary>Sends the requests of one interval, spread evenly over it.</summary>
-    private static Task SendAllAsync(List<HttpClient> laptops, Func<HttpClient, int, Task> send) =>
+    private static Task SendAllAsync(List<HttpClient> laptops, Func<HttpClient, Task> send) =>
         Task.WhenAll(
             laptops.Select(
                 async (laptop, index) =>
                 {
                     await Task.Delay(Interval * (index + 1) / laptops.Count);
-                    await send(laptop, index);
+                    await send(laptop);
                 }
             )
         );
 
-    private static Task PollAsync(HttpClient laptop) => FindPropertyAsync(laptop, "getetag");
-
-    /// <summary>Also refreshes the user's name and avatar and, once in two intervals, checks the connection.</summary>
-    private static async Task SendDesktopRequestsAsync(HttpClient laptop, int index)
+    /// <summary>While its settings are visible, the client also refreshes the user's name and avatar.</summary>
+    private static async Task PollWithSettingsAsync(HttpClient laptop)
     {
         await PollAsync(laptop);
         await laptop.GetStringAsync("/ocs/v1.php/cloud/user?format=json");
         using var avatar = await laptop.GetAsync($"/remote.php/dav/avatars/{laptop.BaseAddress!.Segments[^1]}128.png");
-        if (index % 2 == 0)
-            await FindPropertyAsync(laptop, "getlastmodified");
     }
 
-    private static async Task FindPropertyAsync(HttpClient laptop, string name)
+    private static async Task PollAsync(HttpClient laptop)
     {
         using var request = new HttpRequestMessage(new("PROPFIND"), "")
         {
-            Content = new StringContent($"""<d:propfind xmlns:d="DAV:"><d:prop><d:{name}/></d:prop></d:propfind>"""),
+            Content = new StringContent("""<d:propfind xmlns:d="DAV:"><d:prop><d:getetag/></d:prop></d:propfind>"""),
         };
         request.Headers.Add("Depth", "0");
         using var response = await laptop.SendAsync(request);

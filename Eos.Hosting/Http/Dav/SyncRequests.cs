@@ -37,6 +37,12 @@ internal static partial class SyncRequests
                 headers.IfNoneMatch = "*";
             if (method == "MOVE")
                 headers["Overwrite"] = "F";
+
+            // The client cannot parse GMT here. Without the time of its last poll, it also checks the connection.
+            if (method == "PROPFIND")
+                http.Response.Headers.Date = FileHeaders
+                    .Date(SystemClock.Instance.Now)
+                    .Replace("GMT", "+0000", StringComparison.Ordinal);
         }
 
         http.Response.OnStarting(() => WriteChecksumAsync(http.Response.Headers));

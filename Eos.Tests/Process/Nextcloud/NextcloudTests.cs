@@ -124,6 +124,13 @@ public sealed class NextcloudTests(NextcloudSite site) : IClassFixture<Nextcloud
             }
             polls_as_listed() { (is "$(listed)" "$(property dan '' getetag)"); }
             soon polls_as_listed
+
+            # Qt parses only a numeric time zone, and the desktop client otherwise adds connection checks to its polls.
+            zone() {
+              dav dan /remote.php/webdav/ -X PROPFIND -H 'Depth: 0' -A "$1" -D - | grep -oP '^Date: .* \K[+\w]+'
+            }
+            is '+0000 GMT' "$(zone mirall/35.0.0) $(zone rclone)"
+
             before=$(listed); dav dan /my/$D/late -T text
             soon eval '[ "$(property dan "" getetag)" != "$before" ] && polls_as_listed'
             """
