@@ -11,6 +11,8 @@ namespace Eos.Operations;
 internal sealed class CopiedPermissions(Head head, VirtualIdentity who, OperationFacts facts, IOperationContext context)
     : DirectoryClient(head, who, facts, context)
 {
+    private readonly bool _isSyncClient = head.Claim.IsSyncClient;
+
     public static bool AreRequested(ImmutableSortedDictionary<string, string> options) =>
         options.ContainsKey(CopyOptions.Source)
         || options.ContainsKey(CopyOptions.Private)
@@ -45,6 +47,19 @@ internal sealed class CopiedPermissions(Head head, VirtualIdentity who, Operatio
             }
             : plan;
     }
+
+    /// <summary>Rejects an upload that its sync client could not read, since the client would delete its copy.</summary>
+    public Refusal? CheckSyncAccess(DirectoryProtocol.OpenPlan plan, DirectoryRecord target, string name) =>
+        _isSyncClient
+        && plan.Mode is { } mode
+        && PrivateEntries.IsPrivate(mode, plan.Headers ?? NoOptions)
+        && OwnershipRules.OwnerOfNew(Caller, target).Uid != Caller.Uid
+            ? new(
+                Errno.AccessDenied,
+                $"{name}: may be one of your private files, and new files here belong to the folder's owner; "
+                    + "to upload it anyway, rename it in a few minutes"
+            )
+            : null;
 
     /// <summary>Returns the record that a file's copy would have, as far as it decides on access.</summary>
     /// <param name="replaced">The file that has the name of the copy, or null.</param>

@@ -343,12 +343,13 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
                 directory,
                 name
             );
-        if (CopiedPermissions.AreRequested(request.Options))
-            plan = await new CopiedPermissions(request.Head, Who, Facts, Context).ApplyAsync(
-                plan,
-                directory.Record,
-                request.Options
-            );
+        if (!CopiedPermissions.AreRequested(request.Options))
+            return (plan, null);
+
+        var copied = new CopiedPermissions(request.Head, Who, Facts, Context);
+        plan = await copied.ApplyAsync(plan, directory.Record, request.Options);
+        if (copied.CheckSyncAccess(plan, directory.Record, name) is { } refused)
+            return (plan, refused);
         return (plan, null);
     }
 

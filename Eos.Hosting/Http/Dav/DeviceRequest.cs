@@ -96,14 +96,18 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device)
             return;
         if (method == "MKCOL" && Digits.TryParse(call.Response.Headers["OC-FileId"].ToString(), out ulong id))
             await device.Folders.AddAsync(Path, id, isPrivate: _folderMode is not null);
-        else if (_folder is not null && method == "MOVE" && SyncRequests.Serves(target))
-            await device.Folders.MoveAsync(Path, DavTopFolder.NameOf(target));
-        else if (_folder is not null)
-            await device.Folders.RemoveAsync(Path);
-        else if (method == "MOVE")
-            await Privacy.FinishMoveAsync();
         else if (method == "PUT" && call.Response.Headers.ETag.Count > 0)
             await Privacy.FinishUploadAsync();
+        else if (method is "MOVE" or "DELETE")
+            await FinishMoveAsync(method == "MOVE" && SyncRequests.Serves(target) ? DavTopFolder.NameOf(target) : null);
+    }
+
+    /// <param name="to">The entry's new path, or null if it has left the top folder.</param>
+    private async Task FinishMoveAsync(string? to)
+    {
+        if (_folder is not null)
+            await (to is null ? device.Folders.RemoveAsync(Path) : device.Folders.MoveAsync(Path, to));
+        await Privacy.FinishMoveAsync(to, isFolder: _folder is not null);
     }
 
     /// <summary>Records that private entries may get another path, before the client can upload them there.</summary>

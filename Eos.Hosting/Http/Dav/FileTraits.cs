@@ -25,6 +25,9 @@ internal sealed record FileTraits(string Version = "", string Name = "")
 
     private static bool AreSimilar(string name, string other) =>
         string.Equals(Path.GetExtension(name), Path.GetExtension(other), StringComparison.OrdinalIgnoreCase)
-        || UnicodeNames.Compose(Path.GetFileNameWithoutExtension(name))
-            == UnicodeNames.Compose(Path.GetFileNameWithoutExtension(other));
+        || StemOf(name) == StemOf(other);
+
+    /// <summary>Returns a name without all its extensions. The dot of a hidden file begins none.</summary>
+    private static string StemOf(string name) =>
+        UnicodeNames.Compose(name.IndexOf('.', 1) is > 0 and var dot ? name[..dot] : name);
 }

@@ -45,18 +45,20 @@ internal sealed class PrivateNames(DeviceRows rows, IClock clock)
     /// <summary>Checks whether any of the user's devices may have a private file.</summary>
     public Task<bool> HasFilesAsync() => rows.AnyAsync(Files);
 
-    /// <summary>Returns the names of the private files that the device may have in some directories.</summary>
-    public async Task<HashSet<string>> ListFilesAsync(HashSet<ulong> directories) =>
-        await rows.ReadAsync(Files)
+    /// <summary>Returns the private files that the device may have in some directories.</summary>
+    public IAsyncEnumerable<(ulong Directory, string Name)> ListFilesAsync(HashSet<ulong> directories) =>
+        rows.ReadAsync(Files)
             .Where(row => directories.Contains(DirectoryOf(row)))
-            .SelectMany(row => row.Candidates.SelectMany(text => text.Split(' ', 3).Skip(2)))
-            .ToHashSetAsync();
+            .Select(row => (DirectoryOf(row), row.Candidates.First().Split(' ', 3)[^1]));
 
     /// <summary>Checks whether a private file has or had a name.</summary>
     /// <param name="find">Returns the entry that has the name in a directory, or null.</param>
-    public async Task<bool> ContainsFileAsync(string name, Func<ulong, Task<Entry?>> find)
+    /// <param name="directory">The only directory to check, or null for all.</param>
+    public async Task<bool> ContainsFileAsync(string name, Func<ulong, Task<Entry?>> find, ulong? directory = null)
     {
-        await foreach (var row in rows.ReadAsync(PrefixOf(name)))
+        await foreach (
+            var row in rows.ReadAsync(PrefixOf(name)).Where(row => directory is null || DirectoryOf(row) == directory)
+        )
         {
             var entry = await find(DirectoryOf(row));
             if (entry is { Sync.IsPrivate: true })

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Eos.Api;
 using Eos.Kernel;
 
 namespace Eos.Host.Http;
@@ -27,6 +28,8 @@ internal sealed class RecentUploads(DeviceRows rows, IClock clock)
         PreviousSync,
         Private,
     }
+
+    private long Expiry => (clock.Now + Lifetime).Seconds;
 
     /// <summary>Records that an upload begins, and returns whether an earlier attempt was marked private.</summary>
     public async Task<bool> AddAsync(string path, string version)
@@ -58,6 +61,21 @@ internal sealed class RecentUploads(DeviceRows rows, IClock clock)
         await CloseMarkedAsync(Prefix, close);
     }
 
+    /// <summary>Follows the device's move of a file or folder.</summary>
+    /// <param name="to">The new path, or null if the entry was deleted.</param>
+    public async Task MoveAsync(string from, string? to, bool isFolder)
+    {
+        var moved = await rows.ReadAsync(isFolder ? Prefix : KeyOf(from))
+            .Select(row => (Row: row, Upload: Upload.Of(row)))
+            .Where(one => !isFolder || TopFolder.IsWithin(one.Upload.Path, from))
+            .ToListAsync();
+        await rows.RemoveAsync(moved.Select(one => one.Row));
+        if (to is not null)
+            await SaveAsync(
+                moved.Select(one => one.Upload with { Path = isFolder ? to + one.Upload.Path[from.Length..] : to })
+            );
+    }
+
     /// <summary>Records that a sync begins.</summary>
     public async Task CountSyncAsync(FileCloser close)
     {
@@ -72,8 +90,6 @@ internal sealed class RecentUploads(DeviceRows rows, IClock clock)
                 await CloseAsync(row, close);
         }
     }
-
-    private long Expiry => (clock.Now + Lifetime).Seconds;
 
     private static string KeyOf(string path) => Prefix + DeviceRows.DigestOf(path);
 

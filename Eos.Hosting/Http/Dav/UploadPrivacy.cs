@@ -77,22 +77,43 @@ internal sealed class UploadPrivacy(NamespaceCall call, SyncDevice device, Devic
             return;
 
         var folders = await device.Folders.ListIdsBelowAsync(path);
-        var names = await device.PrivateNames.ListFilesAsync([entry.Id, .. folders]);
-        await ExpectAsync([.. names.Select(name => new FileTraits(Name: name))]);
+        var originals = new List<FileTraits>();
+        await foreach (var (directory, name) in device.PrivateNames.ListFilesAsync([entry.Id, .. folders]))
+        {
+            if (await lookups.FindEntryAsync(directory, name) is { Sync.IsPrivate: true } file)
+                originals.Add(FileTraits.Of(file, name));
+        }
+
+        await ExpectAsync(originals);
     }
 
     /// <summary>Precedes a request for a file's ETag, by which the client checks whether it can move the file.</summary>
     public async Task BeginMoveCheckAsync()
     {
-        if (await HasPrivateNameAsync())
-            await device.PrivateMoves.AddFilesAsync([new(Name: Name)]);
+        if (!await HasPrivateNameAsync())
+            return;
+
+        // An open file may merely have the name of a private one in another folder.
+        if (
+            await device.Folders.FindAsync(path[..path.LastIndexOf('/')]) is { } folder
+            && await lookups.FindEntryAsync(folder.Id, Name) is { Sync.IsPrivate: false }
+            && !await HasPrivateNameAsync(folder.Id)
+        )
+            return;
+        await device.PrivateMoves.AddFilesAsync([new(Name: Name)]);
     }
 
-    /// <summary>Follows the move of a file.</summary>
-    public Task FinishMoveAsync() => device.PrivateMoves.RemoveFileAsync(Name);
+    /// <summary>Follows the move or the deletion of an entry.</summary>
+    /// <param name="to">The new path, or null if there is none in the top folder.</param>
+    public async Task FinishMoveAsync(string? to, bool isFolder)
+    {
+        if (to is not null && !isFolder)
+            await device.PrivateMoves.RemoveFileAsync(Name);
+        await device.RecentUploads.MoveAsync(path, to, isFolder);
+    }
 
-    private Task<bool> HasPrivateNameAsync() =>
-        device.PrivateNames.ContainsFileAsync(Name, directory => lookups.FindEntryAsync(directory, Name));
+    private Task<bool> HasPrivateNameAsync(ulong? directory = null) =>
+        device.PrivateNames.ContainsFileAsync(Name, id => lookups.FindEntryAsync(id, Name), directory);
 
     private FileTraits ReadTraits()
     {

@@ -72,4 +72,40 @@ public sealed class NextcloudRenameTests(NextcloudSite site) : IClassFixture<Nex
             soon dav gus /my/shared/fay/a -X PROPFIND -H 'Depth: 1'; fails 403 dav gus /my/shared/fay/a/g.txt
             """
         );
+
+    [NextcloudFact]
+    public Task An_upload_that_its_user_could_not_read_stays_on_the_laptop() =>
+        site.RunAsync(
+            """
+            enroll hal; enroll ida; H=/eos/dev/home; L=hal-1/shared/ida/own
+            export OWNCLOUD_{,MIN_,MAX_}CHUNK_SIZE=1000000 OWNCLOUD_MAX_PARALLEL=1
+            as ida eos mkdir $H/ida/own; as ida eos share add $H/ida/own --with hal --write
+            admin attr set 'sys.owner.auth=*' $H/ida/own
+            soon eval 'synced hal-1; test -d $L'
+            save hal-1/home/f.dat secret; synced hal-1; as hal eos share close $H/hal/f.dat; sleep 10; synced hal-1
+
+            rm hal-1/home/f.dat; save $L/small.dat work; head -c 3000000 /dev/urandom >$L/large.dat
+            for _ in 1 2 3 4; do try_sync hal-1 || true; sleep 2; done # For the ETags.
+            is 'large.dat small.dat' "$(ls $L | xargs)"; is '' "$(as ida eos ls $H/ida/own)"
+
+            mv $L/small.dat $L/work.dat; soon eval 'try_sync hal-1; as hal eos cat $H/ida/own/work.dat'
+            """
+        );
+
+    [NextcloudFact]
+    public Task Renames_and_deletions_of_open_files_close_nothing() =>
+        site.RunAsync(
+            """
+            enroll jon; enroll kim; admin team add duo jon kim; T=/eos/dev/teams/duo; L=jon-1/teams/duo
+            export OWNCLOUD_MAX_PARALLEL=1
+            soon eval 'synced jon-1; test -d $L'
+            for name in old/was.pdf m/notes.rst p/notes.rst a/first; do save $L/$name text; done; synced jon-1
+            for name in old/was.pdf p/notes.rst; do as jon eos share close $T/$name; done; sleep 4; synced jon-1
+            as jon eos share open $T/old/was.pdf; sleep 4; synced jon-1 # For the ETags.
+
+            rm -r $L/old; mv $L/m/notes.rst $L/a/z.rst; for name in new.pdf new.rst; do save $L/a/$name open; done
+            synced jon-1
+            for name in new.pdf new.rst; do is open "$(dav kim /my/teams/duo/a/$name)"; done
+            """
+        );
 }

@@ -15,6 +15,7 @@ public sealed class RecentUploadTests : SyncDeviceFixture
     [InlineData("/home/z/new name.TXT", "6:101", true)]
     [InlineData("/home/a/old.md", "6:101", true)]
     [InlineData("/home/a/old (conflicted copy 2027-01-01 120000).md", "6:101", true)]
+    [InlineData("/home/a/old.txt.bak", "6:101", true)]
     [InlineData("/home/a/new.md", "5:100", true)]
     [InlineData("/home/a.txt/new.md", "5:101", false)]
     [InlineData("/home/a/new.md", "", false)]
@@ -28,8 +29,9 @@ public sealed class RecentUploadTests : SyncDeviceFixture
     }
 
     [Fact]
-    public void Empty_files_and_unknown_traits_resemble_nothing()
+    public void Empty_files_hidden_files_and_unknown_traits_do_not_resemble_each_other()
     {
+        Assert.False(new FileTraits(Name: ".env").Resembles(new(Name: ".gitignore")));
         Assert.False(FileTraits.Of(0, 100, "").Resembles(FileTraits.Of(0, 100, "new")));
         Assert.False(new FileTraits().Resembles(new()));
     }
@@ -45,6 +47,24 @@ public sealed class RecentUploadTests : SyncDeviceFixture
         await Device.RecentUploads.CloseAsync([Original], CloseAsync);
 
         Assert.Equal(isClosed, _closed.Count > 0);
+    }
+
+    [Theory]
+    [InlineData("/home/a/new.txt", "/home/final.txt", "/home/final.txt")]
+    [InlineData("/home/a", "/home/b", "/home/b/new.txt")]
+    [InlineData("/home/a/new.txt", null, null)]
+    [InlineData("/home/a", null, null)]
+    public async Task An_upload_follows_moves_and_ends_with_its_deletion(string from, string? to, string? closed)
+    {
+        await UploadAsync("/home/a/new.txt");
+        await UploadAsync("/home/ab/new.txt");
+
+        await Device.RecentUploads.MoveAsync(from, to, isFolder: from == "/home/a");
+        _stored.UnionWith(["/home/final.txt", "/home/b/new.txt"]);
+        await Device.RecentUploads.CloseAsync([Original], CloseAsync);
+
+        Assert.True(_closed.Remove("/home/ab/new.txt"));
+        Assert.Equal(closed, _closed.SingleOrDefault());
     }
 
     [Fact]
