@@ -48,7 +48,7 @@ internal sealed class CopiedPermissions(Head head, VirtualIdentity who, Operatio
             : plan;
     }
 
-    /// <summary>Rejects an upload that its sync client could not read, since the client would delete its copy.</summary>
+    /// <summary>Rejects an upload that its sync client could not read, and so would delete locally.</summary>
     public Refusal? CheckSyncAccess(DirectoryProtocol.OpenPlan plan, DirectoryRecord target, string name) =>
         _isSyncClient
         && plan.Mode is { } mode

@@ -34,7 +34,7 @@ internal sealed class SaveRequests(DirectorySession session)
         return reply is DirectoryProtocol.Done ? null : session.OutcomeOf(reply, path);
     }
 
-    /// <summary>Makes the caller's own file private, also where modes do not apply. Other entries stay as they are.</summary>
+    /// <summary>Makes a file private if the caller owns it, even in a directory where modes do not apply.</summary>
     public async Task<IFinal?> CloseUploadAsync(FoundEntry found, EosPath shown) =>
         found is FoundFile { Above: { } directory } file && file.Record.Owner.Uid == session.Caller.Uid
             ? await Folders.CloseFileAsync(directory, file.Entry, shown)

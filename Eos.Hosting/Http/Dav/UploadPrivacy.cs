@@ -87,7 +87,7 @@ internal sealed class UploadPrivacy(NamespaceCall call, SyncDevice device, Devic
         await ExpectAsync(originals);
     }
 
-    /// <summary>Precedes a request for a file's ETag, by which the client checks whether it can move the file.</summary>
+    /// <summary>Precedes a request for a file's ETag, by which the client checks whether it can move it.</summary>
     public async Task BeginMoveCheckAsync()
     {
         if (!await HasPrivateNameAsync())
