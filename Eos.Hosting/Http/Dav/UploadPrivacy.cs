@@ -65,8 +65,11 @@ internal sealed class UploadPrivacy(NamespaceCall call, SyncDevice device, Devic
         _isUploadTracked ? device.RecentUploads.FinishAsync(path, CloseAsync) : Task.CompletedTask;
 
     /// <summary>Checks whether a new folder may be a private one, or contain one.</summary>
-    public async Task<bool> IsPrivateFolderAsync() =>
-        await device.PrivateMoves.ExpectsFolderAsync() || await device.PrivateNames.ContainsFolderAsync(OriginalPath);
+    public async Task<bool> IsPrivateFolderAsync()
+    {
+        var isExpected = await device.PrivateMoves.ExpectsFolderAsync();
+        return isExpected || await device.PrivateNames.ContainsFolderAsync(OriginalPath);
+    }
 
     /// <summary>Precedes the deletion of an entry, whose private files may have been moved on the device.</summary>
     public async Task BeginDeletionAsync(Entry entry)
@@ -94,11 +97,9 @@ internal sealed class UploadPrivacy(NamespaceCall call, SyncDevice device, Devic
             return;
 
         // An open file may merely have the name of a private one in another folder.
-        if (
-            await device.Folders.FindAsync(path[..path.LastIndexOf('/')]) is { } folder
-            && await lookups.FindEntryAsync(folder.Id, Name) is { Sync.IsPrivate: false }
-            && !await HasPrivateNameAsync(folder.Id)
-        )
+        var folder = await device.Folders.FindAsync(path[..path.LastIndexOf('/')]);
+        var file = folder is null ? null : await lookups.FindEntryAsync(folder.Id, Name);
+        if (file is { Sync.IsPrivate: false } && !await HasPrivateNameAsync(folder!.Id))
             return;
         await device.PrivateMoves.AddFilesAsync([new(Name: Name)]);
     }
