@@ -51,9 +51,15 @@ public sealed class FailingUpdateTests
         for (var i = 0; i < 6; i++)
             files.Add([await StoreAsync(nodes, Layouts[0]), await StoreAsync(nodes, Layouts[1])]);
 
-        // HTTP succeeds once the disk has reported its state. The handle then gets another disk for its draft.
         var filler = sick.Fill();
         await AppendOverHttpAsync(nodes[0], files[0]);
+
+        // A root:// handle gets another disk for its draft only once the full one has reported its state.
+        await Eventually.Is(
+            () => nodes[0].CliAsync("fs", "status", "1"),
+            status => Regex.IsMatch(status.Output, @"stat\.statfs\.freebytes\W+\d{1,6}\b"),
+            "disk 1 has reported less free space than its headroom"
+        );
         await AppendOverRootAsync(nodes[0], files[1]);
         await AppendOnMountAsync(nodes[0], files[2]);
         File.Delete(filler);
