@@ -20,6 +20,7 @@ internal readonly partial struct LocalPath(byte[] bytes, string text)
         AtRemoveDir = 0x200,
         CloseOnExec = 0x80000,
         NonBlocking = 0x800,
+        SetStatusFlags = 4,
         OnlyPath = 0x200000,
         CreateNewForWrite = 0xc1,
         MaxAttributeSize = 64 << 10;
@@ -45,7 +46,13 @@ internal readonly partial struct LocalPath(byte[] bytes, string text)
     public SafeFileHandle OpenDirectory() => Open(OnlyPath | OnlyDirectory);
 
     /// <summary>Opens the file for reading, without blocking if it has been replaced by a pipe.</summary>
-    public SafeFileHandle OpenToRead() => Open(NonBlocking);
+    /// <remarks>The flag is then cleared, because .NET ignores the offsets of reads from a non-blocking file.</remarks>
+    public SafeFileHandle OpenToRead()
+    {
+        var file = Open(NonBlocking);
+        Check(fcntl(file, SetStatusFlags, 0));
+        return file;
+    }
 
     public SafeFileHandle CreateFile() => Open(CreateNewForWrite);
 
@@ -186,6 +193,9 @@ internal readonly partial struct LocalPath(byte[] bytes, string text)
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int open(byte[] path, int flags, uint mode);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int fcntl(SafeFileHandle file, int command, int argument);
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial nint getdents64(SafeFileHandle directory, [Out] byte[] entries, nint size);

@@ -1,4 +1,5 @@
 using Eos.Cli.Copying;
+using Eos.Cli.Sync;
 using Eos.Kernel;
 using Eos.Tests.Support;
 
@@ -33,6 +34,21 @@ public sealed class SteadyStreamTests : IDisposable
             Errno.TryAgain,
             (await Assert.ThrowsAsync<EosException>(() => source.CopyToAsync(Stream.Null))).Why
         );
+    }
+
+    [Fact]
+    public async Task A_local_file_of_a_sync_can_be_read_again_for_a_retry()
+    {
+        await File.WriteAllTextAsync(_folder.Of("f"), "12345");
+        using var directory = LocalDirectory.Open(_folder.Path);
+        await using var source = await directory.ReadAsync((await directory.DescribeAsync("f", default))!, default);
+        await source.ReadExactlyAsync(new byte[3]);
+
+        source.Position = 0;
+
+        using var read = new MemoryStream();
+        await source.CopyToAsync(read);
+        Assert.Equal("12345"u8.ToArray(), read.ToArray());
     }
 
     private FileStream Open(string text)
