@@ -68,13 +68,13 @@ internal static partial class Failover
         await group.Nodes[leader].KillAsync();
         await WaitForWritesAsync(history);
         var (from, to) = history.TakeLongestSpan();
-        var said = group
-            .Nodes.SelectMany(n => n.OutputLines.Select(line => (Line: Elections().Match(line), n.Name)))
-            .Where(l => l.Line.Success)
-            .Select(l => (At: Time(l.Line), l.Name, Text: l.Line.Groups["text"].Value))
-            .Where(l => l.At >= killed)
-            .OrderBy(l => l.At)
-            .ToList();
+
+        // Nodes log asynchronously, so the line can arrive after many responses.
+        await Eventually.True(
+            () => ReadElections(group, killed).Exists(l => l.Text.StartsWith("serves", StringComparison.Ordinal)),
+            "a node has logged that it serves as leader"
+        );
+        var said = ReadElections(group, killed);
         var serves = said.Where(l => l.Text.StartsWith("serves", StringComparison.Ordinal) && l.At <= to)
             .Select(l => (DateTime?)l.At)
             .LastOrDefault();
@@ -99,6 +99,15 @@ internal static partial class Failover
         );
         return kill;
     }
+
+    private static List<(DateTime At, string Name, string Text)> ReadElections(QdbProcesses group, DateTime since) =>
+        group
+            .Nodes.SelectMany(n => n.OutputLines.Select(line => (Line: Elections().Match(line), n.Name)))
+            .Where(l => l.Line.Success)
+            .Select(l => (At: Time(l.Line), l.Name, Text: l.Line.Groups["text"].Value))
+            .Where(l => l.At >= since)
+            .OrderBy(l => l.At)
+            .ToList();
 
     private static Task WaitForWritesAsync(History history)
     {
