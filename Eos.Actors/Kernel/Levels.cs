@@ -84,11 +84,14 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// </summary>
     public const int BinNoticesFormat = 9;
 
+    /// <summary>The first format in which a missing setting of access means the closed value.</summary>
+    public const int SafeDefaultsFormat = 10;
+
     /// <summary>
     /// Each range runs from the highest level of the previous release to this build's own. An instance with an older
     /// format is converted to the lowest one before it serves.
     /// </summary>
-    public static Levels Current { get; } = Parse("messages 3..3, formats 8..9")!;
+    public static Levels Current { get; } = Parse("messages 3..3, formats 9..10")!;
 
     public override string ToString() => $"messages {Messages}, formats {Formats}";
 

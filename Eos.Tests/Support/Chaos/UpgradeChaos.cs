@@ -14,9 +14,9 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeCha
     /// <summary>The node programs before and after the upgrade. They must differ in version or in levels.</summary>
     public sealed record Step(string Older, Levels OlderLevels, string Newer, Levels NewerLevels)
     {
-        /// <summary>Returns the step from the last release, with the levels of 0.7.0, to this build.</summary>
+        /// <summary>Returns the step from the last release, with the levels of 0.8.0, to this build.</summary>
         public static Step FromLastRelease(string program) =>
-            new(program, Levels.Parse("messages 3..3, formats 7..8")!, EosProcess.ThisBuild, Levels.Current);
+            new(program, Levels.Parse("messages 3..3, formats 8..9")!, EosProcess.ThisBuild, Levels.Current);
 
         public static Step FromThisBuild(string newer) =>
             new(EosProcess.ThisBuild, Levels.Current, newer, NextBuild.Levels);
