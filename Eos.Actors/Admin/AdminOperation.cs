@@ -157,7 +157,9 @@ public sealed class AdminOperation(Administer request, AdminVerdict verdict, Vir
                 return AdminVerdict.Refuse(refused.Refusal);
 
             var stale = Revision.Refuse(Errno.Stale, "the roster has changed");
-            var change = new InstanceProtocol.Change(Op, now => now.Version == roster.Version ? amend.Revision : stale);
+            var change = new InstanceProtocol.Change(Op, now =>
+                now.Version == roster.Version ? amend.Revise(now) : stale
+            );
             switch (await Context.AskInstanceAsync(change))
             {
                 case InstanceProtocol.Changed:

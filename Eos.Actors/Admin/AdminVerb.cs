@@ -140,6 +140,11 @@ public abstract record AdminVerdict
     {
         /// <summary>An optional check that runs first and may reject the change.</summary>
         public Func<OperationFacts, Operation>? Check { get; init; }
+
+        /// <summary>Returns further rows to write, from the configuration that the change is applied to.</summary>
+        public Func<InstanceState, IEnumerable<KeyValuePair<string, string?>>> MoreRows { get; init; } = _ => [];
+
+        public Revision Revise(InstanceState now) => Revision with { Rows = Revision.Rows.SetItems(MoreRows(now)) };
     }
 }
 

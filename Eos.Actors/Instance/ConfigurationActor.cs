@@ -35,6 +35,11 @@ public sealed class ConfigurationActor : ReceivePersistentActor
             _table = new ConfigurationTable(all.Version, all.Values ?? ConfigurationTable.Empty.Rows);
         });
         Recover<SetConfiguration>(entry => _table = _table.Apply(entry));
+        Recover<RecoveryCompleted>(_ =>
+        {
+            if (_table.PlanFormat() is { } entry)
+                Persist(entry, stored => _table = _table.Apply(stored));
+        });
         Command<ReadConfiguration>(question => Sender.Tell(_table.Answer(question)));
         Command<SetConfiguration>(entry =>
         {

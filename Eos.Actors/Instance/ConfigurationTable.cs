@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
 using Eos.Kernel;
+using Eos.Kv;
 using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Instance;
@@ -28,6 +29,21 @@ public sealed record ConfigurationTable(ulong Version, ImmutableSortedDictionary
         entry.IfVersion is { } expected && expected != Version
             ? new Refused(Errno.Stale, $"the configuration has version {Version}, not {expected}")
             : null;
+
+    /// <summary>
+    /// Returns the change that gives the table this build's format, or null if it has a format. Releases up to format 9
+    /// stored none, so a table that has been written without one keeps the <see cref="OlderDefaults"/>.
+    /// </summary>
+    internal SetConfiguration? PlanFormat()
+    {
+        const string Key = SystemConfiguration.FormatKey;
+        if (Rows.ContainsKey(Key))
+            return null;
+
+        var older = Version == 0 ? Rows : Rows.Add(Key, $"{Levels.SafeDefaultsFormat - 1}");
+        var kept = OlderDefaults.RowsToStore(InstanceRows.Read(Version, older));
+        return new(Version, Revision.None.Rows.AddRange(kept).Add(Key, $"{Levels.Current.Formats.Highest}"), null);
+    }
 
     public ConfigurationTable Apply(SetConfiguration entry) =>
         new(

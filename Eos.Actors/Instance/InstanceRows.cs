@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Globalization;
 using Eos.Kernel;
+using Eos.Kv;
 using static Eos.Kv.SystemProtocol;
 
 namespace Eos.Instance;
@@ -52,7 +53,7 @@ public static class InstanceRows
 
     /// <summary>Creates the query for <see cref="Update"/>. The state is null if nothing was read yet.</summary>
     internal static ReadConfiguration ChangesAfter(InstanceState? state) =>
-        ReadConfiguration.Since(state?.Version, Live, AccessKeys);
+        ReadConfiguration.Since(state?.Version, Live, AccessKeys, SystemConfiguration.FormatKey);
 
     /// <summary>Applies a response, which has either all rows or the changes since this or an earlier state.</summary>
     internal static (InstanceState State, ImmutableArray<RowEdit> Edits) Update(
@@ -71,10 +72,18 @@ public static class InstanceRows
             if (TrackedNameOf(row) is { } name)
                 values[name] = text;
 
+        var format = rows.GetValueOrDefault(SystemConfiguration.FormatKey) is { } number
+            ? int.Parse(number, CultureInfo.InvariantCulture)
+            : state.Format;
+        foreach (var (section, key, value) in OlderDefaults.Of(format))
+            if (values.GetValueOrDefault((section, key), state[section, key]) is null)
+                values[(section, key)] = value;
+
         var edits = state.EditsFor(values.Select(value => (value.Key.Section, value.Key.Key, value.Value)));
         var next = state.With(edits) with
         {
             Version = read.Version,
+            Format = format,
             SettingsVersion = edits.All(edit => edit.IsOfAccount)
                 ? state.SettingsVersion ?? read.Version
                 : read.Version,

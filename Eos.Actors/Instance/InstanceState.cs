@@ -40,6 +40,9 @@ public sealed record InstanceState(
     /// <summary>The version at which a value outside the <see cref="AccountSections"/> changed, if known.</summary>
     internal ulong? SettingsVersion { get; init; }
 
+    /// <summary>The storage format of the instance, or 0 if none is stored yet.</summary>
+    internal int Format { get; init; }
+
     /// <summary>Gets a value, or null if it is not set.</summary>
     public string? this[string section, string key] => Section(section).GetValueOrDefault(key);
 

@@ -39,9 +39,9 @@ public sealed class ConfigurationActorTests : IDisposable
                     (null, $"{changes - 1}", (ulong)changes + 1),
                     (state["test", "gone"], state["test", "key"], state.Changes)
                 );
-                Assert.Equal(state.Changes, state.Version);
+                Assert.Equal(state.Changes + 1, state.Version); // The first version has the format.
                 Assert.Equal(
-                    (ulong)changes + 2,
+                    (ulong)changes + 3,
                     (await instance.Ask<Changed>(Set("key", "last"), Timeout)).State.Version
                 );
             }

@@ -1,3 +1,4 @@
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Roster;
 using static Eos.Admin.AdminVerdict;
@@ -69,11 +70,12 @@ internal static class UpgradeVerbs
                 Errno.Busy,
                 $"format {format} is not supported by {NamesOf(earlier)}; upgrade all nodes first"
             );
-        return WaitForNodes(roster, _ => true, "start")
-            ?? Begin(
-                RevisionOf(RosterState.WriteFormat(format), $"begin format {format}"),
-                $"waiting for the nodes to switch to format {format}"
-            );
+
+        var begin = Begin(
+            RevisionOf(RosterState.WriteFormat(format), $"begin format {format}"),
+            $"waiting for the nodes to switch to format {format}"
+        );
+        return WaitForNodes(roster, _ => true, "start") ?? begin with { MoreRows = OlderDefaults.RowsToStore };
     }
 
     private static int NewestFormat(RosterState roster) =>

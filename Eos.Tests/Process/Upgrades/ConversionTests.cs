@@ -23,13 +23,13 @@ public sealed class ConversionTests
         await using var nodes = await UnpackAsync(format);
 
         await nodes.StartAsync([.. Enumerable.Range(0, nodes.All.Count).Except([2])]);
-        Assert.Equal(["8\n", "8\n", $"{format}\n"], nodes.All.Take(3).Select(FormatOf));
+        Assert.Equal(["9\n", "9\n", $"{format}\n"], nodes.All.Take(3).Select(FormatOf));
         await HasFilesAsync(nodes[0]);
         await MustAsync(nodes[0], "mkdir /eos/dev/lab/new");
 
         await nodes.StartAsync(2);
-        Assert.All(nodes.All, node => Assert.Equal("8\n", FormatOf(node)));
-        Assert.Contains("state=ready format=8 messages=3", await MustAsync(nodes[2], "upgrade status -m"));
+        Assert.All(nodes.All, node => Assert.Equal("9\n", FormatOf(node)));
+        Assert.Contains("state=ready format=9 messages=3", await MustAsync(nodes[2], "upgrade status -m"));
         await Eventually.Is(
             () => nodes.CliAsync("health"),
             health => health.Output.StartsWith("health: OK"),
@@ -43,8 +43,8 @@ public sealed class ConversionTests
         await MustAsync(nodes[2], "rmdir /eos/dev/lab/new");
         await HasFilesAsync(nodes[2]);
 
-        Assert.Contains("success: the instance has format 9", await MustAsync(nodes[2], "upgrade finish"));
-        Assert.All(nodes.All, node => Assert.Equal("9\n", FormatOf(node)));
+        Assert.Contains("success: the instance has format 10", await MustAsync(nodes[2], "upgrade finish"));
+        Assert.All(nodes.All, node => Assert.Equal("10\n", FormatOf(node)));
     }
 
     [Fact]
@@ -61,7 +61,7 @@ public sealed class ConversionTests
         await Eventually.True(() => nodes[2].Log.Contains(Advice) && nodes[2].Log.Contains("errc=95"), "it has advice");
         Assert.Contains($"an older release runs at {nodes.AddressOf(0)}, {nodes.AddressOf(1)}", nodes[2].Log);
         Assert.Equal(before, ContentsOf(nodes[2]));
-        Assert.DoesNotContain("formats=8", await MustAsync(nodes[0], "upgrade status -m"));
+        Assert.DoesNotContain("formats=9", await MustAsync(nodes[0], "upgrade status -m"));
 
         nodes[2].Program = old;
         await nodes.StartAsync(2);

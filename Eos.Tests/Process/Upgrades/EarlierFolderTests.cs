@@ -71,7 +71,7 @@ public sealed class EarlierFolderTests
             Errno.AccessDenied,
             "tokens are disabled"
         );
-        Assert.Equal("8\n", FormatOf(node));
+        Assert.Equal("9\n", FormatOf(node));
         await StoresSmallFileInPackAsync(node, line);
         await node.KillAsync();
         using var state = SqliteFile.Open(Path.Combine(node.Data, "qdb/main/state.db"), create: false, TimeSpan.Zero);
@@ -97,7 +97,7 @@ public sealed class EarlierFolderTests
         await using var line = new CommandLineInProcess([node.Status.Remoting], node.Keytab);
         await StoresSmallFileInPackAsync(node, line);
         await line.SettlesWithoutDifferencesAsync();
-        Assert.Equal("8\n", FormatOf(node));
+        Assert.Equal("9\n", FormatOf(node));
     }
 
     /// <summary>Release 0.5.0 created this instance and was then killed. The credentials are only examples.</summary>
@@ -110,13 +110,13 @@ public sealed class EarlierFolderTests
         using var owner = new S3User(node.Status.S3, new BasicAWSCredentials("EXAMPLEKEY", "example-only-secret"));
 
         await HasSnapshotsAndSharesAsync(line, owner);
-        Assert.Equal("8\n", FormatOf(node));
+        Assert.Equal("9\n", FormatOf(node));
         await owner.BlockAsync("site", new() { BlockPublicAcls = true });
         await StoresSmallFileInPackAsync(node, line);
     }
 
     [Fact]
-    public async Task A_conversion_continues_after_crashes_and_stops_at_format_8_although_the_build_knows_format_9()
+    public async Task A_conversion_continues_after_crashes_and_stops_at_format_9_although_the_build_knows_format_10()
     {
         await using var node = new EosProcess();
 
@@ -127,7 +127,7 @@ public sealed class EarlierFolderTests
             () => node.Log.Contains("the data folder's format can't be stored"),
             "it names the cause"
         );
-        Assert.Contains("converted the instance to format 8", node.Log);
+        Assert.Contains("converted the instance to format 9", node.Log);
         Assert.Equal("4\n", FormatOf(node));
         obstacle.Delete();
 
@@ -140,7 +140,7 @@ public sealed class EarlierFolderTests
         await using var line = new CommandLineInProcess([node.Status.Remoting], node.Keytab);
         await HasFilesOfFormat4Async(line);
         await StoresSmallFileInPackAsync(node, line);
-        Assert.Contains("state=ready format=8 ", await MustAsync(node, "upgrade status -m"));
+        Assert.Contains("state=ready format=9 ", await MustAsync(node, "upgrade status -m"));
     }
 
     [Fact]
@@ -160,7 +160,7 @@ public sealed class EarlierFolderTests
         );
 
         await StartAgainAsync(node, [.. cluster, "--roles", "qdb,mgm"]);
-        Assert.Contains(" format=8 ", await MustAsync(node, "upgrade status -m"));
+        Assert.Contains(" format=9 ", await MustAsync(node, "upgrade status -m"));
         await Eventually.Is(
             () => node.CliAsync("health"),
             health => health.Output.Contains("a restore"),

@@ -19,6 +19,7 @@ public sealed class KeyUpgradeTests
         ["--bucket=one", "--prefix=a/"],
         ["--bucket=one", "--prefix=a/", "--read-only"],
         ["--bucket=one", "--prefix=*"],
+        ["--write-only"],
     ];
 
     private static readonly string[] Buckets = ["one", "two"],
@@ -27,7 +28,7 @@ public sealed class KeyUpgradeTests
     private static readonly string Reading = PolicyOf("'Effect':'Allow','Action':'s3:GetObject','Resource':'*'");
 
     [Fact]
-    public async Task Keys_keep_their_rights_and_the_last_release_accepts_no_policy_that_it_cannot_enforce()
+    public async Task Keys_keep_their_rights_and_sessions_through_an_upgrade_and_a_rollback()
     {
         var release = await ReleaseTests.RunAsync("./eos build --last-release");
         await using var node = new EosProcess { Program = release };
@@ -35,16 +36,14 @@ public sealed class KeyUpgradeTests
         var keys = await PrepareAsync(node);
         var rights = await FindRightsAsync(node, keys);
         Assert.Equal(keys.Count, rights.Distinct().Count());
-        await RejectsNewLimitsAsync(node);
 
         await RestartAsync(node, EosProcess.ThisBuild);
         Assert.Equal(rights, await FindRightsAsync(node, keys));
-        await RejectsNewLimitsAsync(node);
         var session = await AssumeAsync(node.Status.S3, keys[0], Reading);
         Assert.Equal("", await ReadWithAsync(node, session));
 
         await RestartAsync(node, release);
-        Assert.NotEqual("", await ReadWithAsync(node, session));
+        Assert.Equal("", await ReadWithAsync(node, session));
         Assert.Equal("", await ReadWithAsync(node, keys[0]));
 
         await RestartAsync(node, EosProcess.ThisBuild);
@@ -52,7 +51,7 @@ public sealed class KeyUpgradeTests
         Assert.Equal(rights, await FindRightsAsync(node, keys));
         Assert.Equal("", await ReadWithAsync(node, await AddKeyAsync(node, "--user=2001", $"--policy-text={Reading}")));
         await Assert.ThrowsAsync<InvalidOperationException>(() => RestartAsync(node, release));
-        await Eventually.True(() => node.Log.Contains("has format 9"), "the release names the format");
+        await Eventually.True(() => node.Log.Contains("has format 10"), "the release names the format");
     }
 
     private static async Task<List<BasicAWSCredentials>> PrepareAsync(EosProcess node)
@@ -76,13 +75,6 @@ public sealed class KeyUpgradeTests
         await node.StopAsync();
         node.Program = program;
         await node.StartAsync("--set", $"akka.remote.dot-netty.tcp.port={node.Status.Remoting.Split(':')[^1]}");
-    }
-
-    private static async Task RejectsNewLimitsAsync(EosProcess node)
-    {
-        foreach (var option in (string[])["--write-only", $"--policy-text={Reading}"])
-            Assert.NotEqual(0, (await node.CliAsync("s3", "key", "add", "--user=2001", "--id=new", option)).Code);
-        Assert.NotEqual(0, (await node.CliAsync("s3", "key", "show", "new")).Code);
     }
 
     private static async Task<string> ReadWithAsync(EosProcess node, AWSCredentials key)

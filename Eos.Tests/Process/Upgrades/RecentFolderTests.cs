@@ -1,13 +1,15 @@
+using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using Amazon.Runtime;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Tests.Support;
 using static Eos.Tests.Processes.EarlierFolderTests;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Checks that a node starts on data folders of formats 7 and 8, which have unfinished work.</summary>
+/// <summary>Checks that a node starts on data folders of formats 7 to 9, which have unfinished work.</summary>
 public sealed class RecentFolderTests
 {
     /// <summary>The first digits of the SHA-256 hashes of files that were updated, appended to or striped.</summary>
@@ -50,8 +52,8 @@ public sealed class RecentFolderTests
         Assert.Equal(("\"abbf30bee4531e1c0ed9405a0003b7ee-3\"", "f6432d7ab7d59a632ef08b641f1723d0"), (parts.ETag, md5));
         var block = await owner.GetPublicAccessBlockAsync(new() { BucketName = "site" });
         Assert.True(block.PublicAccessBlockConfiguration.BlockPublicPolicy);
-        Assert.Contains("converted the instance to format 8", node.Log);
-        Assert.Equal("8\n", FormatOf(node));
+        Assert.Contains("converted the instance to format 9", node.Log);
+        Assert.Equal("9\n", FormatOf(node));
     }
 
     /// <summary>The folder of format 7 with a lifecycle rule, which has not acted because its service is off.</summary>
@@ -94,14 +96,56 @@ public sealed class RecentFolderTests
             ""
         );
         Assert.Equal(3, (await member.ListVersionsAsync("team-data")).Versions.Count);
-        Assert.DoesNotContain("converted the instance", node.Log);
-        Assert.Equal("8\n", FormatOf(node));
-
-        Assert.Contains("success: the instance has format 9", await MustAsync(node, "upgrade finish"));
-
+        Assert.Contains("converted the instance to format 9", node.Log);
         Assert.Equal("9\n", FormatOf(node));
+
+        Assert.Contains("success: the instance has format 10", await MustAsync(node, "upgrade finish"));
+
+        Assert.Equal("10\n", FormatOf(node));
         await CompleteOpenUploadAsync(owner);
         await HasHashesAsync(node, HashesOfFormat8);
+    }
+
+    /// <summary>Release 0.8.0 created this instance with <c>--tls</c>, and was killed.</summary>
+    [Fact]
+    public async Task A_folder_of_format_9_keeps_its_readers_and_keys_through_the_upgrade_until_a_reset_closes_it()
+    {
+        await using var node = new EosProcess();
+        await StartOnFolderAsync(node, 9);
+        using var anonymous = DirectHttp.Client(Eventually.Timeout);
+        using var camera = new S3User(node.Status.S3, new BasicAWSCredentials("CAMERAKEY", "example-only-secret"));
+        using var reader = new S3User(node.Status.S3, new BasicAWSCredentials("POLICYKEY", "example-only-secret"));
+
+        await IsAsBeforeAsync();
+        Assert.DoesNotContain("converted the instance", node.Log);
+        Assert.Contains("success: the instance has format 10", await MustAsync(node, "upgrade finish"));
+        await node.KillAsync();
+        await StartAgainAsync(node, "--set", $"eos.s3.port={node.Status.S3.Split(':')[^1]}");
+        await IsAsBeforeAsync();
+
+        await MustAsync(node, "config reset");
+        var reset = await MustAsync(node, "config dump");
+        Assert.All((string[])["vid:anonymous", "network:"], setting => Assert.DoesNotContain(setting, reset));
+
+        async Task IsAsBeforeAsync()
+        {
+            var settings = await MustAsync(node, "config dump");
+            Assert.All(OlderDefaults.Of(9), row =>
+                Assert.Contains($"{row.Section}:{row.Key} => {row.Value}", settings)
+            );
+            using var listing = await anonymous.GetAsync($"http://{node.Status.Http}/eos/dev/plain/");
+            Assert.Equal(HttpStatusCode.OK, listing.StatusCode);
+
+            foreach (var path in (string[])["plain/open", "plain/mode600", "teams/team1/.snap/monday/folder/a"])
+                Assert.Equal(Numbers, await MustAsync(node, $"-r 70001 70001 cat /eos/dev/{path}"));
+            Assert.Equal(Numbers, await MustAsync(node, "-r 70000 70000 cat /eos/dev/teams/team1/private"));
+            var closed = await node.CliAsync("-r", "70001", "70001", "cat", "/eos/dev/teams/team1/private");
+            closed.MustBe(Errno.AccessDenied, "");
+
+            Assert.Equal("raw/one", await reader.ReadAsync("detector", "raw/one"));
+            Assert.Equal("AccessDenied", await StsUser.ErrorOfAsync(reader.ReadAsync("detector", "hidden/two")));
+            Assert.Equal("AccessDenied", await StsUser.ErrorOfAsync(camera.ReadAsync("detector", "raw/one")));
+        }
     }
 
     private static async Task HasHashesAsync(EosProcess node, (string Path, string Hash)[] files)
