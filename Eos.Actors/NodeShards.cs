@@ -45,7 +45,7 @@ internal static class NodeShards
             KeepsRows = UsesRaftJournal(system),
             View = () => view.State,
             ConfigurationVersion = () => view.ConfigurationVersion,
-            CountsChanges = () => roster?.Format >= Levels.SyncClientsFormat,
+            CountsChanges = () => roster is not null,
             Awake = awake,
             Changed = changed,
             Holders = holders,

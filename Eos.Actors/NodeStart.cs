@@ -119,7 +119,6 @@ internal sealed class NodeStart(ActorSystem system, Func<CapabilityKey> key, ICl
         {
             Instance = instance,
             Nodes = () => [.. Nodes().Union(group?.Roster?.Linked.Addresses ?? [])],
-            OtherGateways = OtherGateways,
             Mover = NodeShards.StartMover(system, group?.Roster, directories),
             Rows = rows?.Client,
             Group = rows is null ? () => default : () => rows.Figures,
@@ -231,15 +230,6 @@ internal sealed class NodeStart(ActorSystem system, Func<CapabilityKey> key, ICl
             .. _cluster
                 .State.Members.Where(m => m.Status == MemberStatus.Up && !_cluster.State.Unreachable.Contains(m))
                 .Where(m => !_cluster.System.IsEmbedded() || _cluster.System.MayHaveGateway(m))
-                .Select(m => m.Address),
-        ];
-
-    private ImmutableArray<Address> OtherGateways() =>
-        [
-            .. _cluster
-                .State.Members.Where(m => m.Status is MemberStatus.Up or MemberStatus.Leaving)
-                .Where(m => m.Address != _cluster.SelfAddress && !_cluster.State.Unreachable.Contains(m))
-                .Where(_cluster.System.MayHaveGateway)
                 .Select(m => m.Address),
         ];
 

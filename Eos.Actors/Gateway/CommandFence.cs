@@ -38,7 +38,7 @@ internal sealed class CommandFence(DirectoryProtocol.ICommand command, CommandPi
         if (deadline.Process != _latest.Process || deadline.Time > _latest.Time)
             _latest = deadline;
         _unanswered++;
-        return facts.MayHaveOlderNodes ? command : new TimedCommand(command, deadline);
+        return new TimedCommand(command, deadline);
     }
 
     /// <summary>Records that a copy has missed its deadline, and decides whether to send another.</summary>

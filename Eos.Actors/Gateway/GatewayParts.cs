@@ -33,9 +33,6 @@ public sealed record GatewayParts(
     /// <summary>Returns the addresses of the cluster's live nodes, including this one.</summary>
     public Func<ImmutableArray<Address>> Nodes { get; init; } = () => [];
 
-    /// <summary>Returns the addresses of the other live nodes that have a gateway.</summary>
-    internal Func<ImmutableArray<Address>> OtherGateways { get; init; } = () => [];
-
     /// <summary>The actor that moves directories.</summary>
     public IActorRef Mover { get; init; } = ActorRefs.Nobody;
 

@@ -25,26 +25,6 @@ internal sealed class MovedNamesActor : ReceiveActor
     public static void Start(IActorContext gateway, PathCache cache) =>
         gateway.ActorOf(Props.Create(() => new MovedNamesActor(cache)), NameMoved.Recipient);
 
-    /// <summary>
-    /// Reports a move to the other gateways, since a directory on a node of 0.7.0 recalls nothing. Waits until each has
-    /// answered, or its cache has expired.
-    /// </summary>
-    /// <param name="worker">The context of a child of this node's gateway.</param>
-    public static async Task AnnounceAsync(IActorContext worker, GatewayParts parts, NameMoved moved)
-    {
-        var timeout = parts.Settings.PathCacheTtl;
-        if (timeout == TimeSpan.Zero)
-            return;
-
-        var path = worker.Parent.Path / NameMoved.Recipient;
-        Task replies = Task.WhenAll(
-            parts
-                .OtherGateways()
-                .Select(node => worker.System.ActorSelection(path.ToStringWithAddress(node)).Ask(moved, timeout))
-        );
-        await replies.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-    }
-
     private static async Task AwaitAsync(List<CommandPin> commands, NameLeases leases)
     {
         foreach (var pin in commands)

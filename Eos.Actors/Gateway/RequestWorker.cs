@@ -41,11 +41,6 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
         return ReceiveAsync<StepDone>(again => ReferenceEquals(again, done));
     }
 
-    Task IOperationContext.AnnounceMoveAsync(NameMoved moved) =>
-        MovedNamesActor.AnnounceAsync(Context, _parts, moved) is { IsCompleted: false } replies
-            ? ((IOperationContext)this).WaitAsync(replies)
-            : Task.CompletedTask;
-
     Task IOperationContext.GiveUpAsync(string reason)
     {
         _outcome = new Unknown(_request!.Op, reason);

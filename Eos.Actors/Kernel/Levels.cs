@@ -25,7 +25,7 @@ internal readonly record struct LevelRange(int Lowest, int Highest)
 /// <param name="Formats">The supported formats of all stored data: rows, events and replica records.</param>
 internal sealed record Levels(LevelRange Messages, LevelRange Formats)
 {
-    // These formats matter only when old log entries are replayed, and to clients of older instances.
+    // These formats matter only when old log entries are replayed.
 
     /// <summary>The first format with short index rows.</summary>
     public const int CompactMetadata = 4;
@@ -33,17 +33,8 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format with checksums of the pages of <c>state.db</c>.</summary>
     public const int VerifiedMetadata = 5;
 
-    /// <summary>The first format with users, teams, POSIX permissions and bucket policies.</summary>
-    public const int AccountsFormat = 5;
-
     /// <summary>The first format in which the first append to an empty journal also claims it.</summary>
     public const int DeferredEventsFormat = 7;
-
-    /// <summary>The first format with imported S3 version ids, which <c>eos sync --all</c> needs.</summary>
-    public const int ImportsFormat = 8;
-
-    /// <summary>The first format in which an import marks the entries that it writes.</summary>
-    public const int ImportMarksFormat = 9;
 
     /// <summary>The first format with an index of a tree's undo rows, and a queue of its preserved files.</summary>
     public const int WorkIndexesFormat = 8;
@@ -57,32 +48,7 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format that records which keys each version of the configuration changed.</summary>
     public const int ConfigurationDeltasFormat = 8;
 
-    /// <summary>The first format in which all directories lease the names of their subdirectories.</summary>
-    public const int NameLeasesFormat = 9;
-
-    /// <summary>The first format in which a change feed records the user agent of an S3 deletion.</summary>
-    public const int UserAgentsFormat = 9;
-
-    /// <summary>The first format with the requirement of encryption, and the encryption of nodes' folders.</summary>
-    public const int EncryptionFormat = 9;
-
-    /// <summary>The first format in which accounts and teams follow the identity provider.</summary>
-    public const int SignOnFormat = 9;
-
-    /// <summary>The first format with policies and last uses of S3 keys, keys of teams, and trust rules.</summary>
-    public const int KeyPoliciesFormat = 9;
-
-    /// <summary>The first format with mail addresses as ids of S3 keys, and any printable text as a secret.</summary>
-    public const int KeyTextFormat = 9;
-
-    /// <summary>The first format in which directories count their changes, which sync clients need.</summary>
-    public const int SyncClientsFormat = 9;
-
-    /// <summary>
-    /// The first format that records the notices of early purges, the bucket rules at a deletion, and which snapshots
-    /// hold the files of a home.
-    /// </summary>
-    public const int BinNoticesFormat = 9;
+    // An instance may still have the format before this one, until its upgrade is finished.
 
     /// <summary>The first format in which a missing setting of access means the closed value.</summary>
     public const int SafeDefaultsFormat = 10;

@@ -73,9 +73,6 @@ public interface IOperationContext
     /// <summary>Moves a directory to another parent, retrying until there is a reply.</summary>
     Task<MoverProtocol.IReply> MoveDirectoryAsync(MoverProtocol.MoveDirectory order);
 
-    /// <summary>Reports a directory's move to the other gateways, while older nodes may be running.</summary>
-    internal Task AnnounceMoveAsync(NameMoved moved) => Task.CompletedTask;
-
     /// <summary>Reads index rows with a key prefix, starting after a key.</summary>
     /// <returns>Null if the instance has no indexes.</returns>
     Task<SystemProtocol.IndexRows?> ReadRowsAsync(

@@ -57,12 +57,6 @@ public sealed record OperationFacts(
     /// <summary>The instance's format level. Every node supports the features that it enables.</summary>
     internal int Format => Roster()?.Format ?? Levels.Current.Formats.Highest;
 
-    /// <summary>
-    /// Whether nodes of 0.7.0 may be running, which neither lease names nor read a <see cref="TimedCommand"/>. Without
-    /// a roster, nothing rules that out.
-    /// </summary>
-    internal bool MayHaveOlderNodes => Roster() is not { Format: >= Levels.NameLeasesFormat };
-
     internal TreeSnapshotTable Snapshots => TreeSnapshotTable.Of(Instance());
 
     /// <summary>Returns <see cref="Content.FirstEpoch"/> for a new file in a directory.</summary>

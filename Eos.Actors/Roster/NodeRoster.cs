@@ -127,7 +127,7 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
             throw new EosException(unknown.Why, unknown.Text);
         if (roster.Store is null && MayCreateStoreId())
             await WriteAsync(roster.Version, RosterState.WriteStoreId(StoreId.CreateUpgraded())).ConfigureAwait(false);
-        if (UplinkRoster is null && roster.Format >= Levels.EncryptionFormat && Encryption.IsMissingFrom(roster))
+        if (UplinkRoster is null && Encryption.IsMissingFrom(roster))
         {
             if (await WriteAsync(roster.Version, RosterState.Write(Encryption.Stored)).ConfigureAwait(false))
                 log.Warning("the metadata is older than the requirement of encryption, which now applies again");
@@ -154,8 +154,7 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
             UncoveredNames = UncoveredNames(),
             IsStarved = IsStarved(),
         };
-        if (roster.Format >= Levels.EncryptionFormat)
-            info = Encryption.AddTo(info);
+        info = Encryption.AddTo(info);
         if (Member() is { } member)
         {
             var isGrowing = _growth.Observe(member.Membership.Voters.Count) && member.Leadership.Serves;

@@ -28,9 +28,6 @@ internal sealed class EosTree(EosClient client)
     public static async Task<ISyncDirectory> OpenTargetAsync(EosClient client, string parent, CancellationToken cancel)
     {
         var version = await client.VersionAsync(cancel);
-        if (Levels.Require(Levels.AccountsFormat, (int)version.Format, "sync into Eos") is { } early)
-            throw early.ToException();
-
         var who = (await client.AdministerAsync("whoami", "", [], cancel: cancel)).Records[0];
         var buckets = BucketsOf(version);
         var tree = new EosTree(client)

@@ -56,21 +56,6 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
         AdvanceAndExpect(worker, Reference.RetryInterval, asked);
     }
 
-    /// <summary>The test's own actor system stands for the other gateway's node.</summary>
-    [Fact]
-    public void A_move_is_announced_to_the_other_gateways()
-    {
-        var other = CreateTestProbe();
-        Sys.ActorOf(Akka.TestKit.TestActors.ForwardActor.Props(other), "moved-names");
-        var moved = new NameMoved(new(1), "old", new(1), "new");
-
-        Worker(context => context.AnnounceMoveAsync(moved));
-
-        other.ExpectMsg(moved);
-        other.Reply(new NameForgotten());
-        ExpectMsg<Done>();
-    }
-
     /// <summary>An access rule can redirect to another instance, which may have what this one lacks.</summary>
     [Fact]
     public void A_failed_request_is_redirected_only_if_a_rule_matches_its_errno()
@@ -311,7 +296,6 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
         )
         {
             SteadyClock = new SchedulerClock(Time),
-            OtherGateways = () => [TestActor.Path.Address],
         };
         var worker = Sys.ActorOf(RequestWorker.Props(parts));
         worker.Tell(Request(client, elsewhere, make));

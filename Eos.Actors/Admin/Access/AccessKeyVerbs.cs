@@ -69,14 +69,10 @@ internal static class AccessKeyVerbs
         if (f.Who.IsRoleOfUser && (owner.Uid == 0 || f.Who is not { IsRoot: true, Proof: Proof.Console }))
             return CredentialRules.RejectInAssumedRole("key");
         var (scope, malformed) = KeyScope.Read(f.Request.Options, f.Now);
-        if (scope.IsExtended || f.Has("team"))
-            malformed ??= Levels.Require(Levels.KeyPoliciesFormat, f.Format, "a key with a policy or of a team");
         if (malformed is not null)
             return Refuse(malformed);
 
         var key = new StoredAccessKey(id, owner.Uid, owner.Gid, f.Now.Seconds, f.Option("secret")) { Scope = scope };
-        if (RequireFormat(f, key) is { } early)
-            return early;
         return StoredAccessKey.Find(f.Instance, id) is { } there && there with { Made = key.Made } == key
             ? Show(f, there)
             : Change(now => Store(f, now, key), EnvironmentLines(key));
@@ -87,12 +83,6 @@ internal static class AccessKeyVerbs
         var minLength = f.Who.IsRoot ? AccessKeyLimits.MinImportedSecretLength : AccessKeyLimits.MinSecretLength;
         return AccessKeyLimits.ValidateSecret(f.Option("secret"), minLength) is { } invalid ? Refuse(invalid) : null;
     }
-
-    private static AdminVerdict? RequireFormat(AdminFacts f, StoredAccessKey key) =>
-        key.HasExtendedText
-        && Levels.Require(Levels.KeyTextFormat, f.Format, "a key id or secret with these characters") is { } early
-            ? Refuse(early)
-            : null;
 
     private static (Owner Owner, AdminVerdict? Error) FindUser(AdminFacts f)
     {
@@ -184,7 +174,7 @@ internal static class AccessKeyVerbs
     private static AdminVerdict Rotate(AdminFacts f, StoredAccessKey key)
     {
         var rotated = key with { Secret = f.Option("secret") };
-        return RequireFormat(f, rotated) ?? Change(Revise, EnvironmentLines(rotated));
+        return Change(Revise, EnvironmentLines(rotated));
 
         Revision Revise(InstanceState now)
         {

@@ -28,7 +28,7 @@ internal sealed class RecordKeyUseOperation(AdminFacts admin, OperationFacts fac
                 string? (_) => $"{now}",
                 StringComparer.Ordinal
             );
-        if (rows.IsEmpty || admin.Format < Levels.KeyPoliciesFormat)
+        if (rows.IsEmpty)
             return new Report(Op, [], []);
 
         return await Context.AskInstanceAsync(new InstanceProtocol.WriteRows(rows)) is InstanceProtocol.RowWritten

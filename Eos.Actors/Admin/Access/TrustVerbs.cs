@@ -73,8 +73,8 @@ internal static class TrustVerbs
     private static AdminVerdict Add(AdminFacts f)
     {
         var (scope, malformed) = KeyScope.Read(f.Request.Options, f.Now);
-        if ((malformed ?? Levels.Require(Levels.KeyPoliciesFormat, f.Format, "a trust rule")) is { } rejected)
-            return Refuse(rejected);
+        if (malformed is not null)
+            return Refuse(malformed);
         var (uid, error) = FindTarget(f);
         if (error is not null)
             return error;

@@ -43,8 +43,6 @@ internal static class EncryptionVerbs
         var headline =
             $"encryption is {(isRequired ? "required" : "not required")}; "
             + $"{encrypted} of {all.Count} disks and folders are encrypted";
-        if (roster.Format < Levels.EncryptionFormat)
-            headline += "; folders are reported after 'eos upgrade finish'";
 
         var nodeWidth = all.Select(one => one.Node.Length).DefaultIfEmpty().Max();
         var lines = all.Select(one =>
@@ -65,8 +63,6 @@ internal static class EncryptionVerbs
     {
         if (roster.Encryption.IsRequired)
             return WaitForDecision(roster) ?? Say("success: encryption is required");
-        if (Levels.Require(Levels.EncryptionFormat, roster.Format, "requiring encryption") is { } tooEarly)
-            return Refuse(tooEarly);
         if (roster.Offline.Any())
             return RejectForOfflineNodes(roster.Offline, "all nodes must be running, but a node is offline");
         if (WaitForNodes(roster, HasReported, "report its encryption") is { } waiting)

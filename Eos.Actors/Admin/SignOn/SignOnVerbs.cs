@@ -19,7 +19,7 @@ internal static class SignOnVerbs
     public static readonly AdminVerb[] All =
     [
         UserVerbs.ManagementVerb("sso", "enable", f =>
-            RequireFormat(f, TeamLinks.WithGroups(f.Request.Arguments, groups => Enable(f, groups)))
+            TeamLinks.WithGroups(f.Request.Arguments, groups => Enable(f, groups))
         ),
         UserVerbs.ManagementVerb("sso", "disable", _ =>
             Change(
@@ -27,7 +27,7 @@ internal static class SignOnVerbs
                 "success: accounts and teams no longer follow the provider; suspensions last until the next sign-on"
             )
         ),
-        UserVerbs.ManagementVerb("sso", "rebind", f => RequireFormat(f, Rebind(f))),
+        UserVerbs.ManagementVerb("sso", "rebind", Rebind),
         UserVerbs.ManagementVerb("sso", "unbind", f =>
             Change(now => Unbind(f, now), $"success: {f.Word(0)} is no longer bound to the provider")
         ),
@@ -40,17 +40,6 @@ internal static class SignOnVerbs
             "success: counted this hour"
         )),
     ];
-
-    /// <summary>Nodes of the previous release would ignore a suspension, and drop the new fields of a user.</summary>
-    private static AdminVerdict RequireFormat(AdminFacts f, AdminVerdict verdict) =>
-        Run(facts => new AdminOperation(
-            f.Request,
-            Levels.Require(Levels.SignOnFormat, facts.Format, $"sso {f.Request.Verb}") is { } error
-                ? Refuse(error)
-                : verdict,
-            f.Who,
-            facts
-        ));
 
     private static AdminVerdict Enable(AdminFacts f, ImmutableArray<string> groups)
     {

@@ -28,7 +28,7 @@ internal sealed record KeyScope(string Bucket, string Prefix, bool IsReadOnly, l
     /// <summary>The JSON of the policy that applies in addition to the other limits, or empty.</summary>
     public string Policy { get; init; } = "";
 
-    /// <summary>Whether the scope needs <see cref="Levels.KeyPoliciesFormat"/>.</summary>
+    /// <summary>Whether the scope is write-only or has a policy, which needs the longer stored form.</summary>
     public bool IsExtended => IsWriteOnly || Policy.Length > 0;
 
     /// <summary>Reads the options of <c>s3 key add</c>. Returns an error if they are invalid or inconsistent.</summary>

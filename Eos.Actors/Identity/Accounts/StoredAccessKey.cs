@@ -19,9 +19,6 @@ internal sealed record StoredAccessKey(string Id, uint Uid, uint Gid, long Made,
     public string Text =>
         string.Create(CultureInfo.InvariantCulture, $"{Uid} {Gid} {Made} {StoredSecret} {Scope.Write()}").TrimEnd(' ');
 
-    /// <summary>Whether the id or secret has characters that need <see cref="Levels.KeyTextFormat"/>.</summary>
-    public bool HasExtendedText => Id.AsSpan().ContainsAny('@', '+') || !HasPlainSecret;
-
     /// <summary>Whether the secret has only printable ASCII characters, and no space.</summary>
     public bool HasPlainSecret => Secret.All(c => c is > ' ' and <= '~');
 

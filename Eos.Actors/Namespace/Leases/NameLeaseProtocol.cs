@@ -23,7 +23,7 @@ internal sealed partial record NameGrant([Field(1)] ulong Version, [Field(2)] Ti
 
 /// <summary>
 /// Tells a gateway to stop using names of subdirectories. The reply is <see cref="NameForgotten"/>. A directory sends
-/// it to recall leases. While nodes of 0.7.0 may run, a gateway also sends it after a move, with the new name.
+/// it to recall leases.
 /// </summary>
 [Message("gateway.name-moved")]
 internal sealed partial record NameMoved(

@@ -107,11 +107,7 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
             SpaceRules = facts.View().Configuration.SpaceRules(facts.Settings.Usual.Space),
             LockIds = head.Claim.LockIds,
             HasNoModes = head.Claim.HasNoModes,
-            UserAgent =
-                head.Claim.UserAgent is { Length: > 0 and <= FeedRow.MaxUserAgentLength } agent
-                && facts.Format >= Levels.UserAgentsFormat
-                    ? agent
-                    : "",
+            UserAgent = head.Claim.UserAgent is { Length: > 0 and <= FeedRow.MaxUserAgentLength } agent ? agent : "",
             PrincipalUid = who.Principal is { } principal && MountAuthor.Of(Op) != 0 ? principal.Uid : null,
         };
 

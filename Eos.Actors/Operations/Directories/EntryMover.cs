@@ -34,8 +34,6 @@ internal sealed class EntryMover(DirectorySession session)
             await border.FinishAsync();
             if (error is not null)
                 return session.Refuse(error);
-            if (entry is ChildEntry && reply is DirectoryProtocol.Done && session.Facts.MayHaveOlderNodes)
-                await session.Context.AnnounceMoveAsync(new(order.Source, order.Name, order.Target, order.NewName));
         }
 
         session.Facts.Cache.Forget(order.Source, order.Name);
@@ -80,10 +78,9 @@ internal sealed class EntryMover(DirectorySession session)
         if (isUnnamed is not DirectoryProtocol.Done)
             return DirectorySession.RefusalOf(isUnnamed, path);
 
-        // No path leads to the directory any more, except in the cache of a node that holds no leases.
+        // No path leads to the directory any more.
         var buried = session.AskAsync(new DirectoryProtocol.Bury(child.Id, call));
-        var mayRespond = endsRequest && !session.Facts.MayHaveOlderNodes;
-        await (mayRespond ? session.Context.FinishAfterResponseAsync(buried) : buried);
+        await (endsRequest ? session.Context.FinishAfterResponseAsync(buried) : buried);
         return null;
     }
 

@@ -73,8 +73,6 @@ internal sealed class PollContext(IOperationContext inner, PollCache cache, IClo
 
     public Task<RosterState?> ReadRosterAsync() => inner.ReadRosterAsync();
 
-    public Task AnnounceMoveAsync(NameMoved moved) => inner.AnnounceMoveAsync(moved);
-
     public Task<SystemProtocol.LongJournalsFound?> ListDirectoriesAsync(string after) =>
         inner.ListDirectoriesAsync(after);
 

@@ -30,11 +30,8 @@ internal static class SyncEpoch
     public static async Task<Result<string>> ReadAsync(DirectorySession session)
     {
         var facts = session.Facts;
-        if (facts.Roster() is not { Format: >= Levels.SyncClientsFormat })
-            return session.Refuse(
-                Errno.NotSupported,
-                $"sync clients need storage format {Levels.SyncClientsFormat}: run 'eos upgrade finish'"
-            );
+        if (facts.Roster() is null)
+            return session.Refuse(Errno.NotSupported, "sync clients need an instance with a Raft group");
         var pause = facts.DeletionPause;
         if (pause.Check(DeletionKind.Cleanup) == PauseCause.Starting)
             return new(new Unknown(session.Op, "the node is starting"));

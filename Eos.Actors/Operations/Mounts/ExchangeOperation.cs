@@ -33,10 +33,6 @@ internal sealed class ExchangeOperation(Head head, Rename request, VirtualIdenti
                     other.Path.Name
                 ))
                 : await ExchangeAcrossAsync(one, other);
-        if (Facts.MayHaveOlderNodes && (one.Found.Entry is ChildEntry || other.Found.Entry is ChildEntry))
-            await Context.AnnounceMoveAsync(
-                new(one.Found.Directory, one.Path.Name, other.Found.Directory, other.Path.Name)
-            );
         foreach (var (path, found) in (Side[])[one, other])
         {
             Facts.Cache.Forget(found.Directory, path.Name);

@@ -26,7 +26,7 @@ internal sealed class DirectoryLease(NameGrant grant)
 }
 
 /// <summary>The name of a subdirectory as a gateway has learned it.</summary>
-/// <param name="Lease">Null for a name in a snapshot, or from a directory on a node of 0.7.0.</param>
+/// <param name="Lease">Null for a name in a snapshot.</param>
 internal sealed record HeldName(DirectoryId Directory, string Name, NameTicket Ticket, DirectoryLease? Lease);
 
 /// <summary>

@@ -13,8 +13,8 @@ namespace Eos.Operations;
 /// the directory does not respond. A name is never used beyond its lease; see <see cref="NameLeases"/>.
 /// </summary>
 /// <remarks>
-/// Snapshots and nodes of 0.7.0 grant no leases. Removing a name always changes the directory's ctime, so one reply
-/// with the same ctime renews all such names.
+/// Snapshots grant no leases. Removing a name always changes the directory's ctime, so one reply with the same
+/// ctime renews all such names.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)

@@ -13,8 +13,6 @@ internal sealed class BinNoticeRows(OperationFacts facts, IOperationContext cont
         LossRows = "bin-loss/",
         NoResponse = "the metadata store does not respond";
 
-    public bool CanStore => facts.Format >= Levels.BinNoticesFormat;
-
     /// <summary>Returns the bin whose name is in the keys of the rows. A team's two bins share them.</summary>
     public static AccountBin MainBinOf(AccountBin bin) => bin.IsOfTeam ? bin with { Kind = BinKind.Team } : bin;
 
@@ -55,8 +53,6 @@ internal sealed class BinNoticeRows(OperationFacts facts, IOperationContext cont
 
     private async Task<Dictionary<string, T>> ReadAsync<T>(string prefix)
     {
-        if (!CanStore)
-            return [];
         if (await context.AskInstanceAsync(new InstanceProtocol.ReadRows(prefix)) is InstanceProtocol.Rows rows)
             return rows.Values.ToDictionary(row => row.Key, row => JsonSerializer.Deserialize<T>(row.Value)!);
 
@@ -67,7 +63,7 @@ internal sealed class BinNoticeRows(OperationFacts facts, IOperationContext cont
     private async Task WriteAsync(string key, string? value)
     {
         var request = new InstanceProtocol.WriteRows(Revision.None.AndRow(key, value).Rows);
-        if (CanStore && await context.AskInstanceAsync(request) is not InstanceProtocol.RowWritten)
+        if (await context.AskInstanceAsync(request) is not InstanceProtocol.RowWritten)
             await context.GiveUpAsync(NoResponse);
     }
 }

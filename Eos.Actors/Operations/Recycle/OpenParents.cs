@@ -65,7 +65,7 @@ internal sealed class OpenParents(OperationFacts facts, IOperationContext contex
             trace[SharesField] = string.Join(',', shares.Take(MaxShares).Select(share => share.Id));
         if (ancestors.Count == path.Names.Length - 1)
             trace[PastParents.Field] = PastParents.Format(ancestors);
-        if (Facts.Format >= Levels.BinNoticesFormat && PastParents.FormatBuckets(ancestors, Facts.Vid) is { } buckets)
+        if (PastParents.FormatBuckets(ancestors, Facts.Vid) is { } buckets)
             trace[PastParents.BucketsField] = buckets;
         return marks.SetItem(RecycleNames.TraceKey, trace.ToJsonString());
     }

@@ -53,8 +53,7 @@ internal sealed class RecycleTrim(HistoryHolder holder, OperationFacts facts, IO
         if (!isCurrent && !(stored.Notices.IsEmpty && notices.Notices.IsEmpty))
             await Rows.WriteAsync(MainBin, notices);
 
-        // An instance with an older format cannot store a notice, and waits only for the entries to be a day old.
-        var due = notices.Notices.LastOrDefault(notice => !Rows.CanStore || notice.Due <= Facts.ExpiryTime.Seconds);
+        var due = notices.Notices.LastOrDefault(notice => notice.Due <= Facts.ExpiryTime.Seconds);
         if (due is null)
             return use.Excess;
 

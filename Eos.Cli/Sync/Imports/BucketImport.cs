@@ -131,7 +131,7 @@ internal sealed class BucketImport(ImportContext context, S3Bucket bucket, strin
 
         if (copy is not null)
             RejectWidening(copy, settings, changes);
-        if (!context.Options.IsDryRun && (changes.Count > 0 || (context.StoresMarks && !IsFrom(bucket, stored!))))
+        if (!context.Options.IsDryRun && (changes.Count > 0 || !IsFrom(bucket, stored!)))
             stored = await ApplyAsync(changes, stored!);
         context.Report.Record(changes.Count > 0 ? SyncAction.Update : SyncAction.None, path, 0);
         return stored;
@@ -263,8 +263,7 @@ internal sealed class BucketImport(ImportContext context, S3Bucket bucket, strin
     private async Task<DirectoryRecord> ApplyAsync(List<BucketSetting> changes, DirectoryRecord copy)
     {
         var set = NoOptions.SetItems(changes.Select(one => KeyValuePair.Create(MarkerOf(one), DigestOf(one.Value))));
-        if (context.StoresMarks)
-            set = set.Add(ServerKey, DigestOf(bucket.Client.Config.ServiceURL));
+        set = set.Add(ServerKey, DigestOf(bucket.Client.Config.ServiceURL));
         changes = changes.ConvertAll(one =>
             one.Key == BucketPolicy.Key ? one with { Value = UserStatements.AddTo(one.Value, copy) } : one
         );

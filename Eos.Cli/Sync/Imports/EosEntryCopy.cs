@@ -83,7 +83,7 @@ internal sealed class EosEntryCopy(ImportContext context, EosSource source, Canc
     private SyncEntry Mark(ImportPaths at, SyncEntry entry) =>
         entry.Kind switch
         {
-            LocalKind.Directory when at.Relative.Length == 0 && context.StoresMarks => entry with
+            LocalKind.Directory when at.Relative.Length == 0 => entry with
             {
                 Attributes = entry
                     .Attributes.Add(ImportMark.SourceKey, at.From)
@@ -91,14 +91,13 @@ internal sealed class EosEntryCopy(ImportContext context, EosSource source, Canc
             },
             LocalKind.Directory => entry with { Attributes = entry.Attributes.Add(ImportMark.SourceKey, at.From) },
             LocalKind.Link => entry with { Modified = ImportMark.TimeOfLink(at.From, entry) },
-            _ when context.StoresMarks => entry with
+            _ => entry with
             {
                 Attributes = entry.Attributes.Add(
                     ImportMark.Key,
                     ImportMark.ValueOf(at.From, entry.Size, entry.Modified)
                 ),
             },
-            _ => entry,
         };
 
     /// <returns>The action, and the entry's new state, which is null if a dry run did not create it.</returns>

@@ -22,9 +22,6 @@ internal sealed record ImportContext(EosClient Client, SyncOptions Options, Sync
 
     public OwnerQuotas Quotas { get; } = new(Client, Report);
 
-    /// <summary>Whether the instance's format allows an <see cref="ImportMark"/>.</summary>
-    public bool StoresMarks { get; init; }
-
     /// <summary>Returns the information about an entry in the target, or null if it does not exist.</summary>
     public async Task<IFinal?> FindAsync(string path, CancellationToken cancel)
     {

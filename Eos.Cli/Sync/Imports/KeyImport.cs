@@ -128,11 +128,10 @@ internal sealed class KeyImport(
             : version.IsMarker || BucketRules.HasVersioning(target.Record!) ? BucketVersioning.Suspended
             : BucketVersioning.Off;
         var attributes = version.IsNull ? NoOptions : NoOptions.Add(ObjectAttributes.Versioned, version.Id);
-        if (context.StoresMarks)
-            attributes = attributes.Add(
-                ImportMark.ObjectKey,
-                ImportMark.ValueOf(keys.Source.Bucket.UrlOf(at.Key), version.Size, version.Modified)
-            );
+        attributes = attributes.Add(
+            ImportMark.ObjectKey,
+            ImportMark.ValueOf(keys.Source.Bucket.UrlOf(at.Key), version.Size, version.Modified)
+        );
         if (version.IsMarker)
         {
             var change = new KeyChange(KeyAction.Remove, versioning)

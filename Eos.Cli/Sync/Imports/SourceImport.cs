@@ -14,18 +14,6 @@ internal static class SourceImport
     )
     {
         var version = await context.Client.VersionAsync(cancel);
-        if (Levels.Require(Levels.ImportsFormat, (int)version.Format, "sync --all") is { } early)
-            throw early.ToException();
-
-        var unmarked = Levels.Require(Levels.ImportMarksFormat, (int)version.Format, "sync --all --delete");
-        if (unmarked is not null && context.Options.Deletes)
-            throw unmarked.ToException();
-
-        var keyless = Levels.Require(Levels.KeyPoliciesFormat, (int)version.Format, "sync --iam");
-        if (keyless is not null && context.Options.Iam is not null)
-            throw keyless.ToException();
-
-        context = context with { StoresMarks = unmarked is null };
         if (context.Options is { Checks: true, ComparesChecksums: false })
             context.Check.AddOutOfScope(CheckReport.Contents, "add --checksum to compare them");
         if (source is S3Directory keys)

@@ -20,7 +20,7 @@ public sealed class NameRecallTests : ActorTest
         Old = "/eos/dev/old";
 
     private readonly StoppedClock _clock = new();
-    private readonly NamespaceInMemory _requests = new() { HasRoster = true };
+    private readonly NamespaceInMemory _requests = new();
     private readonly EosInProcess _eos;
     private readonly OperationFacts _facts;
     private readonly IActorRef _gateway;

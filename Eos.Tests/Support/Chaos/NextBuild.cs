@@ -29,7 +29,7 @@ internal static class NextBuild
         var bytes = File.ReadAllBytes(library);
         var now = Encoding.Unicode.GetBytes($"{Levels.Current}");
 
-        // The string's length can't change, so the optional space makes room for a second digit.
+        // The string's length can't change, so the optional space makes room for a further digit.
         var text = $"{levels ?? Levels}".Replace(", ", ",").PadRight($"{Levels.Current}".Length);
         var next = Encoding.Unicode.GetBytes(text);
         Assert.Equal(now.Length, next.Length);

@@ -15,7 +15,7 @@ internal sealed class GatewaysInMemory(IClock clock)
 
     public IClock Clock => clock;
 
-    /// <summary>False for directories on nodes of 0.7.0.</summary>
+    /// <summary>False to answer without leases, as a snapshot does.</summary>
     public bool GrantLeases { get; set; } = true;
 
     /// <summary>The gateways that receive no recalls.</summary>

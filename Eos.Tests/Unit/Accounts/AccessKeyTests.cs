@@ -114,37 +114,6 @@ public sealed class AccessKeyTests
     }
 
     [Theory]
-    [InlineData($"s3 key add --id=new {Secret} --write-only", false)]
-    [InlineData($"s3 key add --id=new {Secret} --team=lab", false)]
-    [InlineData($"s3 key add --id=new {Secret} --policy={{\"Statement\":[]}}", false)]
-    [InlineData($"{Rule} --subject=job --user=ann", false)]
-    [InlineData($"s3 key add --id=new {Secret} --bucket=b --prefix=p --read-only", true)]
-    public void Nothing_that_the_previous_release_cannot_enforce_is_stored_before_the_upgrade_has_finished(
-        string command,
-        bool isAllowed
-    )
-    {
-        var facts = _lab.Eos.Facts;
-        var root = new VirtualIdentity(Caller.Root, "root", "host", Proof.ClusterKey);
-        var admin = new AdminFacts(
-            Request(_lab.Eos.Head(), command),
-            root,
-            facts.Instance(),
-            facts.View(),
-            facts.Now,
-            facts.Settings
-        )
-        {
-            Users = facts.Users(),
-        };
-
-        var error = (AdminTable.Decide(admin with { Format = 8 }) as AdminVerdict.No)?.Why.Why;
-
-        Assert.Equal(isAllowed ? null : Errno.NotSupported, error);
-        Assert.IsType<AdminVerdict.Alter>(AdminTable.Decide(admin));
-    }
-
-    [Theory]
     [InlineData("--subject=job --user=0", Errno.NotPermitted)]
     [InlineData("--subject=job --user=chief", Errno.NotPermitted)]
     [InlineData("--subject=job --user=99", Errno.NotPermitted)]

@@ -66,25 +66,6 @@ public sealed class BinAllowanceTests
     }
 
     [Fact]
-    public void An_older_format_stores_no_notice_and_purges_entries_that_are_a_day_old()
-    {
-        Churn("a", "b", "c");
-        TrimInFormat8();
-        Assert.Equal(["0", "0", "0"], _lab.Run(Dora, "recycle ls").Records.Select(item => item["early"]));
-
-        Wait(TimeSpan.FromHours(25));
-        TrimInFormat8();
-        Assert.Equal([$"{Home}/b", $"{Home}/c"], _lab.Listed(Dora));
-        Assert.Empty(_lab.Run(Dora, "recycle purged").Records);
-
-        void TrimInFormat8()
-        {
-            var facts = Memory.Facts with { Roster = () => new(0, [], []) { Format = 8 } };
-            Memory.Do(new RecycleTrimOperation(Memory.Head(), _census.Oversized, facts).RunAsync);
-        }
-    }
-
-    [Fact]
     public void The_two_bins_of_a_team_share_its_allowance()
     {
         _lab.Run(Root, $"quota set --g=99 --v=50 --p={Lab}");

@@ -48,11 +48,10 @@ public sealed class EncryptionVerbsTests
     }
 
     [Fact]
-    public void Require_needs_a_finished_upgrade_and_a_report_from_every_node_and_disk()
+    public void Require_needs_a_report_from_every_node_and_disk()
     {
         var roster = Roster(Info(2));
         Assert.Equal("required 1", Run(roster, "require"));
-        Assert.Contains("needs 'eos upgrade finish' first", Run(roster with { Format = 8 }, "require"));
         Assert.Contains("a node is offline: node2", Run(WithSecondOffline(roster), "require"));
         Assert.StartsWith("waiting for node2", Run(Roster(Info(2) with { Encryption = default }), "require"));
         Assert.StartsWith("waiting for node2", Run(Roster(WithBackups(EncryptionKind.Unknown)), "require"));
@@ -102,7 +101,7 @@ public sealed class EncryptionVerbsTests
         };
 
     private static RosterState Roster(NodeInfo second) =>
-        new(1, [Info(1), second], [Info(1).Node, second.Node]) { Format = Levels.EncryptionFormat };
+        new(1, [Info(1), second], [Info(1).Node, second.Node]) { Format = Levels.Current.Formats.Highest };
 
     private static RosterState WithSecondOffline(RosterState roster) =>
         roster with

@@ -57,20 +57,6 @@ public sealed class NewUserTests
     }
 
     [Theory]
-    [InlineData("sso enable staff")]
-    [InlineData("sso rebind https://a.example.org https://b.example.org")]
-    public void It_needs_the_format_that_no_older_node_can_run_with(string command)
-    {
-        var eos = new SignOnLab(isEnabled: false).Eos;
-        var facts = eos.Facts with { Roster = () => new(0, [], []) { Format = 8 } };
-        var root = new VirtualIdentity(Caller.Root, "root", "h", Proof.ClusterKey);
-
-        var answer = eos.Do(AdminOperation.Create(Request(eos.Head(), command), root, facts).RunAsync);
-
-        Assert.Contains("eos upgrade finish", Assert.IsType<Refused>(answer).Text);
-    }
-
-    [Theory]
     [InlineData(Root, "sso enable ;", Errno.Invalid)]
     [InlineData(Root, "sso enable staff --days=-1", Errno.Invalid)]
     [InlineData(Root, "sso enable staff --days=3651", Errno.Invalid)]

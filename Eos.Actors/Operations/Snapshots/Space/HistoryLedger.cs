@@ -154,8 +154,7 @@ internal sealed class HistoryLedger(DirectoryId mark, OperationFacts facts, IOpe
     }
 
     private async Task<bool> HasSpaceForSpanAsync(MeasuredFile file) =>
-        facts.Format >= Levels.BinNoticesFormat
-        && file.Span is { } span
+        file.Span is { } span
         && ((await ReadTotalsAsync(file.Holder))?.Spans is not { Count: >= MaxSpans } full || full.ContainsKey(span));
 
     private byte[] Key(char kind, string holder = "") =>

@@ -129,7 +129,6 @@ internal sealed class SimulatedNode
         {
             Instance = instance,
             Nodes = () => [.. Cluster.ReachableFrom(this)],
-            OtherGateways = () => [.. Cluster.ReachableFrom(this).Except([Address])],
             Mover = Region,
             Rows = new KvClient(system.ActorOf(Props.Create<SimulatedStoreClient>())),
             Awake = awake,
