@@ -57,6 +57,20 @@ public class FillLogProperties
         });
 
     [Fact]
+    public void A_bit_that_flips_in_the_copy_never_gets_a_matching_checksum() => Seeds.ForAll(4, random =>
+        {
+            var target = new Target(random);
+            using var data = target.Fills.BeginCopy(target.Key, ChecksumType.Crc32C);
+            data.Write(Noise.AsSpan(0, Block), 0);
+            if (random.Next(2) == 0)
+                Run(data.UpdateSums());
+            data.Write(Noise.AsSpan(0, 100), 50);
+            target.Medium.Names.Single(name => name.Value?.Length == Block).Value!.Flip(random.Next(Block));
+
+            Assert.Equal(Errno.InputOutput, Assert.Throws<DiskFault>(() => Run(data.UpdateSums())).Why);
+        });
+
+    [Fact]
     public void The_history_of_a_version_skips_uncommitted_updates_and_fails_with_EIO_at_a_gap() =>
         Seeds.ForAll(20, random =>
         {

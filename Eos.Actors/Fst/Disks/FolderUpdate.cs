@@ -41,21 +41,6 @@ internal sealed class FolderUpdate : BlockUpdate, IUpdate
             Disk.Offers.TryTake(open, Disk.Paths.PartPath(Record.File, Record.Open), at, ref _handle);
         });
 
-    public override int Read(Span<byte> into, long offset)
-    {
-        if (offset >= Length || into.IsEmpty)
-            return 0;
-        var block = offset / BlockSize;
-        var max = (int)Math.Min(into.Length, Math.Min((block + 1) * BlockSize, Length) - offset);
-        if (!IsChanged(block))
-            return ReadBasis(into[..max], offset);
-        var stored = 0L;
-        Guarded(() => stored = _handle.Length);
-        var read = stored > offset ? ReadPartFile(into[..max], offset) : 0;
-        into[read..max].Clear(); // Unwritten ranges read as zeros.
-        return max;
-    }
-
     public override void Write(ReadOnlySpan<byte> bytes, long offset)
     {
         if (bytes.IsEmpty)
@@ -94,6 +79,7 @@ internal sealed class FolderUpdate : BlockUpdate, IUpdate
             MarkBlockChanged(shorter / BlockSize, copies: true);
         if (length < Length)
         {
+            Written.CutAt(length);
             Guarded(() =>
             {
                 if (_handle.Length > length)
@@ -137,6 +123,19 @@ internal sealed class FolderUpdate : BlockUpdate, IUpdate
         base.Dispose();
         if (!_isComplete)
             Disk.Writer.Abandon(Record.File, Record.Open);
+    }
+
+    protected override int ReadUnchecked(Span<byte> into, long offset)
+    {
+        var block = offset / BlockSize;
+        var max = (int)Math.Min(into.Length, ((block + 1) * BlockSize) - offset);
+        if (!IsChanged(block))
+            return ReadBasis(into[..max], offset);
+        var stored = 0L;
+        Guarded(() => stored = _handle.Length);
+        var read = stored > offset ? ReadPartFile(into[..max], offset) : 0;
+        into[read..max].Clear(); // Unwritten ranges read as zeros.
+        return max;
     }
 
     /// <summary>Marks a block as changed, and reserves its space.</summary>
@@ -219,6 +218,7 @@ internal sealed class FolderUpdate : BlockUpdate, IUpdate
     private void WritePartFile(ReadOnlySpan<byte> bytes, long offset)
     {
         ThrowIfFailed();
+        Written.Add(bytes, offset);
         try
         {
             _handle.Write(bytes, offset);

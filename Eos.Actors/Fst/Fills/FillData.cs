@@ -22,6 +22,8 @@ internal sealed class FillData(FolderDisk disk, FileId file, string path, Checks
 
     public long Length { get; private set; }
 
+    private WrittenRanges Written => field ??= new WrittenRanges(file, ReadUnchecked, ReadZeros);
+
     public void Write(ReadOnlySpan<byte> bytes, long offset)
     {
         var end = offset + bytes.Length;
@@ -29,6 +31,7 @@ internal sealed class FillData(FolderDisk disk, FileId file, string path, Checks
             SetLength(end);
         for (var block = offset / BlockSize; block * BlockSize < end; block++)
             Change(block);
+        Written.Add(bytes, offset);
         _file.Write(bytes, offset);
     }
 
@@ -39,6 +42,7 @@ internal sealed class FillData(FolderDisk disk, FileId file, string path, Checks
 
         if (length < Length)
         {
+            Written.CutAt(length);
             _changed.RemoveWhere(block => block * BlockSize >= length);
             foreach (var block in _sums.Keys.Where(block => block * BlockSize >= length).ToList())
                 _sums.Remove(block);
@@ -130,6 +134,17 @@ internal sealed class FillData(FolderDisk disk, FileId file, string path, Checks
         disk.Fills.Abandon(path);
     }
 
+    private static int ReadZeros(Span<byte> into, long offset)
+    {
+        into.Clear();
+        return into.Length;
+    }
+
+    private int ReadUnchecked(Span<byte> into, long offset) =>
+        _file.Read(into, offset) is > 0 and var read
+            ? read
+            : throw new DiskFault(Errno.InputOutput, $"the new copy of file {file} is truncated");
+
     private int LengthOf(long block) => (int)Math.Min(BlockSize, Length - (block * BlockSize));
 
     /// <summary>Marks a block as changed, and reserves its space if it was a hole.</summary>
@@ -146,11 +161,7 @@ internal sealed class FillData(FolderDisk disk, FileId file, string path, Checks
     {
         var length = LengthOf(block);
         for (var done = 0; done < length; )
-        {
-            var read = _file.Read(_block.AsSpan(done, length - done), (block * BlockSize) + done);
-            done +=
-                read > 0 ? read : throw new DiskFault(Errno.InputOutput, $"the new copy of file {file} is truncated");
-        }
+            done += Written.Read(_block.AsSpan(done, length - done), (block * BlockSize) + done);
         return length;
     }
 }

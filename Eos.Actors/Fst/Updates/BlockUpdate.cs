@@ -25,6 +25,7 @@ internal abstract class BlockUpdate : IUpdate
         _basis = basis;
         Length = BasisEnd = basis.Length;
         BlockSize = basis.Head.Blocks!.BlockSize;
+        Written = new WrittenRanges(record.File, ReadUnchecked, ReadUnwritten);
     }
 
     public long Length { get; protected set; }
@@ -41,10 +42,16 @@ internal abstract class BlockUpdate : IUpdate
 
     protected SortedSet<long> Changed { get; } = [];
 
+    /// <summary>Every write and truncation must be recorded here before it reaches the disk.</summary>
+    protected WrittenRanges Written { get; }
+
     /// <summary>The old block checksums, which are loaded when they are first needed.</summary>
     protected BlockTable Blocks => _blocks ??= LoadBlocks();
 
-    public abstract int Read(Span<byte> into, long offset);
+    public int Read(Span<byte> into, long offset) =>
+        offset >= Length || into.IsEmpty
+            ? 0
+            : Written.Read(into[..(int)Math.Min(into.Length, Length - offset)], offset);
 
     public abstract void Write(ReadOnlySpan<byte> bytes, long offset);
 
@@ -57,6 +64,19 @@ internal abstract class BlockUpdate : IUpdate
     public abstract void Complete(ReplicaRecord record);
 
     public virtual void Dispose() => _basis.Dispose();
+
+    /// <summary>Reads at least one byte of a range before the end. Written bytes are not verified.</summary>
+    protected abstract int ReadUnchecked(Span<byte> into, long offset);
+
+    /// <summary>Reads a range that the update has not written, which has the old data or else zeros.</summary>
+    protected int ReadUnwritten(Span<byte> into, long offset)
+    {
+        if (offset < BasisEnd)
+            return ReadBasis(into[..(int)Math.Min(into.Length, BasisEnd - offset)], offset);
+
+        into.Clear();
+        return into.Length;
+    }
 
     protected bool IsChanged(long block) => block * BlockSize >= BasisEnd || Changed.Contains(block);
 

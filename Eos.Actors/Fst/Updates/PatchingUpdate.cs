@@ -61,21 +61,6 @@ internal sealed class PatchingUpdate : BlockUpdate, IUpdate
 
     void IUpdate.ExpectNext(ImmutableArray<FsId> locations) => _locations = locations;
 
-    public override int Read(Span<byte> into, long offset)
-    {
-        if (offset >= Length || into.IsEmpty)
-            return 0;
-
-        var (length, position) = _patches.Find(offset, (int)Math.Min(into.Length, Length - offset));
-        if (position is not null || offset >= TailStart)
-            return ReadWritten(into[..length], offset, position);
-        if (offset < BasisEnd)
-            return ReadBasis(into[..(int)Math.Min(length, BasisEnd - offset)], offset);
-
-        into[..length].Clear();
-        return length;
-    }
-
     public override void Write(ReadOnlySpan<byte> bytes, long offset)
     {
         if (bytes.IsEmpty)
@@ -101,6 +86,8 @@ internal sealed class PatchingUpdate : BlockUpdate, IUpdate
         CheckHolesUpTo(length);
         if (length == Length)
             return;
+        if (length < Length)
+            Written.CutAt(length);
 
         Guarded(() =>
         {
@@ -168,6 +155,14 @@ internal sealed class PatchingUpdate : BlockUpdate, IUpdate
         Disk.PatchJournals.Release(Record.File, _claim, _isComplete);
     }
 
+    protected override int ReadUnchecked(Span<byte> into, long offset)
+    {
+        var (length, position) = _patches.Find(offset, into.Length);
+        return position is not null || offset >= TailStart
+            ? ReadWritten(into[..length], offset, position)
+            : ReadUnwritten(into[..length], offset);
+    }
+
     /// <remarks>If the update is dropped, the page checksums are invalid, and readers verify the whole block.</remarks>
     protected override BlockSum SumBlock(long block, Span<byte> bytes)
     {
@@ -215,6 +210,7 @@ internal sealed class PatchingUpdate : BlockUpdate, IUpdate
     private void Store(ReadOnlySpan<byte> bytes, long offset)
     {
         ThrowIfFailed();
+        Written.Add(bytes, offset);
         try
         {
             var beforeTail = (int)Math.Clamp(TailStart - offset, 0, bytes.Length);

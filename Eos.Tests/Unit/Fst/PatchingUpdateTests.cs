@@ -160,6 +160,74 @@ public sealed class PatchingUpdateTests
         _replica.VerifySettled();
     }
 
+    [Theory]
+    [InlineData(ChecksumType.Adler32)]
+    [InlineData(ChecksumType.Md5)]
+    [InlineData(ChecksumType.None)]
+    public void A_bit_that_flips_in_a_running_append_is_neither_checksummed_nor_read(ChecksumType type)
+    {
+        var replica = new UpdatedReplica(1, Size, type);
+        using (var writer = replica.Begin())
+        {
+            writer.Apply(Write(Size, 3 * Block));
+            replica.Data.Flip((2 * Block) + 7);
+
+            AssertMismatch(() => writer.Update.Read(new byte[1], 2 * Block));
+            AssertMismatch(() => writer.Complete());
+        }
+
+        replica.VerifySettled();
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Overwriting_or_cutting_beside_a_flipped_bit_does_not_hide_it(bool cuts)
+    {
+        using var writer = _replica.Begin();
+        writer.Apply(Write(Size, 9000));
+        _replica.Data.Flip(Size + 10);
+
+        AssertMismatch(() => writer.Apply(cuts ? Resize(Size + 5000) : Write(Size + 5000, 10)));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_bit_that_flips_in_a_patch_fails_the_update(bool isInSeries)
+    {
+        _replica.IsInSeries = isInSeries;
+        using var writer = _replica.Begin();
+        writer.Apply(Write(isInSeries ? Size : 10, 5000));
+        _replica.RecordFile.Flip(_replica.RecordFile.Length - 1);
+
+        AssertMismatch(() => writer.Complete());
+    }
+
+    [Fact]
+    public void A_bit_that_flips_in_the_part_file_of_a_second_update_fails_it()
+    {
+        using var first = _replica.Begin();
+        using var second = _replica.Begin();
+        second.Apply(Write(10, 100));
+        var part = _replica.Device.Names.Single(name => name.Key.EndsWith(".part", StringComparison.Ordinal));
+        part.Value!.Flip(5000);
+
+        AssertMismatch(() => second.Complete());
+    }
+
+    [Fact]
+    public void A_bit_that_flips_in_a_gap_of_an_append_does_not_enter_the_checksum()
+    {
+        using var writer = _replica.Begin();
+        writer.Apply(Write(Size + 9000, 100));
+        _replica.Data.Flip(Size + 8000);
+
+        var next = writer.Complete();
+
+        Assert.Equal(ChecksumStream.Compute(ChecksumType.Adler32, next.Bytes), next.Record.Checksum);
+    }
+
     [Fact]
     public void A_complete_update_is_finalized_on_a_full_disk_even_in_a_hole()
     {
@@ -210,6 +278,9 @@ public sealed class PatchingUpdateTests
         _replica.VerifySettled();
         Assert.InRange(_replica.RecordFile.Space, 0, 16 << 10);
     }
+
+    private static void AssertMismatch(Action action) =>
+        Assert.StartsWith("checksum mismatch in the newly written bytes", Assert.Throws<DiskFault>(action).Message);
 
     private static FileChange RandomChange(Random random, int length)
     {
