@@ -122,7 +122,7 @@ public static class RestoreCommand
             state
         );
         var node = new NodeEncryption(data, EncryptionProbe.From(new Settings(config, "eos.node")));
-        return rows.Exists(row => EncryptionRequirement.Parse(row).IsRequired) && !node.OfDataFolder.IsEncrypted();
+        return rows.Exists(row => EncryptionRequirement.Parse(row).IsRequired) && !node.OfDataFolder.MayBeEncrypted();
     }
 
     /// <summary>Turns TLS on for a node that has never run, if the instance had its own authority.</summary>

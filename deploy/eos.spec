@@ -51,6 +51,7 @@ fi
 /usr/lib/systemd/system/eos*
 /usr/lib/systemd/system/multi-user.target.wants/eos-shutdown.service
 /usr/lib/systemd/system-generators/eos-fstab-generator
+/usr/lib/udev/rules.d/90-eos.rules
 /usr/sbin/mount.fuse.eos
 /usr/share/bash-completion/completions/eos
 /usr/share/doc/eos

@@ -125,7 +125,7 @@ internal static class MountRules
     /// <summary>A disk that lacks the required encryption is read-only, so that it can still be drained.</summary>
     private static FsHealth HealthOf(DiskSpace space, FilesystemFacts facts)
     {
-        if (facts.RequiresEncryption && !space.Encryption.IsEncrypted())
+        if (facts.RequiresEncryption && !space.Encryption.MayBeEncrypted())
             return Unencrypted;
         return space.IsReadOnly ? ReadOnly : Healthy;
     }

@@ -28,7 +28,8 @@ internal sealed class NodeEncryption
 
         // The metadata store is often on a file system of its own.
         var ofMetadata = probe.Detect(Path.Combine(dataFolder, "qdb"));
-        OfDataFolder = ofMetadata.IsEncrypted() ? probe.Detect(dataFolder) : ofMetadata;
+        var ofFolder = probe.Detect(dataFolder);
+        OfDataFolder = ofMetadata.IsEncrypted() || ofFolder == EncryptionKind.None ? ofFolder : ofMetadata;
     }
 
     public EncryptionProbe Probe { get; }
@@ -85,7 +86,7 @@ internal sealed class NodeEncryption
 
     private void RequireEncryptedFolder(string note)
     {
-        if (!OfDataFolder.IsEncrypted())
+        if (!OfDataFolder.MayBeEncrypted())
             throw new ConfigurationException(
                 $"the instance requires encryption, but the data folder {_folder} is not encrypted: "
                     + $"{EncryptionProbe.Advice}{note}"

@@ -186,7 +186,7 @@ internal sealed class Backups(
 
     private Task<Answer> MakeInFolderAsync(string path, int keep) => MakeAsync(FolderRow, async now =>
         {
-            if (roster.RequiresEncryption && !roster.Encryption.Probe.Detect(path).IsEncrypted())
+            if (roster.RequiresEncryption && !roster.Encryption.Probe.Detect(path).MayBeEncrypted())
                 throw new IOException(
                     $"the instance requires encryption, but {path} is not encrypted: {EncryptionProbe.Advice}"
                 );

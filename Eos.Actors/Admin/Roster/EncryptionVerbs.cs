@@ -45,10 +45,13 @@ internal static class EncryptionVerbs
             + $"{encrypted} of {all.Count} disks and folders are encrypted";
 
         var nodeWidth = all.Select(one => one.Node.Length).DefaultIfEmpty().Max();
+        var kindWidth = all.Select(one => one.Kind.Name().Length).DefaultIfEmpty().Max();
         var lines = all.Select(one =>
-            $"{one.Node.PadRight(nodeWidth)}  {one.Title, -16}  {one.Kind.Name(), -8}  {one.Path}".TrimEnd()
+            $"{one.Node.PadRight(nodeWidth)}  {one.Title, -16}  {StateOf(one)}  {one.Path}".TrimEnd()
         );
         return Rows([summary, .. all.Select(RecordOf)], [headline, .. lines]);
+
+        string StateOf(Storage one) => one.Kind.Name().PadRight(kindWidth);
     }
 
     private static AdminRecord RecordOf(Storage storage)
@@ -73,6 +76,12 @@ internal static class EncryptionVerbs
             return Refuse(
                 Errno.Busy,
                 $"not encrypted: {FormatList(plain)}. Encrypt each, or declare it in eos.node.encrypted-paths"
+            );
+        if (all.FindAll(one => one.Kind == EncryptionKind.Unverified) is [_, ..] unverified)
+            return Refuse(
+                Errno.Busy,
+                $"the cipher is not verified: {FormatList(unverified)}. Install the udev rule on each node "
+                    + "(docs/reference/encryption.md), or declare each in eos.node.encrypted-paths"
             );
         if (all.FindAll(one => !one.Kind.IsEncrypted()) is [_, ..] offline)
             return Refuse(Errno.Busy, $"offline, and so not verified: {FormatList(offline)}. Unlock or retire each");

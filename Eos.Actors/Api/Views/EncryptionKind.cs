@@ -11,6 +11,9 @@ internal enum EncryptionKind
 
     /// <summary>Eos cannot verify the encryption, but the administrator vouches for it.</summary>
     Declared = 4,
+
+    /// <summary>The device belongs to cryptsetup, but the node cannot see whether it encrypts everything.</summary>
+    Unverified = 5,
 }
 
 internal static class EncryptionKinds
@@ -22,6 +25,7 @@ internal static class EncryptionKinds
             EncryptionKind.Fscrypt => "fscrypt",
             EncryptionKind.DmCrypt => "dm-crypt",
             EncryptionKind.Declared => "declared",
+            EncryptionKind.Unverified => "unverified",
             _ => "unknown",
         };
 
@@ -30,4 +34,8 @@ internal static class EncryptionKinds
 
     public static bool IsEncrypted(this EncryptionKind kind) =>
         kind is EncryptionKind.Fscrypt or EncryptionKind.DmCrypt or EncryptionKind.Declared;
+
+    /// <summary>Checks whether storage that is already in use stays in use while encryption is required.</summary>
+    public static bool MayBeEncrypted(this EncryptionKind kind) =>
+        kind.IsEncrypted() || kind == EncryptionKind.Unverified;
 }

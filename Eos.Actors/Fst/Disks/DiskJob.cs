@@ -43,7 +43,7 @@ internal sealed record DiskJob(Func<object> Run, Func<Refusal, object> Failed)
             facts.RequiresEncryption
             && !x.Labelled
             && !disk.Volume.Exists(Path.Combine(disk.Root, FolderLabel.UuidLabel))
-            && !SpaceOf(disk, facts).Encryption.IsEncrypted()
+            && !SpaceOf(disk, facts).Encryption.MayBeEncrypted()
         )
             throw new DiskFault(
                 Errno.NoDevice,

@@ -30,7 +30,7 @@ internal sealed class EncryptionProbe(ImmutableArray<string> declared)
 
     public EncryptionKind Detect(string path) => WithDeclarations(Verify(path), path);
 
-    /// <summary>Returns the result of <see cref="Verify"/>, unless that is none and the path is declared.</summary>
+    /// <summary>Returns the result of <see cref="Verify"/>, unless the path is declared and not verified.</summary>
     public EncryptionKind WithDeclarations(EncryptionKind verified, string path) =>
         !verified.IsEncrypted() && declared.Any(folder => Covers(folder, path)) ? EncryptionKind.Declared : verified;
 
@@ -47,11 +47,9 @@ internal sealed class EncryptionProbe(ImmutableArray<string> declared)
                 return EncryptionKind.Fscrypt;
 
             // Btrfs has a device number of its own, and may span several devices.
-            var isEncrypted =
-                device.Major == 0 && BtrfsSpace.FindSysfsFolder(folder) is { } btrfs
-                    ? BlockDevice.AreEncrypted($"{btrfs}/devices")
-                    : BlockDevice.Of(device).IsEncrypted();
-            return isEncrypted ? EncryptionKind.DmCrypt : EncryptionKind.None;
+            return device.Major == 0 && BtrfsSpace.FindSysfsFolder(folder) is { } btrfs
+                ? BlockDevice.DetectEncryptionOfAll($"{btrfs}/devices")
+                : BlockDevice.Of(device).DetectEncryption();
         }
         catch (Exception failure) when (DiskFault.Covers(failure))
         {

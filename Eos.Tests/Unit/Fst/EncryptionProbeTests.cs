@@ -45,7 +45,39 @@ public sealed class EncryptionProbeTests : IDisposable
 
     [Fact]
     public void A_file_system_without_a_device_is_not_encrypted() =>
-        Assert.False(BlockDevice.Of(new(0, 45), _sysfs.Path).IsEncrypted());
+        Assert.Equal(EncryptionKind.None, BlockDevice.Of(new(0, 45), _sysfs.Path).DetectEncryption());
+
+    [Theory]
+    [InlineData("crypt=aes-xts-plain64", "dm-crypt")]
+    [InlineData("crypt=aes-xts-plain64 crypt=serpent-xts-plain64", "dm-crypt")]
+    [InlineData("crypt=aes-xts-plain64 linear=8:16", "none")]
+    [InlineData("linear=8:16", "none")]
+    [InlineData("crypt=cipher_null-ecb", "none")]
+    [InlineData("crypt=capi:ecb_cipher_null_-plain", "none")]
+    [InlineData("", "unverified")]
+    [InlineData(null, "unverified")]
+    public void LUKS_counts_only_if_all_of_its_targets_are_known_to_have_a_cipher(string? targets, string expected)
+    {
+        var volume = Mapping(Luks, Disk());
+        File.Delete(UdevEntryOf(volume));
+        if (targets is not null)
+            File.WriteAllText(UdevEntryOf(volume), $"E:DM_NAME=data1\nE:EOS_DM_TARGETS={targets}\n");
+
+        Assert.Equal(expected, KindOf(volume).Name());
+        Assert.Equal(expected, KindOf(Mapping(Lvm, Mapping(Luks, Disk()), volume)).Name());
+    }
+
+    [LinuxFact]
+    public async Task The_udev_rule_records_the_type_and_cipher_of_each_target_and_no_key()
+    {
+        var rule = File.ReadAllText(Path.Combine(Architecture.SourceTree.Root, "deploy/eos.rules"));
+        const string Table = "echo 0 8 crypt aes-xts-plain64 0123 0 8:16 0; echo 8 8 linear 8:16 8";
+        var script = rule.Split('\'')[1].Replace("$$", "$").Replace("/sbin/dmsetup", "dmsetup");
+
+        var outcome = await Child.RunAsync("/bin/sh", ["-c", $"dmsetup() {{ {Table}; }}; {script}"], []);
+
+        Assert.Equal("crypt=aes-xts-plain64 linear=8:16\n", outcome.Output);
+    }
 
     [Fact]
     public void A_stack_is_encrypted_if_no_disk_can_be_reached_without_passing_LUKS() => Seeds.ForAll(30, random =>
@@ -74,6 +106,7 @@ public sealed class EncryptionProbeTests : IDisposable
         Assert.Equal(EncryptionKind.None, Detect(_sysfs.Of("data10")));
         Assert.Equal(EncryptionKind.None, Detect(_sysfs.Of("missing")));
         Assert.Equal(EncryptionKind.DmCrypt, probe.WithDeclarations(EncryptionKind.DmCrypt, declared));
+        Assert.Equal(EncryptionKind.Declared, probe.WithDeclarations(EncryptionKind.Unverified, declared));
 
         // The test's own folder may really be encrypted.
         EncryptionKind Detect(string path) => probe.WithDeclarations(EncryptionKind.None, path);
@@ -104,8 +137,12 @@ public sealed class EncryptionProbeTests : IDisposable
         };
     }
 
-    private bool IsEncrypted(string device) =>
-        BlockDevice.Of(new(8, (uint)_devices.IndexOf(device)), _sysfs.Path).IsEncrypted();
+    private bool IsEncrypted(string device) => KindOf(device).IsEncrypted();
+
+    private EncryptionKind KindOf(string device) =>
+        BlockDevice.Of(new(8, (uint)_devices.IndexOf(device)), _sysfs.Path, udev: _sysfs.Path).DetectEncryption();
+
+    private string UdevEntryOf(string device) => _sysfs.Of($"b8:{_devices.IndexOf(device)}");
 
     private string Disk() => WithSlaves(Add(_sysfs.Of("devices/pci0/host0/target0/block"), "sd"), []);
 
@@ -123,6 +160,8 @@ public sealed class EncryptionProbeTests : IDisposable
         var device = WithSlaves(Add(_sysfs.Of("devices/virtual/block"), "dm-"), lower);
         Directory.CreateDirectory($"{device}/dm");
         File.WriteAllText($"{device}/dm/uuid", $"{uuid}\n");
+        File.WriteAllText($"{device}/dev", $"8:{_devices.IndexOf(device)}\n");
+        File.WriteAllText(UdevEntryOf(device), "E:EOS_DM_TARGETS=crypt=aes-xts-plain64\n");
         return device;
     }
 
