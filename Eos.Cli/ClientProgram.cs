@@ -7,11 +7,25 @@ namespace Eos.Cli;
 internal static class ClientProgram
 {
     /// <param name="hint">Returns a notice to print when a command connects, or null for no notice.</param>
-    public static async Task<int> RunAsync(string[] args, Func<GlobalOptions, string?>? hint = null)
+    /// <param name="moreHelp">Text to print after the output of the command.</param>
+    public static Task<int> RunAsync(string[] args, Func<GlobalOptions, string?>? hint = null, string moreHelp = "")
     {
         Connection.Preload();
+        var output = StandardOutput.ForCurrentProcess();
+        var terminal = Terminal.ForCurrentProcess(output);
+        return output.RunAsync(RunCommandAsync, terminal.Error);
+
+        async Task<int> RunCommandAsync()
+        {
+            var code = await RunAsync(terminal, args, hint);
+            await terminal.Out.WriteAsync(moreHelp);
+            return code;
+        }
+    }
+
+    private static async Task<int> RunAsync(Terminal terminal, string[] args, Func<GlobalOptions, string?>? hint)
+    {
         using var stopping = new CancellationTokenSource();
-        var terminal = Terminal.ForCurrentProcess();
         var session = new Session(
             terminal,
             options =>
@@ -50,14 +64,6 @@ internal static class ClientProgram
         var code = await new CommandLine(session, args.FirstOrDefault()).RunAsync(args, inShell: false, stopping.Token);
         if (code == CommandLine.Interrupted)
             await Task.WhenAny(session.DisposeAsync().AsTask(), Task.Delay(TimeSpan.FromSeconds(2)));
-        try
-        {
-            await terminal.Out.FlushAsync();
-        }
-        catch (IOException)
-        {
-            // The reader has closed the output pipe.
-        }
         return code;
 
         void Notice(string text) => terminal.Error.WriteLine($"eos: {text}");

@@ -83,7 +83,19 @@ internal static class LocalCommands
                 or "--man-page";
 
     /// <returns>The exit code, which is an errno.</returns>
-    public static async Task<int> RunAsync(string command, string[] args)
+    public static Task<int> RunAsync(string command, string[] args)
+    {
+        // A node or mount goes on serving when nobody reads its log.
+        if (command is "server" or "mount" && !args.Any(arg => arg is "--help" or "-h" or "--check" or "--init"))
+            return DispatchAsync(command, args);
+
+        var output = StandardOutput.ForCurrentProcess();
+        output.Text.AutoFlush = command == "demo" || !Console.IsOutputRedirected;
+        Console.SetOut(output.Text);
+        return output.RunAsync(() => DispatchAsync(command, args), Console.Error);
+    }
+
+    private static async Task<int> DispatchAsync(string command, string[] args)
     {
         var home = Home.ForCurrentUser;
         var own = Array.Find(HelpTexts, explained => NameOf(explained) == command);
@@ -142,7 +154,7 @@ internal static class LocalCommands
     private static Command ClientCommands() =>
         new CommandLine(
             new Session(
-                Terminal.ForCurrentProcess(),
+                Terminal.ForCurrentProcess(StandardOutput.ForCurrentProcess()),
                 _ =>
                     throw new InvalidOperationException("this command tree only describes commands and cannot connect"),
                 Names.Local

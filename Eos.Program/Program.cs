@@ -12,7 +12,5 @@ if (args is [var first, .. var rest] && LocalCommands.Has(first))
 if (args is ["help", var topic] && LocalCommands.Has(topic))
     return await LocalCommands.RunAsync(topic, ["--help"]);
 var hint = LocalInstanceDiscovery.ConfigureClient(Home.ForCurrentUser);
-var code = await ClientProgram.RunAsync(args is ["-h"] ? ["--help"] : args, hint);
-if (args is ["--help" or "-h" or "help"])
-    Console.Write($"\nMounting, and running nodes:\n{LocalCommands.Usage}");
-return code;
+var moreHelp = args is ["--help" or "-h" or "help"] ? $"\nMounting, and running nodes:\n{LocalCommands.Usage}" : "";
+return await ClientProgram.RunAsync(args is ["-h"] ? ["--help"] : args, hint, moreHelp);

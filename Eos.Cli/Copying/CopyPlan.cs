@@ -8,6 +8,9 @@ internal sealed record FileCopy(TransferPath From, TransferPath To, long? Size, 
 {
     /// <summary>The mode of a source file in Eos, or null if it is unknown.</summary>
     public uint? Mode { get; init; }
+
+    /// <summary>The file in Eos whose contents an append repeats, or null if the copy is not such an append.</summary>
+    public FileId? Extends { get; init; }
 }
 
 /// <summary>A target directory whose source is not readable by other users.</summary>

@@ -80,7 +80,7 @@ internal sealed class CopyRun(Session session, FileCopier copier, int jobs)
                     $"{file.From} => {file.To} finished, {copied.Size} bytes, checksum {copied.Checksum.Hex}, {TimeProvider.System.GetElapsedTime(started).TotalMilliseconds:0} ms"
                 );
             if (printsChecksum)
-                Print($"path={file.To} size={copied.Size} checksum={copied.Checksum.Hex}");
+                PrintChecksum(file.To, copied);
         }
         catch (EosException failure) when (failure.Why != Errno.NoNetwork)
         {
@@ -122,10 +122,12 @@ internal sealed class CopyRun(Session session, FileCopier copier, int jobs)
             session.Terminal.Error.WriteLine("debug: " + line);
     }
 
-    private void Print(string line)
+    /// <summary>Prints to standard error if the data goes to standard output.</summary>
+    private void PrintChecksum(TransferPath target, CopyResult copied)
     {
+        var writer = target.Kind == TransferPathKind.Stream ? session.Terminal.Error : session.Out;
         lock (_printing)
-            session.Out.WriteLine(line);
+            writer.WriteLine($"path={target} size={copied.Size} checksum={copied.Checksum.Hex}");
     }
 
     /// <summary>Converts the cumulative byte count of one file into increments of the shared counters.</summary>

@@ -60,7 +60,11 @@ internal sealed partial class FileCopier
             there.Checksum,
             null
         );
-        var whole = copy with { Size = copy.Size is { } more ? more + (long)there.Size : null };
+        var whole = copy with
+        {
+            Size = copy.Size is { } more ? more + (long)there.Size : null,
+            Extends = new FileId(there.Id),
+        };
         return await PipedAsync(
             whole,
             progress,

@@ -165,7 +165,10 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Fi
             rules.PreserveTimes && copy.Modified is { } modified
                 ? copy.To.Query.SetItem(GatewayProtocol.ModifiedOption, modified.ToString())
                 : copy.To.Query;
-        var options = new PutOptions((ulong?)copy.Size, rules.Overwrite) { Query = query };
+
+        // An append must not replace a file that another client has stored meanwhile.
+        var overwrites = rules.Appends ? copy.Extends is not null : rules.Overwrite;
+        var options = new PutOptions((ulong?)copy.Size, overwrites) { Query = query, Replaces = copy.Extends };
         var stored = await WithParentsAsync(
             copy.To.Path,
             () => client.PutAsync(copy.To.Path, summing, options, progress, cancel),
@@ -184,13 +187,8 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Fi
     private async Task<CopyResult> DownloadAsync(FileCopy copy, IProgress<long> progress, CancellationToken cancel)
     {
         var path = Path.GetFullPath(copy.To.Path);
-        if (path.StartsWith("/dev/", StringComparison.Ordinal))
-        {
-            await using var device = await OpenLocalAsync(path, () =>
-                new FileStream(path, FileMode.Open, FileAccess.Write)
-            );
-            return await GetAsync(copy, device, progress, cancel);
-        }
+        if (LocalKinds.MustBeWrittenInPlace(path))
+            return await InPlaceTarget.WriteAsync(path, rules, to => GetAsync(copy, to, progress, cancel), cancel);
         if (
             new FileInfo(path) is { LinkTarget: not null } link
             && link.ResolveLinkTarget(returnFinalTarget: true) is { } real

@@ -30,6 +30,14 @@ internal static partial class LocalKinds
     private const int StatxSize = 256,
         ModeOffset = 28;
 
+    /// <summary><c>AT_EMPTY_PATH</c>, <c>STATX_INO</c>, and the offsets of the inode and the device.</summary>
+    private const int AtEmptyPath = 0x1000;
+    private const uint StatxInode = 0x100;
+    private const int InodeOffset = 32,
+        DeviceOffset = 136;
+
+    private const int MaxLinks = 40;
+
     /// <summary>Returns the file type. Throws ENOENT for a missing file or dangling link, ELOOP for a loop.</summary>
     public static LocalKind Detect(string path)
     {
@@ -41,6 +49,17 @@ internal static partial class LocalKinds
         var why = (Errno)Marshal.GetLastPInvokeError();
         throw new EosException(why, $"{path}: {why.Text()}");
     }
+
+    /// <summary>Checks whether a path leads to this process's standard output, as <c>/dev/stdout</c> does.</summary>
+    public static bool IsStandardOutput(string path) =>
+        OperatingSystem.IsLinux() && IdOf(AtFdCwd, path) is { } id && id == IdOf(1, "");
+
+    /// <summary>Checks for a pipe, a device or an open descriptor, which a rename would only replace.</summary>
+    public static bool MustBeWrittenInPlace(string path) =>
+        OperatingSystem.IsLinux()
+        && IdOf(AtFdCwd, path) is not null
+        && Detect(path) is not LocalKind.Directory and var kind
+        && (kind != LocalKind.File || IsDescriptor(path));
 
     /// <summary>Returns an error if an entry cannot be opened by the path that .NET reports, or else null.</summary>
     public static EosException? ValidateName(DirectoryInfo folder, FileSystemInfo entry)
@@ -68,6 +87,27 @@ internal static partial class LocalKinds
             LocalKind.Link => "a symbolic link",
             _ => "of an unknown kind",
         };
+
+    private static bool IsDescriptor(string path)
+    {
+        FileSystemInfo? file = new FileInfo(path);
+        for (var links = 0; file is not null && links < MaxLinks; links++)
+        {
+            if (file.FullName.Split('/') is ["", "dev", "fd", _] or ["", "proc", .., "fd", _])
+                return true;
+            file = file.ResolveLinkTarget(returnFinalTarget: false);
+        }
+        return false;
+    }
+
+    /// <summary>Identifies the file at a path, or at the descriptor without one. Null if it is missing.</summary>
+    private static (ulong Device, ulong Inode)? IdOf(int descriptor, string path)
+    {
+        Span<byte> result = stackalloc byte[StatxSize];
+        return statx(descriptor, path, AtEmptyPath, StatxInode, ref MemoryMarshal.GetReference(result)) == 0
+            ? (MemoryMarshal.Read<ulong>(result[DeviceOffset..]), MemoryMarshal.Read<ulong>(result[InodeOffset..]))
+            : null;
+    }
 
     [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int statx(int directory, string path, int flags, uint mask, ref byte result);

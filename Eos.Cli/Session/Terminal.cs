@@ -68,14 +68,13 @@ internal sealed class Terminal(
     }
 
     /// <summary>Creates a terminal for the standard streams of this process.</summary>
-    public static Terminal ForCurrentProcess()
+    public static Terminal ForCurrentProcess(StandardOutput stdout)
     {
-        var stdout = Console.OpenStandardOutput();
         return new Terminal(
-            new StreamWriter(stdout, Utf8, 1 << 16, leaveOpen: true),
+            stdout.Text,
             new StreamWriter(Console.OpenStandardError(), Utf8, 1 << 10, leaveOpen: true) { AutoFlush = true },
             stdout,
-            new InterruptibleInput(Console.OpenStandardInput()),
+            new InterruptibleInput(StandardStream.OpenInput()),
             !Console.IsOutputRedirected,
             !Console.IsInputRedirected
         );

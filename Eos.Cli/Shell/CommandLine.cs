@@ -138,10 +138,6 @@ internal sealed class CommandLine
         {
             return Interrupted;
         }
-        catch (IOException broken) when (broken.HResult == 32)
-        {
-            return 0; // The reader closed the pipe (EPIPE). As in other Unix tools, this is not an error.
-        }
         catch (Exception local) when (local is IOException or UnauthorizedAccessException)
         {
             return Failure.Report(

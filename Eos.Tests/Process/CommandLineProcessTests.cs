@@ -112,6 +112,54 @@ public class CommandLineProcessTests(OneNode one) : IClassFixture<OneNode>
         Assert.Equal("some bytes\n", await Program(0, "cat", "/eos/dev/from stdin"));
     }
 
+    [LinuxFact]
+    public async Task Lost_output_fails_the_command_and_pipes_get_exactly_the_data()
+    {
+        const string Script = """
+            set -eu; cd $FOLDER; F=/eos/dev/streams; seq 100000 > data
+            eos() { dotnet $PROGRAM "$@"; }
+            exits() { code=0; "${@:2}" || code=$?; [ $code = $1 ] || { echo "$*: got $code" >&2; return 1; }; }
+            pause() { until [ -e started ]; do sleep 0.1; done; sleep 2; }
+
+            { head -c 5 data; pause; tail -c +6 data; } | {
+              python3 -c 'import os; os.set_blocking(0, False)'; touch started; eos cp - $F; }
+            exits 28 eos ls /eos/dev > /dev/full; exits 28 eos --json stat /eos/missing > /dev/full
+            exits 5 eos cat $F >&-
+            eos cat $F | head -1; [ ${PIPESTATUS[0]} = 141 ]
+            eos cp --checksum $F /dev/stdout | cmp - data
+            mkfifo pipe; eos cp $F pipe & timeout 60 cmp pipe data; wait $!; [ -p pipe ]
+            seq 200000 > held; exec 7<> held; eos cp $F /dev/fd/7; cmp - data <&7
+            """;
+        var folder = Directory.CreateDirectory(Node.Scratch("streams")).FullName;
+
+        var outcome = await Child.RunAsync(
+            "/bin/bash",
+            ["-xc", Script],
+            [.. Node.Client, ("FOLDER", folder), ("PROGRAM", Child.PathOf("eos-cli.dll"))]
+        );
+
+        Assert.True(outcome.Code == 0, outcome.Error);
+    }
+
+    [Fact]
+    public async Task No_concurrent_append_that_succeeds_is_lost()
+    {
+        for (var round = 0; round < 3; round++)
+        {
+            var target = $"/eos/dev/appended-{round}";
+            await File.WriteAllTextAsync(Node.Scratch("line"), "line\n");
+
+            var outcomes = await Task.WhenAll(
+                Enumerable
+                    .Range(0, 12)
+                    .Select(_ => Task.Run(() => Node.CliAsync("cp", "-a", Node.Scratch("line"), target)))
+            );
+
+            var stored = await Program(0, "cat", target);
+            Assert.Equal(outcomes.Count(outcome => outcome.Code == 0), stored.Count('\n'));
+        }
+    }
+
     [Fact]
     public async Task Parallel_streams_appends_and_wildcards_copy_the_bytes_unchanged()
     {

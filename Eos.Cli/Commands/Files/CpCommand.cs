@@ -91,7 +91,8 @@ internal static class CpCommand
                     Encryption.RequireNoOption(key, value);
                 await RootUrl.RequireOwnAsync(session, parsed.GetValue(places)!, cancel);
                 var sources = all[..^1];
-                var target = all[^1];
+                var isOutput = all[^1].Kind == TransferPathKind.Local && LocalKinds.IsStandardOutput(all[^1].Path);
+                var target = isOutput ? TransferPath.Parse("-") : all[^1];
                 var quiet = parsed.GetValue(silent) || session.Options.Silent;
                 if (parsed.GetValue(jobs) is < 1 or > 256)
                     throw new EosException(Errno.Invalid, "--jobs must be between 1 and 256");
