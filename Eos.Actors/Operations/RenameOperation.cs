@@ -69,6 +69,8 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
                 is { } notShared
         )
             return Refuse(notShared);
+        if (await new MoveOutCheck(Session).RunAsync(source, found, target.Path) is { } unreadable)
+            return Refuse(unreadable);
         if (request.IsTrial)
             return new Done(Op);
 
