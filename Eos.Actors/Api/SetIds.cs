@@ -18,6 +18,9 @@ internal static class SetIds
     /// <summary>A <c>chmod</c> flag for a change that is not meant to make the entry private.</summary>
     public const uint StaysOpen = 2;
 
+    /// <summary>A <c>chmod</c> flag for a copied mode, which leaves the mark of a private file as it is.</summary>
+    public const uint KeepsMark = 4;
+
     /// <summary>The left shift at which a new entry's mode carries the bits that the umask removed.</summary>
     public const int UmaskShift = 16;
 }

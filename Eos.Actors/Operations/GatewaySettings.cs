@@ -60,12 +60,6 @@ public sealed record GatewaySettings
         CapabilityLife = AtLeast(s, "capability-ttl", TimeSpan.FromSeconds(1));
         HasAutomaticReplicas = s.Text("replicas") == "auto";
         IsReachable = s.Flag("reachable");
-        IsPosix = s.Text("permissions") switch
-        {
-            "posix" => true,
-            "eos" => false,
-            var other => throw new ArgumentException($"eos.gateway.permissions must be eos or posix, but is '{other}'"),
-        };
         var replicas = HasAutomaticReplicas ? 1 : Between(s, "replicas", 1, LayoutPolicy.MaxStripes);
         var checksum = ChecksumNames.TryParse(s.Text("checksum"), out var type)
             ? type
@@ -179,9 +173,6 @@ public sealed record GatewaySettings
 
     /// <summary>Whether other machines can reach this node.</summary>
     internal bool IsReachable { get; }
-
-    /// <summary>Whether a new instance uses POSIX permissions everywhere.</summary>
-    internal bool IsPosix { get; }
 
     public ulong MaxFileSize { get; }
 

@@ -26,10 +26,6 @@ internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, Oper
     protected override async Task<IFinal> RunAsync()
     {
         var settings = Facts.Settings;
-        var isEmbedded = Facts.Roster() is null;
-        if (isEmbedded && !settings.IsReachable && !settings.IsPosix)
-            return await MakeAsync(Open);
-
         var found = await new StatOperation(new Stat(_head, Top), Who, Facts).RunAsync(Context);
         if (found is Status && !settings.IsReachable)
             return new Done(Op);
@@ -71,8 +67,6 @@ internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, Oper
     /// <summary>Sets POSIX permissions on <c>/eos</c> for the top directory to inherit. Returns any error.</summary>
     private async Task<IFinal?> SetPermissionsAsync()
     {
-        if (!Facts.Settings.IsPosix)
-            return null;
         var set = NoOptions.Add(PosixRules.Key, PosixRules.Posix);
         var done = await WithOwnIdAsync(call =>
             new OwnershipOperation(new ChangeAttributes(HeadOf(call), "/eos", set, "", false), Who, Facts).RunAsync(

@@ -39,7 +39,7 @@ internal static class SettingKeys
     {
         if (!key.StartsWith("eos.", StringComparison.Ordinal))
             return kind == Kind.Section ? null : FindErrorOutsideEos(key);
-        if (Plugins.Any(plugin => key.StartsWith(plugin, StringComparison.Ordinal)))
+        if (RemovedSettings.Contains(key) || Plugins.Any(plugin => key.StartsWith(plugin, StringComparison.Ordinal)))
             return null;
         if (!Known.TryGetValue(AsDefault(RenamedSettings.CurrentName(key)), out var wanted))
             return kind == Kind.Section ? null : $"there is no setting {key}; the nearest is {Nearest(key).Key}";

@@ -29,6 +29,7 @@ public class SettingsTests
     public void Every_released_key_is_still_recognized() =>
         Assert.Empty(
             File.ReadAllLines(RepositoryFile.Path("Eos.Tests/Golden/released-keys.txt"))
+                .Where(key => !RemovedSettings.Contains(key))
                 .Select(RenamedSettings.CurrentName)
                 .Except(Keys().Select(k => k.Key))
         );

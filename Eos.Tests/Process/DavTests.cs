@@ -58,7 +58,7 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
         await _dav.MustAsync(403, "PROPPATCH", "closed/f", Patch("<a xmlns='x'>1</a>"));
         await _dav.MustAsync(403, "MOVE", "closed/f", null, To("mine"));
         await _dav.MustAsync(403, "COPY", "secret", null, To("mine"));
-        await MustAsync("chmod 711 /eos/dev/secret");
+        await MustAsync("chmod 711 /eos/dev/secret", "chmod 600 /eos/dev/secret/f");
         await _dav.MustAsync(403, "COPY", "secret/f", null, To("mine/f"));
         Assert.Equal("mine", await _dav.ReadAsync("mine/f"));
     }

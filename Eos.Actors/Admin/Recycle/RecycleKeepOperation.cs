@@ -103,7 +103,7 @@ internal sealed class RecycleKeepOperation(AdminFacts admin, OperationFacts fact
         Func<DirectoryProtocol.Call, DirectoryProtocol.ICommand>[] steps =
         [
             call => new DirectoryProtocol.SetAttributes(id, call, staged, NoOptions, [PosixAcl.AccessKey], false),
-            call => new DirectoryProtocol.ChangeMode(id, call, staged, file.Mode),
+            call => new DirectoryProtocol.ChangeMode(id, call, staged, file.Mode) { SetIds = SetIds.KeepsMark },
             call => new DirectoryProtocol.ChangeOwner(id, call, staged, file.Owner.Uid, file.Owner.Gid),
             call => new DirectoryProtocol.HandOverFile(id, call, staged, copy.Value, to, attributes),
         ];

@@ -50,7 +50,17 @@ internal abstract class AccessOperation(AdminFacts admin, OperationFacts facts) 
 
     /// <summary>Checks for an administrator, or a user who may share the entry.</summary>
     protected bool MaySeeHolders(AccessProbe probe) =>
-        Who.IsRoot || (!IsRecipient(probe) && Decide(EntryAction.AddShare, probe.Found).IsAllowed);
+        Who.IsRoot || (!IsRecipient(probe) && Decide(EntryAction.AddShare, AsMarked(probe.Found)).IsAllowed);
+
+    /// <summary>Treats a file of an older tree as marked, because its owner can mark it at any time.</summary>
+    private static FoundEntry AsMarked(FoundEntry found)
+    {
+        if (found is not FoundFile file)
+            return found;
+
+        var marked = file.Record with { Attributes = file.Record.Attributes.SetItems(PrivateMarks.Mark) };
+        return file with { Entry = new FileEntry(file.Entry.Name, marked) };
+    }
 
     /// <summary>Returns the error for a caller who may not see who has access.</summary>
     protected Refused RefuseToList(AccessProbe probe)

@@ -51,8 +51,7 @@ internal abstract class ClosingOperation(AdminFacts admin, OperationFacts facts)
                 };
     }
 
-    protected static bool HasOwnPermissions(AccessProbe probe) =>
-        probe.File is not { } file || PosixRules.ModeApplies(probe.Directory, file);
+    protected static bool HasOwnPermissions(AccessProbe probe) => probe.File is not { IsLink: true };
 
     /// <summary>Checks for a removed user's directory that the caller, as a member of its team, has in full.</summary>
     protected bool MayTakeOver(AccessProbe probe) =>

@@ -77,7 +77,13 @@ internal sealed class CloseToSharesOperation(AdminFacts admin, OperationFacts fa
 
         // Closing what a recipient has created takes it over.
         (probe, end) = await FindProbeAsync();
-        return end ?? await EndAccessAsync(probe);
+        if (end is not null)
+            return end;
+
+        // A node of the previous release does not mark a file in a chmod.
+        return probe.File is { } file && !PosixRules.ModeApplies(probe.Directory, file)
+            ? Refuse(Errno.NotSupported, $"{probe.Real}: still follows its directory; upgrade all nodes and try again")
+            : await EndAccessAsync(probe);
     }
 
     /// <summary>Makes the caller the owner of what a removed user has left to a team. Returns any error.</summary>

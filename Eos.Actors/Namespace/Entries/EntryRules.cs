@@ -237,6 +237,8 @@ public static class EntryRules
             facts
         );
         file = PosixCreation.WithAcl(s.Self!, file);
+        if (!EntryRoles.OfName(c.Name).IsUnfinished())
+            file = PrivateMarks.OfNew(s.Self!, file, c.NewMode);
         file = file with
         {
             Attributes = RecipientEntries.Mark(file.Attributes.SetItems(c.Attributes), c.Call.Caller, s.Self!),

@@ -59,7 +59,7 @@ internal static class ImportRules
                 },
             };
 
-    /// <summary>Applies the imported properties. A private file stays private outside POSIX trees too.</summary>
+    /// <summary>Applies the imported properties. A private file stays private in an older tree too.</summary>
     /// <param name="file">The new file, with the owner from its open.</param>
     public static FileRecord Apply(DirectoryRecord directory, FileRecord file, FileImport import)
     {
@@ -75,9 +75,7 @@ internal static class ImportRules
             .SetItems(import.Attributes);
         if (PosixAcl.Of(import.Attributes, import.Mode) is { } acl)
             attributes = attributes.SetItem(PosixAcl.AccessKey, acl.StoredText);
-        if (!directory.IsPosix() && FileImport.NeedsOwnMode(import.Mode, import.Attributes))
-            attributes = attributes.SetItem(PosixRules.Key, PosixRules.Posix);
-        return file with
+        var imported = file with
         {
             Owner = import.Owner ?? file.Owner,
             Mode = import.Mode & Modes.PermissionsAndSticky,
@@ -85,5 +83,6 @@ internal static class ImportRules
             Times = file.Times with { Modified = import.Modified },
             Attributes = attributes,
         };
+        return PrivateMarks.Apply(directory, imported);
     }
 }

@@ -52,6 +52,7 @@ public static class OpenRules
             return wait;
 
         c = c with { Plan = SaveRules.PlanUpload(s, c, entry as FileEntry, facts) };
+        c = c with { Plan = PrivateMarks.PlanUpload(s, c, entry as FileEntry, facts) };
         c = c with { Plan = RecipientEntries.PlanUpload(s.Self!, c, isNew: entry is null) };
         var open = new OpenRecord(
             new OpenId(c.Call.Op),

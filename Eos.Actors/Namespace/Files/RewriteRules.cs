@@ -77,7 +77,7 @@ internal static class RewriteRules
         c.Plan.Continues
         && entry is FileEntry { File: { Content: { Size: 0, Locations.IsEmpty: true }, IsLink: false } file }
         && file.Owner.Uid == c.Call.Caller.Uid
-        && (!s.Self!.IsPosix() || c.Authorize(s, facts, EntryAction.Create) is null);
+        && c.Authorize(s, facts, EntryAction.Create) is null;
 
     /// <summary>Checks whether the old file was just truncated by a mount, and so is not an S3 version.</summary>
     public static bool FillsEmptied(OpenPlan plan, FileRecord old) => plan.Continues && IsPlaceholder(old);

@@ -31,10 +31,11 @@ internal static class VersionModes
         foreach (var entry in created)
             decision =
                 EntryRoles.OfName(entry.Name) == EntryRole.ObjectVersion
-                    ? Narrow(decision, ObjectHistory(after, entry), isNewestFirst: true)
+                    ? Narrow(decision, after.Self!, ObjectHistory(after, entry), isNewestFirst: true)
                 : IsFileVersion(entry)
                     ? Narrow(
                         decision,
+                        after.Self!,
                         after.Entries.All.OfType<FileEntry>().Where(IsFileVersion).Reverse(),
                         isNewestFirst: false
                     )
@@ -60,19 +61,33 @@ internal static class VersionModes
 
     /// <param name="history">The versions, newest first.</param>
     /// <param name="isNewestFirst">Whether only the first version is new, so the rest are consistent.</param>
-    private static Decision Narrow(Decision decision, IEnumerable<FileEntry> history, bool isNewestFirst)
+    private static Decision Narrow(
+        Decision decision,
+        DirectoryRecord directory,
+        IEnumerable<FileEntry> history,
+        bool isNewestFirst
+    )
     {
+        var stamp = decision.Events[0].Stamp;
         FileRecord? newer = null;
         foreach (var entry in history)
         {
             var mode =
                 entry.File.Mode
                 & (newer is null ? uint.MaxValue : ~Modes.GroupAndOthers | AllowedBy(newer, entry.File));
-            if (mode != entry.File.Mode)
-                decision = decision.And(new ModeChanged(decision.Events[0].Stamp, entry.Name, mode));
-            else if (newer is not null && isNewestFirst)
+            var narrowed = entry.File with { Mode = mode };
+            var needsMark =
+                newer is not null
+                && PosixRules.IsPrivate(directory, newer)
+                && PrivateMarks.NeedsMark(directory, narrowed);
+            if (mode == entry.File.Mode && !needsMark && newer is not null && isNewestFirst)
                 break;
-            newer = entry.File with { Mode = mode };
+
+            if (mode != entry.File.Mode)
+                decision = decision.And(new ModeChanged(stamp, entry.Name, mode));
+            if (needsMark)
+                decision = decision.And(new AttributesChanged(stamp, entry.Name, PrivateMarks.Mark, []));
+            newer = needsMark ? PrivateMarks.Apply(directory, narrowed) : narrowed;
         }
         return decision;
     }

@@ -31,8 +31,7 @@ public static class OwnershipRules
         var mode = c.Mode & (mask | Sticky) & (Modes.Permissions | Sticky);
         if (file is null && (c.Mode & NoInheritance) == 0)
             mode |= Permission.Inherit;
-        var mayKeep =
-            file is null && s.Self!.IsPosix() && ((c.SetIds & SetIds.Exact) == 0 || (c.SetIds & SetIds.Group) != 0);
+        var mayKeep = file is null && ((c.SetIds & SetIds.Exact) == 0 || (c.SetIds & SetIds.Group) != 0);
         var kept = mayKeep ? s.Self!.SetIds & SetIds.Group : 0;
         var changed = new ModeChanged(c.StampAt(facts), c.Name, mode)
         {
@@ -56,6 +55,8 @@ public static class OwnershipRules
             events.Add(new AttributesChanged(changed.Stamp, c.Name, none.Add(PrivateEntries.InheritedKey, "1"), []));
         else if (attributes.ContainsKey(PrivateEntries.InheritedKey))
             events.Add(new AttributesChanged(changed.Stamp, c.Name, none, [PrivateEntries.InheritedKey]));
+        if (file is not null && PrivateMarks.AfterChmod(s.Self!, file, c, changed.Stamp) is { } marked)
+            events.Add(marked);
 
         // The entry would otherwise stay open to the recipient who created it.
         var isOnPurpose = PrivateEntries.IsPrivate(changed.Mode) && (c.SetIds & SetIds.StaysOpen) == 0;
@@ -115,7 +116,7 @@ public static class OwnershipRules
     public static Refusal? MayChangeMode(Caller caller, DirectoryRecord directory, FileRecord? file) =>
         Authorization.Authorize(caller, EntryAction.ChangeMode, directory, file).Denial;
 
-    /// <summary>Allows an owner change with <c>c</c>, and lets POSIX owners switch to one of their groups.</summary>
+    /// <summary>Allows an owner change with <c>c</c>, and lets owners switch to one of their groups.</summary>
     public static Refusal? MayChangeOwner(Caller caller, DirectoryRecord directory, FileRecord? file, Owner wanted) =>
         Authorization.Authorize(caller, EntryAction.ChangeOwner(wanted), directory, file).Denial;
 
@@ -131,10 +132,7 @@ public static class OwnershipRules
         AttributeRules.Effective(caller, directory).TryGetValue(OwnerKey, out var listed)
         && (listed == "*" || (caller.Auth.Length > 0 && listed.Split(',').Contains(caller.Auth)))
             ? directory.Owner
-            : new Owner(
-                caller.Uid,
-                (directory.SetIds & SetIds.Group) != 0 && directory.IsPosix() ? directory.Owner.Gid : caller.Gid
-            );
+            : new Owner(caller.Uid, (directory.SetIds & SetIds.Group) != 0 ? directory.Owner.Gid : caller.Gid);
 
     /// <summary>Checks whether the caller may see <c>sys.*</c> attributes, by being allowed to change some.</summary>
     public static bool SeesSystemAttributes(Caller caller, DirectoryRecord directory, FileRecord? file = null) =>

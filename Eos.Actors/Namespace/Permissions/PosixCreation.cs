@@ -6,11 +6,11 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>Computes the mode and ACLs of new and overwritten entries under POSIX permissions.</summary>
+/// <summary>Computes the mode and ACLs of new and overwritten entries.</summary>
 internal static class PosixCreation
 {
     /// <summary>The private placeholder mode of an unpublished upload that requested no mode.</summary>
-    private const uint PlaceholderMode = Permission.Sticky | Modes.OwnerReadWrite;
+    public const uint PlaceholderMode = Permission.Sticky | Modes.OwnerReadWrite;
 
     private const uint ReadWriteForAll = Modes.AllRead | Modes.AllWrite;
 
@@ -31,11 +31,12 @@ internal static class PosixCreation
     /// <summary>Returns the mode of a new file, given the default of the instance.</summary>
     public static uint FileMode(DirectoryRecord directory, string name, uint? wanted, uint standard)
     {
-        if (!directory.IsPosix())
+        var acl = DefaultAclOf(directory);
+        if (acl is null && !directory.IsPosix())
             return wanted ?? standard;
         if (wanted is null && (directory.HoldsParts() || EntryRoles.OfName(name).IsUnfinished()))
             return PlaceholderMode;
-        if (DefaultAclOf(directory) is { } acl)
+        if (acl is not null)
             return Masked(TeamDirectory.ModeOfNew(directory, wanted) ?? ReadWriteForAll, acl);
         return wanted
             ?? (
@@ -89,17 +90,19 @@ internal static class PosixCreation
                 new AttributesChanged(stamp, upload.Name, kept, [.. rules.Except(kept.Keys)]),
             ];
         }
-        return directory.IsPosix() && upload.File.Mode == PlaceholderMode
-            ? [new ModeChanged(stamp, upload.Name, FileMode(directory, name, null, facts))]
-            : [];
+        if (upload.File.Mode != PlaceholderMode)
+            return [];
+
+        var changed = new ModeChanged(stamp, upload.Name, FileMode(directory, name, null, facts));
+        return PrivateMarks.NeedsMark(directory, upload.File with { Mode = changed.Mode })
+            ? [changed, new AttributesChanged(stamp, upload.Name, PrivateMarks.Mark, [])]
+            : [changed];
     }
 
     /// <summary>Applies POSIX inheritance to a new directory, even if attribute inheritance is off.</summary>
     /// <param name="wanted">The requested mode, or null for the parent's.</param>
     public static DirectoryRecord Directory(DirectoryRecord parent, DirectoryRecord seed, uint? wanted)
     {
-        if (!parent.IsPosix())
-            return seed;
         seed = seed with { SetIds = parent.SetIds & SetIds.Group };
         var acl = DefaultAclOf(parent);
         if (acl is not null)
@@ -121,7 +124,6 @@ internal static class PosixCreation
 
     private static PosixAcl? DefaultAclOf(DirectoryRecord directory) =>
         directory.Attributes.TryGetValue(PosixAcl.DefaultKey, out var text)
-        && directory.IsPosix()
         && PosixAcl.Parse(text) is { IsComplete: true } acl
             ? acl
             : null;

@@ -7,7 +7,7 @@ namespace Eos.Namespace;
 
 /// <summary>
 /// Determines where per-file modes count: in directories with <see cref="Key"/>, which is always inherited, and for
-/// private files moved out of such a directory, which take the attribute along.
+/// files that have the attribute themselves. See <see cref="PrivateMarks"/> for the older trees that lack it.
 /// </summary>
 internal static class PosixRules
 {
@@ -39,6 +39,12 @@ internal static class PosixRules
     public static FileRecord Arriving(DirectoryRecord directory, FileRecord file) =>
         directory.IsPosix() ? file with { Attributes = file.Attributes.Remove(Key) } : file;
 
+    /// <summary>Rejects a POSIX ACL on an older directory while nodes may run that would ignore it.</summary>
+    public static Refusal? CheckAclFormat(DirectoryRecord directory, IEnumerable<string> keys, int format) =>
+        !directory.IsPosix() && keys.Any(PosixAcl.IsKey)
+            ? Levels.Require(Levels.SafeDefaultsFormat, format, "a POSIX ACL on this directory")
+            : null;
+
     /// <summary>Stores a command's access ACL together with the mode derived from it.</summary>
     public static Decision SetAcl(DirectoryState s, SetAttributes c, FileRecord? file, Facts facts)
     {
@@ -50,7 +56,10 @@ internal static class PosixRules
             | ((mode & Permission.Inherit) == 0 ? OwnershipRules.NoInheritance : 0);
         var changed = OwnershipRules.ChangeMode(
             s,
-            new ChangeMode(c.Directory, c.Call, c.Name, bits) { SetIds = setIds },
+            new ChangeMode(c.Directory, c.Call, c.Name, bits)
+            {
+                SetIds = acl.IsExtended ? setIds | SetIds.KeepsMark : setIds,
+            },
             facts
         );
         var attributes = acl.IsExtended

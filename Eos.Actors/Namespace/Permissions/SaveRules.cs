@@ -278,7 +278,9 @@ internal static class SaveRules
             return decision;
 
         var closed = Close(file, old);
-        var set = s.Self!.IsPosix() ? closed.Attributes : closed.Attributes.SetItem(PosixRules.Key, PosixRules.Posix);
+        var set = PosixRules.ModeApplies(s.Self!, file)
+            ? closed.Attributes
+            : closed.Attributes.SetItems(PrivateMarks.Mark);
         return decision
             .And(new ModeChanged(StampOf(facts), name, closed.Mode))
             .And(new AttributesChanged(StampOf(facts), name, set, [PrivateEntries.InheritedKey]));

@@ -14,7 +14,6 @@ internal static class TeamDirectory
 {
     public static bool Is(DirectoryRecord directory) =>
         (directory.SetIds & SetIds.Group) != 0
-        && directory.IsPosix()
         && directory.Attributes.ContainsKey(PosixAcl.DefaultKey)
         && RulesOf(directory).Any(rule => IsTeamRule(rule, directory.Owner.Gid));
 

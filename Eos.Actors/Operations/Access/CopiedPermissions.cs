@@ -30,7 +30,7 @@ internal sealed class CopiedPermissions(Head head, VirtualIdentity who, Operatio
                 Mode = Modes.OwnerReadWrite,
                 Headers = (plan.Headers ?? NoOptions).SetItem(PosixRules.Key, PosixRules.Posix),
             };
-        if (target.IsPosix() && Modes.TryParse(options.GetValueOrDefault(CopyOptions.SourceMode, "")) is { } local)
+        if (Modes.TryParse(options.GetValueOrDefault(CopyOptions.SourceMode, "")) is { } local)
             plan = plan with { Mode = plan.Mode ?? ((local & Modes.OthersRead) == 0 ? local & Modes.OwnerBits : null) };
         if (!options.TryGetValue(CopyOptions.Source, out var text))
             return plan;
@@ -78,7 +78,7 @@ internal sealed class CopiedPermissions(Head head, VirtualIdentity who, Operatio
                 Mode = mode,
                 Attributes = marks,
             }
-            : replaced ?? PosixCreation.WithAcl(target, copy);
+            : replaced ?? PrivateMarks.OfNew(target, PosixCreation.WithAcl(target, copy), null);
     }
 
     /// <summary>Returns the record that a directory's copy would have, as far as it decides on access.</summary>
@@ -116,7 +116,7 @@ internal sealed class CopiedPermissions(Head head, VirtualIdentity who, Operatio
         var gid = OwnershipRules.OwnerOfNew(caller, target).Gid;
         var defaultAcl = target.Attributes.GetValueOrDefault(PosixAcl.DefaultKey);
         var mode = ModeAccess.ModeOfCopy(source.Owner, source.Mode, source.Attributes, gid, defaultAcl);
-        var marks = NoOptions.Add(PosixRules.Key, PosixRules.Posix);
+        var marks = PrivateMarks.Mark;
         return (
             mode,
             isInherited && PrivateEntries.IsPrivate(mode) ? marks.Add(PrivateEntries.InheritedKey, "1") : marks

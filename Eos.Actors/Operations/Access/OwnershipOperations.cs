@@ -44,7 +44,7 @@ public sealed class OwnershipOperation(IOwnershipRequest request, VirtualIdentit
         if (request is ChangeMode { ClosesUpload: true })
             return await Saves.CloseUploadAsync(found, path) ?? new Done(Op);
         var directory = (found as FoundDirectory)?.Record;
-        if (directory is not null && (CheckPublicAccess(directory) ?? CheckPublishing(directory)) is { } blocked)
+        if (directory is not null && CheckDirectory(directory) is { } blocked)
             return Refuse(blocked, path);
         if (request.Recursive)
         {
@@ -81,6 +81,11 @@ public sealed class OwnershipOperation(IOwnershipRequest request, VirtualIdentit
         )
             await ChangeWithOwnIdAsync(call => command(found.Directory, call, link.Name));
     }
+
+    private Refusal? CheckDirectory(DirectoryRecord directory) =>
+        CheckPublicAccess(directory)
+        ?? CheckPublishing(directory)
+        ?? PosixRules.CheckAclFormat(directory, ((request as ChangeAttributes)?.Set ?? NoOptions).Keys, Facts.Format);
 
     /// <summary>Runs here and not in the directory, because a mirror must copy whatever its source has.</summary>
     private Refusal? CheckPublicAccess(DirectoryRecord bucket) =>

@@ -106,9 +106,9 @@ internal sealed class ExactProperties(Caller caller, OperationFacts facts)
         var owner = OwnershipRules.OwnerOfNew(caller, parent);
         if (past.File is { } original)
         {
-            var isPrivate = !parent.IsPosix() && PosixRules.IsPrivate(past.Directory, original);
-            var marks = isPrivate ? NoOptions.Add(PosixRules.Key, PosixRules.Posix) : NoOptions;
-            var file = original with { Owner = owner, SetIds = 0, Attributes = marks, InSnapshot = null };
+            var file = original with { Owner = owner, SetIds = 0, Attributes = NoOptions, InSnapshot = null };
+            if (PosixRules.IsPrivate(past.Directory, original))
+                file = PrivateMarks.Apply(parent, file);
             return ForExisting(past, new(parent, file));
         }
 

@@ -115,11 +115,12 @@ internal sealed class FolderSaves(DirectorySession session)
         if (entry.File.IsLink || entry.File.IsHardLink || PrivateEntries.IsPrivate(directory, entry.File))
             return null;
 
-        var (posix, mode) = (NoOptions.Add(PosixRules.Key, PosixRules.Posix), entry.File.Mode & Modes.OwnerBits);
-        var failed = directory.IsPosix()
+        // A node of the previous release does not mark a file in a chmod.
+        var (mark, mode) = (PrivateMarks.Mark, entry.File.Mode & Modes.OwnerBits);
+        var failed = PosixRules.ModeApplies(directory, entry.File)
             ? null
             : await ChangeAsync(
-                call => new DirectoryProtocol.SetAttributes(directory.Id, call, entry.Name, posix, [], OnlyNew: false),
+                call => new DirectoryProtocol.SetAttributes(directory.Id, call, entry.Name, mark, [], OnlyNew: false),
                 shown
             );
         return failed

@@ -47,7 +47,9 @@ internal sealed class MovedTree(OperationFacts facts, IOperationContext context)
         )
             await EnableBinAsync(path, top);
         await DropLruRulesAsync(path, top, from, to);
-        if (to.IsPosix() && !from.IsPosix())
+
+        // Only homes and teams convert an older tree. Anywhere else, its files go on following their directories.
+        if (to.IsPosix() && !from.IsPosix() && await new BinLocator(Facts, Context).FindBinAsync(path) is not null)
             await MakePosixAsync(path, top);
         if (RecycleBin.IsInside(path, RecycleBin.Root(Facts.Settings.Instance)))
             return;

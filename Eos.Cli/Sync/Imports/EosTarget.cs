@@ -69,7 +69,7 @@ internal sealed class EosTarget(EosClient client, CancellationToken cancel)
             && (mode & Modes.GroupAndOthers) != 0
             && (wanted.Owner != existing.Owner || changes.Keys.Any(EosAccessMap.IsAboutAccess))
         )
-            await client.ChangeModeAsync(path, mode &= ~Modes.GroupAndOthers, cancel);
+            await SetModeAsync(path, mode &= ~Modes.GroupAndOthers);
 
         // An ACL that goes is emptied in the same step, so that no grant outlasts the denial that limits it.
         var set = changes
@@ -82,8 +82,12 @@ internal sealed class EosTarget(EosClient client, CancellationToken cancel)
         foreach (var key in changes.Keys.Where(key => !wanted.Attributes.ContainsKey(key)))
             await client.RemoveAttributeAsync(path, key, cancel);
         if (!isLink && mode != wanted.Mode)
-            await client.ChangeModeAsync(path, wanted.Mode, cancel);
+            await SetModeAsync(path, wanted.Mode);
     }
+
+    /// <summary>A private mode in EOS does not make a file private, so it must not mark the copy.</summary>
+    private Task SetModeAsync(string path, uint mode) =>
+        client.AskAsync<Done>(head => new ChangeMode(head, path, mode) { SetIds = SetIds.KeepsMark }, cancel);
 
     /// <summary>Returns the attributes that differ. Those to remove have an empty value.</summary>
     private static ImmutableSortedDictionary<string, string> ChangesOf(SyncEntry wanted, SyncEntry existing) =>

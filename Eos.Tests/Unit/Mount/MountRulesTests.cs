@@ -22,6 +22,9 @@ public sealed class MountRulesTests
     {
         _eos.Must(h => new MakeDirectory(h, D, false, 0x1ff));
         _eos.Must(h => new TouchFile(h, F, true, false) { NewMode = 0xde8 }, Ann);
+
+        // Without its mark the file follows its directory, so that Bob may use it too.
+        _eos.Must(h => new ChangeAttributes(h, F, NoOptions, AttributeKeys.Permissions, false));
     }
 
     private Entry File => Assert.IsType<Status>(_eos.Do(h => new Look(h, F, MountProtocol.Rights.None))).Entry;

@@ -12,7 +12,7 @@ public sealed class RenamedSettingsTests : IDisposable
     public static TheoryData<string> FormerNames =>
         [
             .. File.ReadLines(RepositoryFile.Path("Eos.Tests/Golden/released-keys.txt"))
-                .Where(key => !Settings.Reference.HasPath(key)),
+                .Where(key => !Settings.Reference.HasPath(key) && !RemovedSettings.Contains(key)),
         ];
 
     public void Dispose() => _folder.Dispose();
@@ -26,6 +26,10 @@ public sealed class RenamedSettingsTests : IDisposable
         var settings = new Settings(config.WithFallback(Settings.Reference), "eos");
         Assert.Equal(77, settings.Int(RenamedSettings.CurrentName(former)["eos.".Length..]));
     }
+
+    [Fact]
+    public void A_removed_setting_is_accepted() =>
+        Assert.Empty(SettingKeys.FindErrors(ConfigurationFactory.ParseString("eos.gateway.permissions = eos")));
 
     [Fact]
     public void An_application_reads_a_default_by_its_former_name() =>

@@ -81,9 +81,7 @@ internal static class PermissionRules
 
     /// <summary>POSIX allows opening a directory with <c>r</c> but no <c>x</c>. Listing it is checked later.</summary>
     public static Verdict CheckOpenDirectory(Caller caller, DirectoryRecord directory, FileRecord? file) =>
-        directory.IsPosix()
-        && caller.Token is null
-        && (ModeRules.BitsOf(caller, directory) & (Need.Read | Need.Enter)) == Need.Read
+        caller.Token is null && (ModeRules.BitsOf(caller, directory) & (Need.Read | Need.Enter)) == Need.Read
             ? new(AccessRule.DirectoryMode)
             : Check(caller, directory, Intent.Read, file);
 

@@ -29,7 +29,7 @@ internal static class PropertyRules
 
     /// <summary>
     /// Allows an owner change with <c>c</c> in <c>sys.acl</c>. With <c>c</c> in <c>user.acl</c>, owners may give away
-    /// files (not directories) and others may take ownership. POSIX owners may switch to one of their groups.
+    /// files (not directories) and others may take ownership. Owners may switch to one of their groups.
     /// </summary>
     public static Verdict CheckOwner(Caller caller, DirectoryRecord directory, FileRecord? file, Owner wanted)
     {
@@ -39,11 +39,7 @@ internal static class PropertyRules
         var now = file?.Owner ?? directory.Owner;
         var isSelf = wanted.Uid == caller.Uid && (wanted.Gid == now.Gid || caller.IsIn(wanted.Gid));
         var ownsFile = file is not null && caller.Uid == now.Uid;
-        var changesOwnGroup =
-            isSelf
-            && Owns(caller, directory, file)
-            && !rights.Denies(AclFlags.ChangeOwner)
-            && (directory.IsPosix() || (file is not null && PosixRules.ModeApplies(directory, file)));
+        var changesOwnGroup = isSelf && Owns(caller, directory, file) && !rights.Denies(AclFlags.ChangeOwner);
         return changesOwnGroup
             ? new(AccessRule.Owner)
             : Require(
@@ -133,13 +129,15 @@ internal static class PropertyRules
 
     /// <summary>Allows a POSIX ACL change where such ACLs apply and the caller may change the mode.</summary>
     private static Verdict CheckPosixAcl(Caller caller, DirectoryRecord directory, FileRecord? file, string key) =>
-        (file is null ? directory.IsPosix() : PosixRules.ModeApplies(directory, file) && key == PosixAcl.AccessKey)
+        file is null || (PosixRules.ModeApplies(directory, file) && key == PosixAcl.AccessKey)
             ? CheckMode(caller, directory, file)
             : new(
                 AccessRule.DirectoryMode,
                 new Refusal(
                     Errno.NotSupported,
-                    $"POSIX ACLs require {PosixRules.Key}={PosixRules.Posix}, and only directories can have a default ACL"
+                    key == PosixAcl.AccessKey
+                        ? "the file follows its directory; make it private with chmod before you give it a POSIX ACL"
+                        : "only directories can have a default ACL"
                 )
             );
 
