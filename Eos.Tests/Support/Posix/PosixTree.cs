@@ -20,7 +20,7 @@ internal sealed class PosixTree
     {
         public uint Uid { get; set; }
 
-        /// <summary>The permission bits. They have no effect on files.</summary>
+        /// <summary>The permission bits, in which the group always has the same as others.</summary>
         public int Mode { get; set; }
         public SortedDictionary<string, string> Attributes { get; init; } = new(StringComparer.Ordinal);
 
@@ -184,8 +184,16 @@ internal sealed class PosixTree
         var at = ResolveFollowingLinks(c.User, c.Path);
         if (at.Node is Folder)
             throw new ErrnoException(Errno.IsADirectory);
+        if (at.Node is { } file)
+        {
+            if (!May(c.User, file, 0b010))
+                throw new ErrnoException(Errno.NotPermitted);
+            return;
+        }
+
+        // Whoever can write in the directory can write a file that is created without a mode.
         MustWrite(c.User, at.Parent);
-        at.Parent.Entries.TryAdd(at.Name, new Leaf { Uid = c.User });
+        at.Parent.Entries[at.Name] = new Leaf { Uid = c.User, Mode = 0b110_100_100 | (at.Parent.Mode & 0b000_010_010) };
     }
 
     private void Remove(TreeCommand c)
@@ -218,6 +226,8 @@ internal sealed class PosixTree
         if (from.Node is Folder moved && IsWithin(to.Parent, moved))
             why.Add(Errno.Invalid);
         if (!MayWrite(c.User, from.Parent) || !MayWrite(c.User, to.Parent))
+            why.Add(Errno.NotPermitted);
+        if (from.Node is Folder tree && !ReferenceEquals(from.Parent, to.Parent) && !MayWrite(c.User, tree))
             why.Add(Errno.NotPermitted);
         if (to.Node is not null && !ReferenceEquals(from.Node, to.Node))
             why.Add(from.Node is Folder && to.Node is not Folder ? Errno.NotADirectory : Errno.Exists);
@@ -340,6 +350,6 @@ internal sealed class PosixTree
 
     private static bool MayWrite(uint user, Folder folder) => May(user, folder, 0b011);
 
-    private static bool May(uint user, Folder folder, int need) =>
-        user == 0 || ((user == folder.Uid ? folder.Mode >> 6 : folder.Mode) & need) == need;
+    private static bool May(uint user, Node node, int need) =>
+        user == 0 || ((user == node.Uid ? node.Mode >> 6 : node.Mode) & need) == need;
 }
