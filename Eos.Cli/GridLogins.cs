@@ -24,12 +24,17 @@ internal static class GridLogins
             return regular;
 
         var isPreferred = options.GridLogin == GridLoginUse.Preferred;
-        var found = UsesTls(options) ? GridCredential.Discover(Variable, Posix.Uid, ReadFile) : [];
+        var isNamed = GridCredential.IsNamed(Variable);
+
+        // Without TLS, a named credential is not sent, but gives an error where it would count.
+        var mayCount = UsesTls(options) || (isNamed && options.Sockets.Count == 0 && options.Urls.Count > 0);
+        var found = mayCount ? GridCredential.Discover(Variable, Posix.Uid, ReadFile) : [];
         if (found.Count > 0)
             return new DiscoveringLink(
                 regular,
                 [.. found.Select(one => CreateLink(options, one, notices))],
-                isPreferred
+                isPreferred,
+                isNamed
             );
         if (!isPreferred)
             return regular;

@@ -32,7 +32,7 @@ internal sealed class GridLoginClients(
 
     /// <summary>Returns the first discovered login that the instance accepts, or null if none counts.</summary>
     /// <param name="regular">The client that the process gets without a discovered login.</param>
-    /// <exception cref="EosException">EACCES: a discovered login must be used, but none is accepted.</exception>
+    /// <exception cref="EosException">EACCES: a login is named or must be used, but none is accepted.</exception>
     public async ValueTask<ProcessLogin?> FindAsync(ProcessEnvironment process, uint uid, EosClient regular)
     {
         var isRequired = process.Find(GridCredential.PreferenceVariable) == "1";
@@ -55,7 +55,7 @@ internal sealed class GridLoginClients(
         }
 
         // The other identity may have more rights than the token that has just expired.
-        return isPreferred
+        return isPreferred || GridCredential.IsNamed(process.Find)
             ? throw new EosException(Errno.AccessDenied, $"process {process.Pid} has no valid token or proxy")
             : null;
     }

@@ -11,11 +11,16 @@ namespace Eos.Client;
 /// </summary>
 /// <param name="regular">The link without a discovered credential.</param>
 /// <param name="isPreferred">Whether a discovered credential must be used, whoever the caller would be.</param>
-internal sealed class DiscoveringLink(IRoutedLink regular, IReadOnlyList<GridLink> discovered, bool isPreferred)
-    : IRoutedLink
+/// <param name="isNamed">Whether the user has named the credential, so that its rejection is an error.</param>
+internal sealed class DiscoveringLink(
+    IRoutedLink regular,
+    IReadOnlyList<GridLink> discovered,
+    bool isPreferred,
+    bool isNamed
+) : IRoutedLink
 {
     private readonly Lazy<Task<IRoutedLink>> _choice = new(() =>
-        Task.Run(() => ChooseAsync(regular, discovered, isPreferred))
+        Task.Run(() => ChooseAsync(regular, discovered, isPreferred, isNamed))
     );
 
     public TransferSettings Transfer => regular.Transfer;
@@ -47,7 +52,8 @@ internal sealed class DiscoveringLink(IRoutedLink regular, IReadOnlyList<GridLin
     private static async Task<IRoutedLink> ChooseAsync(
         IRoutedLink regular,
         IReadOnlyList<GridLink> discovered,
-        bool isPreferred
+        bool isPreferred,
+        bool isNamed
     )
     {
         if (!isPreferred && !await LoginProbe.IsNobodyAsync(new EosClient(regular, Claim.Nobody)))
@@ -61,7 +67,7 @@ internal sealed class DiscoveringLink(IRoutedLink regular, IReadOnlyList<GridLin
             errors.Add(error);
         }
 
-        if (isPreferred)
+        if (isPreferred || isNamed)
             throw new EosException(Errno.AccessDenied, string.Join("; ", errors));
         errors.ForEach(regular.Notify);
         return regular;

@@ -6,7 +6,7 @@ using Eos.Kernel;
 namespace Eos.Client;
 
 /// <summary>A bearer token or a grid proxy.</summary>
-/// <param name="Text">The token, or the proxy's certificates and key in PEM.</param>
+/// <param name="Text">The token, or the proxy's certificates and key in PEM. Empty if the file is unreadable.</param>
 /// <param name="Path">The file in which a renewed credential appears, or empty if it came from a variable.</param>
 internal sealed record GridCredential(bool IsProxy, string Text, string Path)
 {
@@ -22,25 +22,27 @@ internal sealed record GridCredential(bool IsProxy, string Text, string Path)
     public static bool LooksLikeJwt(string text) =>
         text.StartsWith("ey", StringComparison.Ordinal) && text.Contains('.');
 
-    /// <summary>Returns the token that WLCG's bearer token discovery finds, and then the proxy, if any.</summary>
+    /// <summary>Checks whether a variable names a credential, which then must not be passed over.</summary>
+    public static bool IsNamed(Func<string, string?> variable) => FindNamed(variable, _ => null) is not null;
+
+    /// <summary>
+    /// Returns only the first credential that a variable names, even if it is unreadable. Without one, returns the
+    /// token and then the proxy in the default files, if any.
+    /// </summary>
     /// <param name="variable">Returns the value of an environment variable, or null if it is unset or empty.</param>
     /// <param name="read">Returns the contents of a file, or null if it is missing or must not be used.</param>
     public static List<GridCredential> Discover(Func<string, string?> variable, uint uid, Func<string, byte[]?> read)
     {
-        string?[] tokenFiles =
-        [
-            variable("BEARER_TOKEN_FILE"),
-            variable("XDG_RUNTIME_DIR") is { } folder ? $"{folder}/bt_u{uid}" : null,
-            $"/tmp/bt_u{uid}",
-        ];
+        if (FindNamed(variable, read) is { } named)
+            return [named];
+
+        var token = variable("XDG_RUNTIME_DIR") is { } folder
+            ? Read(isProxy: false, $"{folder}/bt_u{uid}", read)
+            : null;
         GridCredential?[] found =
         [
-            From(isProxy: false, variable("BEARER_TOKEN"), "")
-                ?? tokenFiles
-                    .OfType<string>()
-                    .Select(path => Read(isProxy: false, path, read))
-                    .FirstOrDefault(token => token is not null),
-            Read(isProxy: true, variable("X509_USER_PROXY") ?? $"/tmp/x509up_u{uid}", read),
+            token ?? Read(isProxy: false, $"/tmp/bt_u{uid}", read),
+            Read(isProxy: true, $"/tmp/x509up_u{uid}", read),
         ];
         return [.. found.OfType<GridCredential>()];
     }
@@ -50,9 +52,11 @@ internal sealed record GridCredential(bool IsProxy, string Text, string Path)
         Path.Length > 0 && Read(IsProxy, Path, read) is { } current && current != this ? current : null;
 
     /// <summary>Creates a link that presents this credential.</summary>
-    /// <exception cref="EosException">EACCES: the credential is malformed, or is an expired proxy.</exception>
+    /// <exception cref="EosException">EACCES: it is unreadable or malformed, or is an expired proxy.</exception>
     public GatewayLink Connect(IReadOnlyList<Uri> nodes, X509Certificate2? authority, Action<string>? notices)
     {
+        if (Text.Length == 0)
+            throw Rejected("the file is missing, empty or unreadable, or is not a regular file of this user");
         if (!IsProxy && (Text.Length > MaxTokenLength || Text.AsSpan().ContainsAnyExceptInRange('!', '~')))
             throw Rejected("the token is too long, or contains spaces or characters that are not ASCII");
 
@@ -70,6 +74,16 @@ internal sealed record GridCredential(bool IsProxy, string Text, string Path)
     /// <summary>Names the credential without revealing it.</summary>
     public override string ToString() =>
         $"the {(IsProxy ? "proxy" : "token")} in {(Path.Length > 0 ? Path : "the environment")}";
+
+    private static GridCredential? FindNamed(Func<string, string?> variable, Func<string, byte[]?> read)
+    {
+        return From(isProxy: false, variable("BEARER_TOKEN"), "")
+            ?? InFile(isProxy: false, variable("BEARER_TOKEN_FILE"))
+            ?? InFile(isProxy: true, variable("X509_USER_PROXY"));
+
+        GridCredential? InFile(bool isProxy, string? path) =>
+            path is null ? null : Read(isProxy, path, read) ?? new GridCredential(isProxy, "", path);
+    }
 
     private static GridCredential? Read(bool isProxy, string path, Func<string, byte[]?> read) =>
         read(path) is { } bytes ? From(isProxy, Encoding.UTF8.GetString(bytes), path) : null;

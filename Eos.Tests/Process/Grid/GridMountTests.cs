@@ -76,7 +76,7 @@ public sealed class GridMountTests(GridSites grid)
             [ $(all cat $S/new/f) = one ]; all cmp $S/large $S/new/large; [ $(all cat $S/f) = secret ]
 
             [ $(as 4002 EOSAUTHZ=$READ cat $S/read/f) = open ]; denied as 4002 cat $S/read/f
-            denied as 4002 BEARER_TOKEN=$EXPIRED cat $S/read/f; as 4002 BEARER_TOKEN=$EXPIRED ls m
+            denied as 4002 BEARER_TOKEN=$EXPIRED cat $S/read/f; denied as 4002 BEARER_TOKEN=$EXPIRED ls m
             grep 'uid 4002: the token in the environment is not used: .*expired' log; lacks $EXPIRED cat log
 
             far=${FAR#https://}; far=${far%%/*}; root route link /eos/dev/routed/ $far:${far#*:}
@@ -97,7 +97,7 @@ public sealed class GridMountTests(GridSites grid)
             as 4001 X509_USER_PROXY=$PWD/proxy sh -ec "mkdir $F; echo proxy > $F/f"
             reads() { [ "$(as "$@" cat $F/f)" = proxy ]; }
             reads 4001 X509_USER_PROXY=proxy; reads 4001 BEARER_TOKEN_FILE=$PWD/token
-            reads 4001 XDG_RUNTIME_DIR=$PWD/run; reads 4001 BEARER_TOKEN=damaged X509_USER_PROXY=$PWD/proxy
+            reads 4001 XDG_RUNTIME_DIR=$PWD/run; denied as 4001 BEARER_TOKEN=damaged X509_USER_PROXY=$PWD/proxy cat $F/f
             reads 4001 KRB5CCNAME=$PWD/proxy BEARER_TOKEN_FILE=$PWD/token # A useless ticket cache leaves nobody.
 
             # Files of other users, pipes, and files on the mount itself do not count.
@@ -107,7 +107,7 @@ public sealed class GridMountTests(GridSites grid)
             root mkdir /eos/dev/public; root chmod 777 /eos/dev/public; root cp token /eos/dev/public/
             root chown 4001 /eos/dev/public/token; root chmod 644 /eos/dev/public/token; cmp token m/public/token
             denied as 4001 BEARER_TOKEN_FILE=$PWD/m/public/token cat $F/f
-            as 4001 BEARER_TOKEN_FILE=$PWD/m/public/token touch m/public/beside
+            denied as 4001 BEARER_TOKEN_FILE=$PWD/m/public/token touch m/public/beside
 
             # In another mount namespace, a link leads to that namespace's file, and the default names are its own.
             export -f as; export F; unshare -m bash -ec '
@@ -236,10 +236,11 @@ public sealed class GridMountTests(GridSites grid)
             BEARER_TOKEN_FILE=token refused 'does not allow' eos cat $D/f
             EOSAUTHZ=$TOKEN eos cat $D/f | cmp - large
             X509_USER_PROXY=$PROXY is 2001; X509_USER_CERT=$PROXY is 2001
-            BEARER_TOKEN=$FOREIGN is 99; grep 'is not used: .*audience' error
+            BEARER_TOKEN=$FOREIGN X509_USER_PROXY=$PROXY refused 'is not used: .*audience' eos whoami
+            BEARER_TOKEN_FILE=<(echo $CREATE) X509_USER_PROXY=$PROXY refused 'not a regular file' eos whoami
             EOSAUTHZ=$FOREIGN refused audience eos whoami
 
-            BEARER_TOKEN=$TOKEN X509_USER_PROXY=$PROXY EOS_MGM_URL=$HTTP is 99
+            BEARER_TOKEN=$TOKEN X509_USER_PROXY=$PROXY EOS_MGM_URL=$HTTP refused 'only to https' eos whoami
             EOSAUTHZ=$TOKEN EOS_MGM_URL=$HTTP refused 'needs --mgm https' eos whoami
             status 403 -H "Authorization: Bearer $TOKEN" -H 'Connection: Upgrade' -H 'Upgrade: websocket' \
               -H 'Sec-WebSocket-Version: 13' -H 'Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==' $HTTP/client

@@ -24,7 +24,7 @@ public sealed class GridDiscoveryTests : IDisposable
                 source => source,
                 source => random.GetItems<string?>([null, " \n", $"\t{source}\r\n"], 1)[0]
             );
-            values["BEARER_TOKEN_FILE"] = "/named";
+            values["BEARER_TOKEN_FILE"] = string.IsNullOrWhiteSpace(values["/named"]) ? null : "/named";
             values["XDG_RUNTIME_DIR"] = "/run";
 
             var expected = TokenSources.Where(source => !string.IsNullOrWhiteSpace(values[source])).Take(1);
@@ -32,13 +32,41 @@ public sealed class GridDiscoveryTests : IDisposable
         });
 
     [Fact]
-    public void The_proxy_comes_after_the_token_and_its_default_file_counts_only_if_none_is_named()
+    public void The_default_proxy_comes_after_the_default_token()
     {
         Dictionary<string, string?> values = new() { ["/tmp/x509up_u7"] = "proxy", ["/tmp/bt_u7"] = "token" };
         Assert.Equal([new(false, "token", "/tmp/bt_u7"), new(true, "proxy", "/tmp/x509up_u7")], Discover(values));
+        Assert.False(GridCredential.IsNamed(values.GetValueOrDefault));
+    }
 
-        values["X509_USER_PROXY"] = "/missing";
-        Assert.Equal("the token in /tmp/bt_u7", $"{Assert.Single(Discover(values))}");
+    [Theory]
+    [InlineData("BEARER_TOKEN_FILE", "the token in /named")]
+    [InlineData("X509_USER_PROXY", "the proxy in /named")]
+    public void A_named_file_is_the_only_credential_even_if_it_cannot_be_read(string variable, string expected)
+    {
+        Dictionary<string, string?> values = new()
+        {
+            ["/tmp/x509up_u7"] = "proxy",
+            ["/tmp/bt_u7"] = "token",
+            [variable] = "/named",
+        };
+
+        Assert.Equal(expected, $"{Assert.Single(Discover(values))}");
+        Assert.True(GridCredential.IsNamed(values.GetValueOrDefault));
+    }
+
+    [Fact]
+    public async Task The_error_for_an_unreadable_credential_names_its_file()
+    {
+        Uri[] nodes = [new($"https://127.0.0.1:{FreePort.Take(1)[0]}")];
+        var named = new GridLink(nodes, new(IsProxy: false, "", "/named"), _ => null);
+
+        var error = await LoginProbe.FindErrorAsync(
+            new EosClient(named, Eos.Gateway.GatewayProtocol.Claim.Nobody),
+            named.Credential
+        );
+
+        Assert.StartsWith("the token in /named is not used: the file is missing", error);
     }
 
     [Theory]
