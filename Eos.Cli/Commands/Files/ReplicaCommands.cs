@@ -117,18 +117,16 @@ internal static class ReplicaCommands
                         "file verify: -resync reads no data, so it cannot be combined with the -commit options"
                     );
                 var only = parsed.GetValue(fs) is { } id ? new FsId(id) : default(FsId?);
-                Print(
-                    session,
-                    await session.Client.VerifyReplicasAsync(
-                        session.Path(parsed.GetValue(path)!),
-                        only,
-                        parsed.GetValue(resync),
-                        corrects,
-                        (parsed.GetValue(rate) ?? 0) * 1_000_000UL,
-                        cancel
-                    )
+                var work = await session.Client.VerifyReplicasAsync(
+                    session.Path(parsed.GetValue(path)!),
+                    only,
+                    parsed.GetValue(resync),
+                    corrects,
+                    (parsed.GetValue(rate) ?? 0) * 1_000_000UL,
+                    cancel
                 );
-                return 0;
+                Print(session, work);
+                return work.Any(one => one.Unfinished is not null) ? (int)Errno.InputOutput : 0;
             }
         );
         return command;

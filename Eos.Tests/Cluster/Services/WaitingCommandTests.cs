@@ -36,7 +36,7 @@ public sealed class WaitingCommandTests(ServiceInstance instance) : ServiceTest(
         Assert.Equal(file.Content.Size + 4, (await space.RecordAsync("f")).Content.Size);
 
         File.Delete(space.OnDisk(fs, file));
-        Assert.Contains($"info: not done on fsid={fs}: ", await MustAsync(line));
+        (await Instance.RunAsync(line)).MustBe(Kernel.Errno.InputOutput, $"info: not done on fsid={fs}: ");
     }
 
     [Fact]
