@@ -325,7 +325,10 @@ internal static class DavTrees
                 new(call.Client, to),
                 new PutOptions(source.Size, DavHeaders.Overwrites(call.Request))
                 {
-                    Query = QueryOfCopy(call, from, source),
+                    Query = ContentTypes.CopyToOptions(
+                        QueryOfCopy(call, from, source),
+                        await call.Client.AttributesAsync(from, call.Cancel)
+                    ),
                 },
                 (bytes, cancel) =>
                     call.Client.GetListedAsync(

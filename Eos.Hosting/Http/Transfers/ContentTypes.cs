@@ -44,6 +44,15 @@ internal static class ContentTypes
         return encoding is "" or "identity" ? options : options.SetItem(ObjectAttributes.ContentEncoding, encoding);
     }
 
+    /// <summary>Adds the content headers among a file's attributes to the options of its copy.</summary>
+    public static ImmutableSortedDictionary<string, string> CopyToOptions(
+        ImmutableSortedDictionary<string, string> options,
+        IReadOnlyDictionary<string, string> attributes
+    ) =>
+        options.SetItems(
+            attributes.Where(one => one.Key is ObjectAttributes.ContentType or ObjectAttributes.ContentEncoding)
+        );
+
     /// <summary>Returns the query parameters that pass the headers to a data port, which has no attributes.</summary>
     public static string ToQuery(string path, Redirect file)
     {

@@ -110,6 +110,9 @@ public sealed class S3OtherProtocolsTests(OneNode one) : S3Test(one)
         using var dav = new DavClient(Node.Status.Dav);
         var listing = await dav.MustAsync(207, "PROPFIND", $"s3/{B}", null, "Depth: 1");
         Assert.Equal(3, listing.Values("getcontenttype").Count(type => type == "text/html"));
+        await dav.MustAsync(201, "COPY", $"s3/{B}/by-http", null, $"Destination: {Folder}/copy");
+        var copied = (await Ann.GetObjectMetadataAsync(B, "copy")).Headers;
+        Assert.Equal(("text/html", "br"), (copied.ContentType, copied.ContentEncoding));
         await PutAsync("code.js", []);
         using var script = await http.GetAsync($"{url}/code.js");
         Assert.Equal("application/octet-stream", $"{script.Content.Headers.ContentType}");
