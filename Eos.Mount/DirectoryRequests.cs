@@ -128,7 +128,7 @@ internal sealed partial class DirectoryRequests(MountContext mount)
 
         var node = mount.Nodes.Add(directory, row.Entry.Name, row.Entry, asked.Tick);
         mount.Leases.RecordLookup(node, asked);
-        answer.Entry(node.Id, node.Attributes, life);
+        answer.Entry(node.Id, node.Attributes, life, mount.Options.KernelCachesNames);
     }
 
     private TimeSpan? TtlOf(Node directory, Entry entry, RequestStamp asked, EosClient client) =>

@@ -35,7 +35,7 @@ internal sealed class LookupRequests(MountContext mount)
     public void AnswerEntry(FuseRequest request, Node node, TimeSpan life)
     {
         node.StaleName?.FoundBy = request.Pid;
-        if (!request.Respond(new FuseResponse().Entry(node.Id, node.Attributes, life)))
+        if (!request.Respond(new FuseResponse().Entry(node.Id, node.Attributes, life, mount.Options.KernelCachesNames)))
             Nodes.Forget(node.Id, 1);
     }
 
@@ -122,9 +122,10 @@ internal sealed class LookupRequests(MountContext mount)
     private bool TryRespondFromCache(FuseRequest request, Node parent, string name, long receivedAt)
     {
         if (
-            Nodes.Find(parent, name) is { LastLookup: { } seen } node
+            Nodes.Find(parent, name) is { } node
+            && node.LastLookupBy(request.Caller) is { } seen
             && (seen.Parent, seen.Name) == (parent, name)
-            && mount.Leases.TtlOf(node, request.Caller) is { } life
+            && mount.Leases.TtlOf(node, seen, request.Caller) is { } life
             && IsRecentEnough(request, parent, seen.Stamp.ForName(name), receivedAt)
         )
         {

@@ -115,7 +115,7 @@ internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequ
                 request,
                 node,
                 flags,
-                new FuseResponse().Entry(node.Id, attributes, mount.Options.Cache),
+                new FuseResponse().Entry(node.Id, attributes, mount.Options.Cache, mount.Options.KernelCachesNames),
                 made?.Answer
             );
         }
@@ -141,7 +141,15 @@ internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequ
         node.Unnamed = wanted;
 
         // Report one link, which the kernel then subtracts.
-        var answer = new FuseResponse().Entry(node.Id, node.Attributes with { Links = 1 }, TimeSpan.Zero);
+        var answer = new FuseResponse().Entry(
+            node.Id,
+            node.Attributes with
+            {
+                Links = 1,
+            },
+            TimeSpan.Zero,
+            cachesName: false
+        );
         await opens.OpenAsync(request, node, flags, answer, new Done(default));
     }
 

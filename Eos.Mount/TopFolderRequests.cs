@@ -139,7 +139,9 @@ internal sealed class TopFolderRequests(MountContext mount, TopFolderCache cache
 
         if (found is not var (node, life))
             request.Fail(Errno.NoEntry);
-        else if (!request.Respond(new FuseResponse().Entry(node.Id, node.Attributes, life)))
+        else if (
+            !request.Respond(new FuseResponse().Entry(node.Id, node.Attributes, life, mount.Options.KernelCachesNames))
+        )
             mount.Nodes.Forget(node.Id, 1);
     }
 

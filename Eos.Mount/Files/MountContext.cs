@@ -19,6 +19,11 @@ internal sealed record MountOptions(string Folder)
     /// <summary>Whether other users may access the mount, under their own identities.</summary>
     public bool AllowsOthers { get; init; }
 
+    /// <summary>
+    /// Whether the kernel may cache names. It resolves a cached name for every user, without asking for permission.
+    /// </summary>
+    public bool KernelCachesNames => !AllowsOthers;
+
     /// <summary>Whether the kernel also enforces each file's mode bits, before the server applies its rules.</summary>
     public bool ChecksModes { get; init; }
 

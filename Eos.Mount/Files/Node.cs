@@ -25,7 +25,12 @@ internal sealed class Node(ulong id, Entry stored)
     /// <summary>The high bits of the ids of synthetic nodes, above those of snapshots.</summary>
     public const int SyntheticSlot = TreeSnapshotIds.ListSlot + 1;
 
+    private const int MaxOtherLookups = 256;
+
     private PageCache? _pages;
+
+    /// <summary>The last lookups of other callers, so that users who share a path do not evict each other's.</summary>
+    private Dictionary<EosClient, NameObservation>? _otherLookups;
 
     public ulong Id => id;
 
@@ -57,7 +62,18 @@ internal sealed class Node(ulong id, Entry stored)
     public bool IsChanged { get; set; }
 
     /// <summary>The last lookup of the node that a lease may cover.</summary>
-    public NameObservation? LastLookup { get; set; }
+    public NameObservation? LastLookup
+    {
+        get;
+        set
+        {
+            if (value is null || _otherLookups?.Count >= MaxOtherLookups)
+                _otherLookups = null;
+            else if (field is not null && field.Stamp.Caller != value.Stamp.Caller)
+                (_otherLookups ??= [])[field.Stamp.Caller] = field;
+            field = value;
+        }
+    }
 
     /// <summary>For a directory, the last request that resolved it by path.</summary>
     public RequestStamp? LastPathRequest { get; set; }
@@ -223,4 +239,8 @@ internal sealed class Node(ulong id, Entry stored)
             IsVolatile = StaleName is { Invalidated.Task.IsCompleted: false },
         };
     }
+
+    /// <summary>Returns a caller's own last lookup, which shows that it may see the node, or null.</summary>
+    public NameObservation? LastLookupBy(EosClient caller) =>
+        LastLookup?.Stamp.Caller == caller ? LastLookup : _otherLookups?.GetValueOrDefault(caller);
 }

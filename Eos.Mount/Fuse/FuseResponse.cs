@@ -59,12 +59,16 @@ internal sealed class FuseResponse
     }
 
     /// <summary>Writes a <c>fuse_entry_out</c>.</summary>
-    /// <param name="life">How long the kernel may cache the entry.</param>
-    /// <param name="attributeLife">How long it may cache the attributes, or null for as long as they allow.</param>
-    public FuseResponse Entry(ulong node, FuseAttributes attributes, TimeSpan life, TimeSpan? attributeLife = null)
+    /// <param name="life">How long the kernel may cache the attributes, unless they are volatile.</param>
+    /// <param name="cachesName">Whether it may cache the name for as long.</param>
+    public FuseResponse Entry(ulong node, FuseAttributes attributes, TimeSpan life, bool cachesName) =>
+        Entry(node, attributes, cachesName ? life : default, attributes.IsVolatile ? default : life);
+
+    /// <summary>Writes a <c>fuse_entry_out</c> with the times for which the kernel may cache its two parts.</summary>
+    public FuseResponse Entry(ulong node, FuseAttributes attributes, TimeSpan nameLife, TimeSpan attributeLife)
     {
-        var (seconds, nanoseconds) = Split(life);
-        var (attributeSeconds, attributeNanoseconds) = Split(attributeLife ?? (attributes.IsVolatile ? default : life));
+        var (seconds, nanoseconds) = Split(nameLife);
+        var (attributeSeconds, attributeNanoseconds) = Split(attributeLife);
         U64(node).U64(attributes.Generation).U64(seconds).U64(attributeSeconds);
         return U32(nanoseconds).U32(attributeNanoseconds).Add(attributes);
     }

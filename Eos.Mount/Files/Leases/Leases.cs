@@ -72,11 +72,14 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
     public RequestStamp Stamp(EosClient caller) => new(caller, nodes.Tick(), clock.Now);
 
     /// <summary>Returns how long leases allow the kernel to cache a node, or null if they do not cover it.</summary>
-    public TimeSpan? TtlOf(Node node, EosClient caller)
+    public TimeSpan? TtlOf(Node node, EosClient caller) => TtlOf(node, node.LastLookup, caller);
+
+    public TimeSpan? TtlOf(Node node, NameObservation? lookup, EosClient caller)
     {
         LastUsedAt = clock.Now;
         if (
-            node is not { LastLookup: var (stamp, parent, name), IsRemoved: false }
+            lookup is not var (stamp, parent, name)
+            || node.IsRemoved
             || stamp.ForName(name).ForAttributesOf(node.Stored) is not { } asked
         )
             return null;

@@ -87,6 +87,27 @@ public sealed class MountCacheTests(MountedInstance eos)
         );
 
     [FuseFact]
+    public Task A_name_that_one_user_has_cached_is_hidden_from_others_and_users_share_a_path_without_requests() =>
+        eos.RunAsync(
+            """
+            requests() { eos ns stat -m | grep -oP 'cmd=Stat total=\K\d+' | paste -sd+; }
+            mkdir -p m $B/open/deep $B/home/dir; echo secret > $B/home/dir/f; echo open > $B/open/deep/f
+            chmod 755 $B/open $B/open/deep; eos chown -r 4081 $E/home; eos chmod 700 $E/home
+            eos mount m --path $E --allow-other --cache 30
+
+            is 7 "$(as 4081 stat -c %s m/home/dir/f)"; as 4081 ls -lR m/home
+            fails 'Permission denied' as 4082 stat m/home/dir/f
+            fails 'Permission denied' as 4082 stat --cached=always m/home/dir/f
+            is 7 "$(as 4081 stat -c %s m/home/dir/f)"
+
+            both() { for uid in 4081 4082 4081 4082; do as $uid stat m/open/deep/f > /dev/null || exit 1; done; }
+            warm() { both; local before=$(($(requests))); both; [ $(($(requests))) = $before ]; }
+            soon warm; eos chmod 700 $E/open; fails 'Permission denied' as 4082 stat m/open/deep/f
+            eos umount m
+            """
+        );
+
+    [FuseFact]
     public Task Cached_pages_do_not_bypass_a_workflow_that_rejects_reads() =>
         eos.RunAsync(
             """
