@@ -26,6 +26,9 @@ public sealed record EosHandles(IActorRef Directories, IActorRef Views, IActorRe
     /// <summary>Checks whether any disk reports that it lacks the required encryption.</summary>
     internal Func<bool> HasUnencryptedDisk { get; init; } = () => false;
 
+    /// <summary>Checks whether the node's data port currently refuses other machines that lack TLS.</summary>
+    internal Func<bool> RequiresTls { get; init; } = () => false;
+
     /// <summary>Counts the transfers of this node's filesystems. Null if they are not counted.</summary>
     internal TrafficMeter? Traffic { get; init; }
 

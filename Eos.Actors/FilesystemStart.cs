@@ -65,6 +65,7 @@ internal static class FilesystemStart
             Admission = packed is null ? null : AdmissionOf(system, handles, packed, lane),
             Encryption = EncryptionProbe.From(new Settings(config, "eos.node")),
             RequiresEncryption = handles.Store?.RequiresEncryption ?? (() => false),
+            RequiresTls = handles.RequiresTls,
             System = ProcessGauge.Recent,
             Find = index is null ? null : file => FileIndex.OwnerOf(ReadIndexAsync, file),
             List = index is null ? null : (first, last) => FileIndex.FilesOn(ReadIndexAsync, identity.Id, first, last),

@@ -130,7 +130,8 @@ internal sealed class NodeCheck(HostOptions options, TextWriter output)
     private async Task CheckPortsAsync(Config config, NodeRecord record)
     {
         var roles = options.HasRoles || record.Roles.IsEmpty ? options.Roles : record.Roles;
-        var hasTls = HttpSettings.From(new Settings(config, "eos.http")).Tls is not null;
+        var hasTls =
+            NodeAuthority.IsFounder(options) || HttpSettings.From(new Settings(config, "eos.http")).Tls is not null;
         var wanted = Ports
             .Concat(hasTls ? TlsPorts : [])
             .Where(port => !IsRunning && (port.Role.Length == 0 || roles.Contains(port.Role)));

@@ -1,6 +1,7 @@
 using Akka.Configuration;
 using Eos.Api;
 using Eos.Fst;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Kv;
 using Eos.Raft;
@@ -71,7 +72,7 @@ public static class RestoreCommand
         );
         var state = StateSettings.From(new Settings(config, "eos.qdb.state"));
         var restored = await GroupRestore.RunAsync(order, state, settings.Log);
-        var enablesTls = replaces && InheritTls(folder.Path, order.Folder, state);
+        var enablesTls = InheritTls(folder.Path, order.Folder, state, replaces);
         var lacksEncryption = LacksEncryption(folder.Path, order.Folder, config, state);
         var isRemembered = replaces || NodeRecord.Read(folder.Path).Settings.ContainsKey(NodeSetup.ClusterKey);
         if (isRemembered)
@@ -126,23 +127,28 @@ public static class RestoreCommand
     }
 
     /// <summary>Turns TLS on for a node that has never run, if the instance had its own authority.</summary>
-    /// <returns>Whether the setting was changed.</returns>
-    private static bool InheritTls(string data, string memberFolder, StateSettings state)
+    /// <param name="savesSettings">Whether the restore may change the settings in the data folder.</param>
+    /// <returns>Whether TLS was turned on.</returns>
+    private static bool InheritTls(string data, string memberFolder, StateSettings state, bool savesSettings)
     {
         if (
             FolderFiles.ReadLastAddress(data) is not null
             || NodeRecord.Read(data).Settings.ContainsKey(NodeSetup.TlsKey)
+            || !Read(RosterState.InfoRowOf("")).Exists(row => NodeInfo.Parse(row) is { Authority.Length: > 0 })
         )
             return false;
-        var nodes = StateMaintenance.ReadConfiguration(
-            new MemberFolder(memberFolder).State,
-            RosterState.InfoRowOf(""),
-            state
-        );
-        if (!nodes.Exists(row => NodeInfo.Parse(row) is { Authority.Length: > 0 }))
-            return false;
-        NodeRecord.Change(data, record => record with { Settings = record.Settings.SetItem(NodeSetup.TlsKey, "on") });
-        return true;
+
+        var allowsPlain =
+            Read(SystemConfiguration.FormatKey).Exists(format => Digits.Parse<int>(format) < Levels.SafeDefaultsFormat)
+            || Read(InstanceRows.PrefixOf(NetworkPolicy.Section) + NetworkPolicy.PlainKey).Contains(NetworkPolicy.On);
+        if (!allowsPlain)
+            NodeAuthority.CreateKey(data);
+        else if (savesSettings) // The lost nodes may have kept file contents off the plain ports by this setting.
+            NodeRecord.Change(data, now => now with { Settings = now.Settings.SetItem(NodeSetup.TlsKey, "on") });
+        return !allowsPlain || savesSettings;
+
+        List<string> Read(string prefix) =>
+            StateMaintenance.ReadConfiguration(new MemberFolder(memberFolder).State, prefix, state);
     }
 
     /// <summary>Locks the source if it is in another node's data directory. A checkpoint needs no lock.</summary>

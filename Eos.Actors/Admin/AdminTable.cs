@@ -21,6 +21,7 @@ public static class AdminTable
         RouteVerbs.All,
         VidVerbs.All,
         AccessVerbs.All,
+        NetworkVerbs.All,
         WhoVerbs.All,
         LogVerbs.All,
         TokenOperation.Verbs,

@@ -137,7 +137,7 @@ public static partial class FstProtocol
         [Field(9)]
         public int RootPort { get; init; }
 
-        /// <summary>Whether the data port transfers file contents only over TLS.</summary>
+        /// <summary>Whether other machines must connect to the data port by TLS.</summary>
         [Field(10)]
         internal bool IsEncrypted { get; init; }
 

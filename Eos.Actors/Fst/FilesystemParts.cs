@@ -24,6 +24,9 @@ public sealed record FilesystemParts(
     /// <summary>The actor that publishes the instance configuration, or <c>Nobody</c>.</summary>
     public IActorRef Instance { get; init; } = ActorRefs.Nobody;
 
+    /// <summary>Checks whether the data port currently needs TLS, which the next report then says.</summary>
+    internal Func<bool> RequiresTls { get; init; } = () => false;
+
     /// <summary>Looks up a file's current directory in the index. Null if there is no index.</summary>
     public Func<FileId, Task<DirectoryId?>>? Find { get; init; }
 
@@ -59,7 +62,7 @@ public sealed record FilesystemParts(
         FilesystemSettings settings,
         DeletionPause pause
     ) =>
-        new(Clock.Now, session, identity, Status, settings)
+        new(Clock.Now, session, RequiresTls() ? identity with { IsEncrypted = true } : identity, Status, settings)
         {
             DeletionPause = pause,
             RequiresEncryption = RequiresEncryption(),

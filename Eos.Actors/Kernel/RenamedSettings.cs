@@ -18,6 +18,7 @@ internal static class RenamedSettings
         ["eos.gateway.path-patience"] = "eos.gateway.path-timeout",
         ["eos.gateway.port-patience"] = "eos.gateway.port-timeout",
         ["eos.grid.key-life"] = "eos.grid.key-ttl",
+        ["eos.http.ssl.optional"] = "eos.http.ssl.own-authority",
         ["eos.http.stripe-patience"] = "eos.http.stripe-timeout",
         ["eos.journal.client.most-patience"] = "eos.journal.client.max-timeout",
         ["eos.journal.client.patience"] = "eos.journal.client.timeout",

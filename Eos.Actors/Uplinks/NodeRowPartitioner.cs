@@ -14,7 +14,7 @@ namespace Eos.Uplinks;
 
 /// <summary>
 /// Splits one version of the configuration among the disk-only nodes. All get the format, keys, members of the metadata
-/// store, spaces, drains and traffic shaping; each also gets its own node info and filesystems.
+/// store, spaces, drains, traffic shaping and network policy; each also gets its own node info and filesystems.
 /// </summary>
 internal sealed class NodeRowPartitioner
 {
@@ -70,7 +70,7 @@ internal sealed class NodeRowPartitioner
     private static bool IsCommon(string row, string section, string key) =>
         row == ClusterRoll.FoundedKey
         || RosterState.CommonRows.Contains(row)
-        || section is IoConfiguration.Section or NodeDrain.Section
+        || section is IoConfiguration.Section or NodeDrain.Section or NetworkPolicy.Section
         || (section == ViewConfiguration.Section && key.Split('/') is ["", "config", _, ViewConfiguration.Space, ..]);
 
     private static uint? ParseFsid(string key) => Digits.Parse<uint>(key.Split('#')[0]);

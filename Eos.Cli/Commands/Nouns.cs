@@ -73,6 +73,7 @@ internal static class Nouns
         new("share", ShareCommand.Build),
         new("vid", VidCommand.Build),
         new("access", AccessCommand.Build),
+        new("network", NetworkCommand.Build),
         new("key", RosterCommands.Key),
         new("encryption", RosterCommands.Encryption),
         new("upgrade", RosterCommands.Upgrade),

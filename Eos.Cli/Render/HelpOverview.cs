@@ -36,7 +36,7 @@ internal static class HelpOverview
         ("Your account", "login logout whoami member password s3 quota console"),
         ("Managing users", "user team sso vid access who accounting"),
         ("Managing storage", "df fs node group space geosched convert fsck inspector tracker"),
-        ("Managing the instance", "config service upgrade backup key encryption ns qdb map motd"),
+        ("Managing the instance", "config service upgrade backup key encryption network ns qdb map motd"),
         ("Monitoring", "health top io fusex version debug rtlog test"),
         ("Other sites and programs", "site mirror route tree changes webhook"),
         ("The interactive shell", "help cd pwd source role json silent timing history clear reconnect license quit"),

@@ -17,7 +17,8 @@ internal sealed class InstanceAuthority(X509Certificate2 certificate)
 
     public static readonly TimeSpan CertificateLifetime = TimeSpan.FromDays(90);
 
-    private const string ServerAuthOid = "1.3.6.1.5.5.7.3.1";
+    private const string ServerAuthOid = "1.3.6.1.5.5.7.3.1",
+        KeyLabel = "PRIVATE KEY";
 
     /// <summary>
     /// A line before a given key that limits its authority to TLS servers. Without it, the key gives the certificate
@@ -50,7 +51,7 @@ internal sealed class InstanceAuthority(X509Certificate2 certificate)
             when (e is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
         {
             throw new ConfigurationException(
-                $"eos.http.ssl.automatic needs a copy of the first node's {FileName} in {path}: {ErrorText.Of(e)}",
+                $"TLS needs a copy of the first node's {FileName} in {path}: {ErrorText.Of(e)}",
                 e
             );
         }
@@ -59,6 +60,28 @@ internal sealed class InstanceAuthority(X509Certificate2 certificate)
     /// <summary>Checks whether the file exists and has more than a key.</summary>
     public static bool Exists(string path) =>
         File.Exists(path) && File.ReadAllText(path).Contains("BEGIN CERTIFICATE", StringComparison.Ordinal);
+
+    /// <summary>Writes a file that has only a key, unless there is a file. <see cref="Create"/> completes it.</summary>
+    /// <param name="exported">The result of <see cref="ExportKey"/>, or null for a new key.</param>
+    public static void CreateKey(string path, string? exported)
+    {
+        if (File.Exists(path))
+            return;
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var text = exported ?? Convert.ToBase64String(key.ExportPkcs8PrivateKey());
+        KeyFile.Write(
+            path,
+            $"{ServersOnlyLine}\n-----BEGIN {KeyLabel}-----\n{text}\n-----END {KeyLabel}-----\n",
+            overwrite: false
+        );
+    }
+
+    /// <summary>Returns the private key as PKCS#8 in Base64.</summary>
+    public string ExportKey()
+    {
+        using var key = certificate.GetECDsaPrivateKey()!;
+        return Convert.ToBase64String(key.ExportPkcs8PrivateKey());
+    }
 
     /// <summary>
     /// Creates the file of an authority, unless it <see cref="Exists"/>. If the file has only a key, that key is used.

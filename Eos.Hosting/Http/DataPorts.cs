@@ -50,12 +50,13 @@ internal sealed class DataPorts(
         CancellationToken cancel
     )
     {
-        var tls = settings.EncryptsContents ? new ContentsTls(settings, data.Ring, certificate) : null;
+        var mayNeedTls = settings.EncryptsContents || (settings.Network.EnforcesTls && settings.IsExposed);
+        var tls = mayNeedTls ? new ContentsTls(settings, data.Ring, certificate) : null;
         var port = new HttpPort(
             new DefaultEndPoint(IPAddress.Parse(settings.Bind), settings.FstPort, "eos.http.fst-port"),
             listen => tls?.AddTo(listen)
         );
-        var server = servers.Build([port]);
+        var server = servers.Build([port], http => http.Request.Path.Value is "/health" or "/metrics");
         _peers = new PeerPort(settings.PeerTimeout, () => data.Gateway().Link)
         {
             Ring = data.Ring,
@@ -123,6 +124,7 @@ internal sealed class DataPorts(
             Stopping = server.Lifetime.ApplicationStopping,
             Authorities = new SourceAuthorities(settings.Tls?.TrustedForServers ?? ""),
             RequiresTls = settings.EncryptsContents,
+            Network = settings.Network,
         };
 
         DataRequests Serve(RootSession session, int firstHandle, int maxFiles) =>

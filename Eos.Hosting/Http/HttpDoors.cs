@@ -169,11 +169,11 @@ public sealed class HttpDoors : IAsyncDisposable
         var forHttp = logins.ForHttp;
         var callers = new CallerResolver(tickets, logins.Issuers);
         var ports = new NamespacePorts(settings, Certificate, logins.Certificates);
-        var server = _servers.Build(ports.All);
+        var server = _servers.Build(ports.All, ports.IsPublic);
         var tape = new TapeEndpoint(client, callers, forHttp, _meter);
         _relay = new ContentsRelay(settings, client, () => _data.Local);
         var report = new ResourceReport(client, commands, SystemClock.Instance);
-        var contents = new ContentsRequests(_relay, report, settings.EncryptsContents, settings.ClientTimeout);
+        var contents = new ContentsRequests(_relay, report, settings);
         var copies = new ThirdPartyCopies(settings, () => FstPort, SystemClock.Instance);
         var files = new NamespaceEndpoint(client, callers, forHttp, contents, copies, report, _meter, server.Logger)
         {
@@ -300,6 +300,7 @@ public sealed class HttpDoors : IAsyncDisposable
         )
         {
             Authentications = logins,
+            Network = settings.Network,
         };
     }
 }

@@ -36,7 +36,7 @@ public sealed record HttpSettings(
     TimeSpan Burst
 )
 {
-    internal const string OptionalTlsKey = "eos.http.ssl.optional";
+    internal const string OwnAuthorityKey = "eos.http.ssl.own-authority";
 
     /// <summary>The TLS settings of the namespace, or null if TLS is off.</summary>
     public HttpTlsSettings? Tls { get; init; }
@@ -59,7 +59,7 @@ public sealed record HttpSettings(
     /// <summary>Whether the instance is its own certificate authority.</summary>
     internal bool HasOwnAuthority { get; init; }
 
-    /// <summary>Whether TLS is on only because of <c>ssl.optional</c>, so that clients may not expect it.</summary>
+    /// <summary>Whether TLS is on only because the data folder has an authority, and no setting asks for it.</summary>
     internal bool IsTlsOptional { get; init; }
 
     /// <summary>Whether a connection from the address that it was made to comes from this machine.</summary>
@@ -67,6 +67,12 @@ public sealed record HttpSettings(
 
     /// <summary>The reverse proxies whose forwarding headers are trusted.</summary>
     internal IReadOnlyList<IPNetwork> TrustedProxies { get; init; } = [];
+
+    /// <summary>Decides about traffic without TLS and about third-party copies.</summary>
+    internal NetworkGuard Network { get; init; } = new();
+
+    /// <summary>Whether the ports listen on an address that other machines can reach.</summary>
+    internal bool IsExposed => !IPAddress.IsLoopback(IPAddress.Parse(Bind));
 
     /// <summary>Whether no client is redirected to a data port.</summary>
     internal bool RelaysContents { get; init; }
@@ -114,7 +120,7 @@ public sealed record HttpSettings(
         var tls = HttpTlsSettings.From(s.Section("ssl"));
         var isAutomatic = s.Flag("ssl.automatic");
         var isEnabled = s.Flag("enable-ssl") || isAutomatic;
-        var isOptional = s.Flag("ssl.optional") && !isEnabled;
+        var hasAuthority = s.Flag("ssl.own-authority");
         var settings = new HttpSettings(
             s.Text("bind"),
             s.Port("mgm-port"),
@@ -129,10 +135,10 @@ public sealed record HttpSettings(
             s.Duration("burst", TimeSpan.FromMilliseconds(1))
         )
         {
-            Tls = isEnabled || isOptional ? tls : null,
+            Tls = isEnabled || hasAuthority ? tls : null,
             EncryptsContents = s.Flag("encrypt-contents") || isAutomatic,
-            HasOwnAuthority = isAutomatic || isOptional,
-            IsTlsOptional = isOptional,
+            HasOwnAuthority = isAutomatic || hasAuthority,
+            IsTlsOptional = hasAuthority && !isEnabled,
             IsOwnAddressLocal = s.Flag("own-address-is-local"),
             HasPortFallback = s.Flag("port-fallback"),
             TrustedProxies =

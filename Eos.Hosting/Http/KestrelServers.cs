@@ -41,7 +41,7 @@ internal sealed class KestrelServers(
     ILoggerProvider? log
 )
 {
-    public WebApplication Build(IReadOnlyList<HttpPort> ports)
+    public WebApplication Build(IReadOnlyList<HttpPort> ports, Func<HttpContext, bool> isPublic)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Logging.SetMinimumLevel(LogLevel.Warning);
@@ -67,10 +67,12 @@ internal sealed class KestrelServers(
                 (place as DefaultEndPoint)?.Listen(settings.HasPortFallback)
                 ?? SocketTransportOptions.CreateDefaultBoundListenSocket(place);
         });
+        builder.Services.AddSingleton<IConnectionListenerFactory>(CreatePlainPortListeners);
         builder.Services.AddSingleton<IHostLifetime, NoSignalsLifetime>();
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(new BlockPoolFactory(blocks));
         var server = builder.Build();
         server.Use(HttpConnections.RejectOrServeAsync);
+        server.Use(new PlainTraffic(settings.Network, isPublic).FilterAsync);
         if (settings.TrustedProxies.Count > 0)
             server.UseForwardedHeaders(CreateForwardingOptions());
         if (settings.RelaysContents)
@@ -80,6 +82,13 @@ internal sealed class KestrelServers(
         server.Use(ServeOnOneThread);
         return server;
     }
+
+    private PlainPortListeners CreatePlainPortListeners(IServiceProvider services) =>
+        new(
+            ActivatorUtilities.CreateInstance<SocketTransportFactory>(services),
+            settings.Network,
+            services.GetRequiredService<ILoggerFactory>().CreateLogger("http")
+        );
 
     private ForwardedHeadersOptions CreateForwardingOptions()
     {

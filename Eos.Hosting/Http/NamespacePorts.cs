@@ -20,8 +20,8 @@ internal sealed class NamespacePorts
         Plain = settings.ServesHttp
             ? new HttpPort(new DefaultEndPoint(address, settings.MgmPort, "eos.http.mgm-port"))
             : null;
-        Dav = _dav is null ? null : new HttpPort(_dav.EndPoint(address));
-        S3 = settings.S3 is null ? null : new HttpPort(settings.S3.GetEndPoint(address));
+        Dav = _dav is null ? null : CreatePlainPort(settings, _dav.EndPoint);
+        S3 = settings.S3 is null ? null : CreatePlainPort(settings, settings.S3.GetEndPoint);
         if (settings.Tls is not { } tls)
             return;
 
@@ -62,6 +62,20 @@ internal sealed class NamespacePorts
 
     /// <summary>Checks whether a request arrived at a port that transfers file contents itself.</summary>
     public bool IsDav(HttpContext http) => _dav is not null && (_dav.IsAtHttpPorts || IsAt(http, Dav, SecureDav));
+
+    /// <summary>Checks whether a request is for one of the pages that need no TLS.</summary>
+    public bool IsPublic(HttpContext http) =>
+        !IsS3(http) && RequestPath.Read(http) is "/health" or "/metrics" or "/join" or LoginEndpoint.AuthorityPath;
+
+    /// <summary>Keeps a port without TLS on loopback, unless a proxy or a single bind address needs it.</summary>
+    private static HttpPort CreatePlainPort(HttpSettings settings, Func<IPAddress, DefaultEndPoint> endPointAt)
+    {
+        var address = IPAddress.Parse(settings.Bind);
+        var isWildcard = address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
+        return isWildcard && settings.Network.EnforcesTls && settings.TrustedProxies.Count == 0
+            ? new HttpPort(new PlainEndPoint(endPointAt(IPAddress.Loopback), address))
+            : new HttpPort(endPointAt(address));
+    }
 
     /// <summary>Compares port numbers, not the scheme, because a proxy may have terminated TLS.</summary>
     private static bool IsAt(HttpContext http, HttpPort? plain, HttpPort? secure) =>

@@ -1,6 +1,7 @@
 using Eos.Host.Callers;
 using Eos.Host.XRootD;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -23,8 +24,9 @@ internal sealed class PortServers(HttpSettings settings, ILoggerProvider? log) :
     public static ILogger RootLogOf(WebApplication server) =>
         server.Services.GetRequiredService<ILoggerFactory>().CreateLogger("root");
 
-    public WebApplication Build(IReadOnlyList<HttpPort> ports) =>
-        new KestrelServers(settings, _stalledReaders, _blocks, log).Build(ports);
+    /// <param name="isPublic">Checks whether a request is served to other machines even without TLS.</param>
+    public WebApplication Build(IReadOnlyList<HttpPort> ports, Func<HttpContext, bool> isPublic) =>
+        new KestrelServers(settings, _stalledReaders, _blocks, log).Build(ports, isPublic);
 
     public Task StartAsync(WebApplication server, CancellationToken cancel)
     {

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using Akka.Configuration;
 using Eos.Fst;
-using Eos.Host.Http;
+using Eos.Host.Authentication;
 using Eos.Kernel;
 using Eos.Roster;
 using Settings = Eos.Kernel.Settings;
@@ -75,7 +75,7 @@ internal sealed class Invitations(
         await rows.ChangeAsync(Prefix + id, row =>
         {
             var now = Parse(row.GetValueOrDefault("")) ?? throw NotValid();
-            var use = now.Use ?? request with { Roles = roles, UnencryptedPaths = null };
+            var use = now.Use ?? request with { Roles = roles, UnencryptedPaths = null, HasOwnCertificate = false };
             if ((use.Attempt, use.Place) != (request.Attempt, request.Place))
                 throw new EosException(
                     Errno.AccessDenied,
@@ -89,8 +89,8 @@ internal sealed class Invitations(
         var shared = SharedSettings.ToImmutableSortedDictionary(name => name, name => config.GetString(name));
         if (config.GetString(NetworkPreset.Key) == NetworkPreset.Wan)
             shared = shared.Add(NetworkPreset.Key, NetworkPreset.Wan);
-        if (AuthorityPath.Length > 0 && HttpSettings.From(new Settings(config, "eos.http")).IsTlsOptional)
-            shared = shared.Add(HttpSettings.OptionalTlsKey, "on");
+        if (AuthorityPath.Length > 0 && !new Settings(config, "eos.http").Flag("ssl.automatic"))
+            shared = shared.Add(JoinGrant.OptionalTlsKey, "on");
         return key.Seal(
             new JoinGrant(await File.ReadAllTextAsync(keytab), shared, present.Remove(request.Place), roles)
             {
@@ -126,8 +126,27 @@ internal sealed class Invitations(
                 Errno.NetworkUnreachable,
                 $"{request.Place} and {httpAddress} can't reach each other: start both nodes with --host, or neither"
             );
+        CheckName(request);
 
         static bool IsLoopback(string place) => HostSettings.IsLoopback(NodeNames.HostOf(place));
+    }
+
+    /// <summary>Rejects a node whose certificate no client would accept.</summary>
+    private void CheckName(JoinRequest request)
+    {
+        var host = NodeNames.HostOf(request.Place);
+        if (
+            AuthorityPath.Length == 0
+            || request.HasOwnCertificate
+            || InstanceAuthority.Read(AuthorityPath).Permits(host)
+        )
+            return;
+        throw new EosException(
+            Errno.Invalid,
+            $"the instance's certificate authority cannot sign for {host}: join with a --host like "
+                + $"{NodeNames.HostOf(httpAddress)}, or add {host} to eos.http.ssl.permitted-names on all nodes and "
+                + "restart them in turn"
+        );
     }
 
     /// <summary>Parses a stored invitation. Returns null if it is missing or expired.</summary>

@@ -17,6 +17,10 @@ internal sealed record JoinRequest(string Place, ImmutableArray<string> Roles, s
     /// <summary>The data folder and new disks that are not encrypted, or null if the node does not check.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? UnencryptedPaths { get; init; }
+
+    /// <summary>Whether the node has a TLS certificate, so that the authority need not sign for its name.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasOwnCertificate { get; init; }
 }
 
 /// <summary>The keys, settings and roles that a joining node receives.</summary>
@@ -29,6 +33,9 @@ internal sealed record JoinGrant(
     ImmutableArray<string> Roles
 )
 {
+    /// <summary>Without this entry in the settings, an authority implies <c>eos.http.ssl.automatic</c>.</summary>
+    public const string OptionalTlsKey = "eos.http.ssl.optional";
+
     /// <summary>The contents of the instance's certificate authority file, or null if there is none.</summary>
     public string? Authority { get; init; }
 }

@@ -1,5 +1,4 @@
 using Akka.Configuration;
-using Eos.Host.Authentication;
 using Eos.Host.Http;
 
 namespace Eos.Host;
@@ -17,9 +16,6 @@ internal static class ContainerDefaults
 
     private const string RelayKey = "eos.http.relay-contents";
 
-    /// <summary>The settings which show that the user has decided how clients get TLS.</summary>
-    private static readonly string[] TlsKeys = [NodeSetup.TlsKey, "eos.http.enable-ssl", "eos.http.trusted-proxies"];
-
     /// <param name="variable">Returns an environment variable, or null if it is not set.</param>
     /// <exception cref="ConfigurationException">The public URL or the given settings are invalid.</exception>
     public static HostOptions Apply(HostOptions options, Func<string, string?> variable)
@@ -29,7 +25,7 @@ internal static class ContainerDefaults
 
         var given = NodeConfig.GivenOrSaved(options);
         var isNew = !NodeSetup.HasRun(options.Data);
-        var defaults = ForNetwork(options, given, isNew)
+        var defaults = ForNetwork(options, given)
             .Concat(ForPublicUrl(variable(PublicUrlVariable) ?? ""))
             .Where(setting => !given.HasPath(setting.Key))
             .Select(setting => SettingsFile.ParseOverride($"{setting.Key}={setting.Value}"))
@@ -44,7 +40,7 @@ internal static class ContainerDefaults
         };
     }
 
-    private static IEnumerable<(string Key, string Value)> ForNetwork(HostOptions options, Config given, bool isNew)
+    private static IEnumerable<(string Key, string Value)> ForNetwork(HostOptions options, Config given)
     {
         // Rootless engines forward the connections of other machines from the container's own address.
         yield return ("eos.http.own-address-is-local", "off");
@@ -53,13 +49,8 @@ internal static class ContainerDefaults
         if (!hasHost)
             yield return (NodeAddresses.BindKey, "0.0.0.0");
 
-        // An authority must be the same on all nodes, so only the first one creates it, and only before others join.
-        var isFirst = options is { Token: null, Members.Count: 0 } && !given.HasPath("eos.qdb.members");
-        var hasAuthority = InstanceAuthority.Exists(Path.Combine(options.Data, InstanceAuthority.FileName));
-        if (isFirst && (isNew || !hasHost || hasAuthority) && !TlsKeys.Any(given.HasPath))
-            yield return (HttpSettings.OptionalTlsKey, "on");
-
         // A redirect would name the data port by its number inside the container.
+        var isFirst = options is { Token: null, Members.Count: 0 } && !given.HasPath("eos.qdb.members");
         if (isFirst && !hasHost)
             yield return (RelayKey, "on");
     }

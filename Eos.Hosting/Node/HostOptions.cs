@@ -42,7 +42,6 @@ public sealed record HostOptions(
           --host NAME       host name or address at which other machines reach the node; default: loopback only, or
                             with --join the address of this machine
           --bind ADDRESS    address to listen on, if it must be one only; default: all interfaces with --host
-          --tls             make the instance its own certificate authority, and serve files by TLS only
           --posix           give a new instance POSIX permissions: a file's own mode counts
           --disk PATH       empty folder on a disk for file contents; can be repeated; default: the data folder
           --join TOKEN      join an instance, with a token printed by its newest node or by eos node token
@@ -82,6 +81,9 @@ public sealed record HostOptions(
     ];
 
     internal string? Host { get; init; }
+
+    /// <summary>Whether the node is a process of its own, and not embedded in an application.</summary>
+    internal bool IsStandalone { get; init; }
 
     /// <summary>The settings from --bind, --tls and --posix. They are saved in the data folder.</summary>
     internal ImmutableDictionary<string, string> Shorthands { get; init; } = [];
@@ -135,6 +137,7 @@ public sealed record HostOptions(
             [.. given.Values("--set").Select(PairOf)]
         )
         {
+            IsStandalone = true,
             Host = given["--host"] is { } host ? HostOf(host) : null,
             Shorthands = ShorthandsIn(given),
             Disks = [.. given.Values("--disk").Select(DiskPaths.Normalize)],

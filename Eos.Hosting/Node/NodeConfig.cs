@@ -72,8 +72,11 @@ public static class NodeConfig
     }
 
     /// <summary>Returns the given settings, falling back to those saved in the data folder.</summary>
-    internal static Config GivenOrSaved(HostOptions options) =>
-        Given(options).SafeWithFallback(NodeRecord.Read(options.Data).ToConfig());
+    internal static Config GivenOrSaved(HostOptions options)
+    {
+        var known = Given(options).SafeWithFallback(NodeRecord.Read(options.Data).ToConfig());
+        return options.IsStandalone ? known.SafeWithFallback(NodeAuthority.DefaultsFor(options.Data, known)) : known;
+    }
 
     /// <summary>Returns a warning if other Raft members cannot reach this node, or null if they can.</summary>
     public static string? Isolation(HostSettings settings, IEnumerable<string> members)

@@ -73,9 +73,9 @@ internal static class NodeMembership
         )
             return new Uri(new Uri(url), $"{ConsoleEndpoint.Path}/").AbsoluteUri;
 
-        // Whoever allows logins without TLS may not have made the optional TLS port reachable.
+        // On loopback, a browser needs no certificate. Whoever allows logins without TLS may have no TLS port open.
         var http = HttpSettings.From(new Kernel.Settings(system.Settings.Config, "eos.http"));
-        var isPlain = endpoints.TlsPort == 0 || http is { IsTlsOptional: true, ConsoleNeedsTls: false };
+        var isPlain = endpoints.TlsPort == 0 || (http.IsTlsOptional && !(http.IsExposed && http.ConsoleNeedsTls));
         var (scheme, port) = isPlain ? ("http", endpoints.MgmPort) : ("https", endpoints.TlsPort);
         return port == 0 ? "" : new UriBuilder(scheme, host, port, $"{ConsoleEndpoint.Path}/").Uri.AbsoluteUri;
     }

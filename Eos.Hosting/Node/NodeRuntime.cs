@@ -35,7 +35,7 @@ internal sealed class NodeRuntime(
     Func<CapabilityKeys?> keys
 ) : IAsyncDisposable
 {
-    private readonly HttpSettings _http = HttpSettings.From(new Settings(config, "eos.http"));
+    private readonly HttpSettings _http = ReadHttpSettings(config, options);
     private HttpDoors? _endpoints;
     private EosGroup? _group;
     private volatile EosHandles? _eos;
@@ -139,6 +139,7 @@ internal sealed class NodeRuntime(
     {
         _group = group;
         var eos = _eos = EosNode.Start(system, [.. options.Roles], () => Keys.Current, null, group, options.Name);
+        _http.Network.Subscribe(system, eos.Instance);
         if (eos.Gateway is { } gateway)
         {
             _http.Names.Subscribe(system, eos.Instance);
@@ -155,15 +156,19 @@ internal sealed class NodeRuntime(
     }
 
     /// <param name="inFolder">The paths of the filesystems in the data folder.</param>
-    public Task StartDisksAsync(MetadataStore store, Dictionary<FsId, string> inFolder, CancellationToken cancel)
+    public async Task StartDisksAsync(MetadataStore store, Dictionary<FsId, string> inFolder, CancellationToken cancel)
     {
-        _disks = new NodeDisks(system, Handles with { Store = store }, folder, Template, Root, inFolder);
-        return _disks.StartAsync(cancel);
+        await _http.Network.Ready.WaitAsync(cancel);
+        var isExposed = _http.IsExposed;
+        var handles = Handles with { Store = store, RequiresTls = () => isExposed && !_http.Network.AllowsPlain };
+        _disks = new NodeDisks(system, handles, folder, Template, Root, inFolder);
+        await _disks.StartAsync(cancel);
     }
 
     /// <summary>Waits until the namespace responds, the disks are registered and open files are recovered.</summary>
     public async Task WaitUntilServingAsync(CancellationToken cancel)
     {
+        await _http.Network.Ready.WaitAsync(cancel);
         if (Handles.Gateway is not null)
         {
             await NodeFilesystems.WaitUntilServingAsync(system, Handles, Filesystems, cancel);
@@ -198,6 +203,19 @@ internal sealed class NodeRuntime(
             await _socket.DisposeAsync();
         if (_endpoints is not null)
             await _endpoints.DisposeAsync();
+    }
+
+    private static HttpSettings ReadHttpSettings(Config config, HostOptions options)
+    {
+        var http = HttpSettings.From(new Settings(config, "eos.http"));
+        var network = new NetworkGuard
+        {
+            EnforcesTls = options.IsStandalone,
+            ForbidsCopies = CopySettings.From(new Settings(config, "eos.grid.copy")).MaxRunning == 0,
+            TrustedProxies = http.TrustedProxies,
+            IsOwnAddressLocal = http.IsOwnAddressLocal,
+        };
+        return http with { Network = network };
     }
 
     private HttpSettings WithProtocols(HttpSettings http) =>

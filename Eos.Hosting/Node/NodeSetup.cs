@@ -2,8 +2,6 @@ using System.Collections.Immutable;
 using Akka.Configuration;
 using Eos.Api;
 using Eos.Fst;
-using Eos.Host.Authentication;
-using Eos.Host.Http;
 using Eos.Kernel;
 using Eos.Remoting;
 using Eos.Roster;
@@ -116,32 +114,13 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
         );
         if (options.OnlyInits)
             record = NodeRecord.Change(folder.Path, WithOverrides);
-        PrepareAuthority(record);
+        NodeAuthority.Prepare(options, folder, record);
         return options with
         {
             Name = options.HasName ? options.Name : record.Name ?? options.Name,
             Roles = options.HasRoles || record.Roles.IsEmpty ? options.Roles : record.Roles,
             PrintsToken = options.PrintsToken && isNew && options.Members.Count == 0,
         };
-    }
-
-    /// <summary>
-    /// Creates the certificate authority on the first node; other nodes get a copy when they join. Every node adds the
-    /// permitted names from its settings.
-    /// </summary>
-    private void PrepareAuthority(NodeRecord record)
-    {
-        var config = NodeConfig.GivenOrSaved(options);
-        var http = HttpSettings.From(new Settings(config, "eos.http"));
-        if (http is not { HasOwnAuthority: true, Tls: { CertificatePath: "" } tls })
-            return;
-        if (!record.HasJoined)
-            InstanceAuthority.Create(
-                folder.Authority,
-                new Settings(config, "eos").Text("instance"),
-                CertificateNames.ForNewAuthority(http, config, options.Members)
-            );
-        InstanceAuthority.Read(folder.Authority).Permit(folder.Authority, tls.PermittedNames);
     }
 
     /// <summary>Records the settings of <c>--set</c>. The node keeps its identity, such as its port.</summary>
@@ -260,6 +239,7 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
             {
                 Geotag = known.GetString("eos.node.geotag", ""),
                 UnencryptedPaths = FindUnencrypted(known, disks),
+                HasOwnCertificate = known.GetString("eos.http.ssl.certificate.path", "").Length > 0,
             },
             cancel
         );
@@ -273,11 +253,17 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
         KeyFile.Write(folder.Keytab, grant.Keytab, overwrite: true);
         if (grant.Authority is { } authority)
             KeyFile.Write(folder.Authority, authority, overwrite: true);
-        var needsTls = grant.Authority is not null && !grant.Settings.ContainsKey(HttpSettings.OptionalTlsKey);
-        SaveIdentity(
-            host,
-            (needsTls ? grant.Settings.Add(TlsKey, "on") : grant.Settings).Add(PortKey, $"{port}"),
-            now => now with { Members = grant.Members, Roles = grant.Roles, Token = token.Key.Id }
+        else if (!known.HasPath(TlsKey))
+            File.Delete(folder.Authority); // The folder may have begun as an instance of its own.
+        var needsTls = grant.Authority is not null && !grant.Settings.ContainsKey(JoinGrant.OptionalTlsKey);
+        var shared = needsTls ? grant.Settings.Add(TlsKey, "on") : grant.Settings.Remove(JoinGrant.OptionalTlsKey);
+        SaveIdentity(host, shared.Add(PortKey, $"{port}"), now =>
+            now with
+            {
+                Members = grant.Members,
+                Roles = grant.Roles,
+                Token = token.Key.Id,
+            }
         );
     }
 }

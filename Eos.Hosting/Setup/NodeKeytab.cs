@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Eos.Host.Authentication;
 using Eos.Remoting;
 using Settings = Eos.Kernel.Settings;
 
@@ -7,6 +8,8 @@ namespace Eos.Host;
 /// <summary>Manages a node's keytab, which holds the secrets that all nodes of an instance share.</summary>
 internal static class NodeKeytab
 {
+    private const string AuthorityKey = "eos.authority-key";
+
     /// <summary>
     /// Returns the settings in the keytab. The first node of an instance creates the keytab, with a Redis password if
     /// other machines can reach the instance.
@@ -15,7 +18,10 @@ internal static class NodeKeytab
     public static Config OpenOrCreate(DataFolder folder, Config settings)
     {
         if (!File.Exists(folder.Keytab))
-            KeyFile.Create(folder.Keytab, RequiresRedisPassword(settings) ? RedisLines() : "");
+            KeyFile.Create(
+                folder.Keytab,
+                (RequiresRedisPassword(settings) ? RedisLines() : "") + AuthorityLines(folder, settings)
+            );
         var keytab = KeyFile.Read(folder.Keytab);
         if (settings.HasPath(KeyFile.ClientKey))
             return keytab;
@@ -35,6 +41,16 @@ internal static class NodeKeytab
             return Config.Empty;
         }
     }
+
+    /// <summary>Returns the private key of the instance's certificate authority, if the keytab has it.</summary>
+    public static string? AuthorityKeyIn(string dataFolder) => ReadIfUsable(dataFolder).GetString(AuthorityKey);
+
+    /// <summary>Nodes with a list of members do not join, so the keytab is all that they get from the first.</summary>
+    private static string AuthorityLines(DataFolder folder, Config settings) =>
+        new Settings(settings, "eos.qdb").Texts("members").Any() && InstanceAuthority.Exists(folder.Authority)
+            ? "# Whoever has this key may pose as a node to the instance's clients.\n"
+                + $"{KeyFile.Line(AuthorityKey, InstanceAuthority.Read(folder.Authority).ExportKey())}\n"
+            : "";
 
     /// <summary>Checks whether a remotely reachable node accepts any Redis client without a password.</summary>
     public static bool LeavesRedisOpen(Config settings)

@@ -40,6 +40,10 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
 
     private RequestRunner Runner => field ??= new RequestRunner(port, request => _requests?.Blocks(request) != false);
 
+    private bool IsExempt => port.Network.IsExempt(_client.Address, ((IPEndPoint)socket.LocalEndPoint!).Address);
+
+    private bool NeedsTls => port.RequiresTls || !(IsExempt || port.Network.AllowsPlain);
+
     /// <summary>Closes the connection and cancels its requests.</summary>
     public void Abort() => _ = _closed.CancelAsync();
 
@@ -54,6 +58,9 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
             _closed.CancelAfter(ConnectionBudget.RejectionLinger);
         try
         {
+            if (!IsExempt)
+                await port.Network.Ready.WaitAsync(end.Token);
+            await using var plain = port.Network.PlainChanged.Register(AbortIfPlain);
             await HandshakeAsync(reader, writer);
             Func<Request, Task> take = request => DispatchAsync(request, reader, writer, end);
             while (_bound is null && await ReadRequestAsync(reader, idle) is { } request)
@@ -89,6 +96,12 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
         var request = await reader.ReadAsync();
         idle.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         return request;
+    }
+
+    private void AbortIfPlain()
+    {
+        if (_secure is null && NeedsTls)
+            Abort();
     }
 
     /// <summary>Aborts an idle connection unless its client has open files.</summary>
@@ -182,7 +195,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
     {
         const int ableTls = 2,
             wantsTls = 4;
-        var asked = port.RequiresTls ? ableTls | wantsTls : wantsTls;
+        var asked = NeedsTls ? ableTls | wantsTls : wantsTls;
         var flags = port.IsManager ? ManagerFlags : DataServerFlags;
         if (port.Tls is not { } tls)
         {
@@ -244,7 +257,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
     {
         switch (request.Code)
         {
-            case RequestCode.Login or RequestCode.Bind when port.RequiresTls && _secure is null:
+            case RequestCode.Login or RequestCode.Bind when NeedsTls && _secure is null:
                 return Reply.Error(RootError.TlsRequired, port.TlsRequiredMessage);
             case RequestCode.Login:
                 return LogIn(request, writer);

@@ -37,14 +37,15 @@ internal sealed class RootPort(
     /// <inheritdoc cref="RootSession.Authorities"/>
     public SourceAuthorities Authorities { get; init; } = new("");
 
-    /// <summary>Whether unencrypted connections are rejected.</summary>
+    /// <summary>Whether all unencrypted connections are rejected, whatever <see cref="Network"/> allows.</summary>
     public bool RequiresTls { get; init; }
+
+    public required NetworkGuard Network { get; init; }
 
     /// <summary>The error message for a client that connects without the required TLS.</summary>
     public string TlsRequiredMessage =>
-        tls is null
-            ? "this node requires TLS for file transfers, but has no certificate for root:// (eos.http.ssl)"
-            : "this node requires TLS for file transfers";
+        (RequiresTls ? "this node requires TLS for file transfers" : "this node requires TLS from other machines")
+        + (tls is null ? ", but has no certificate for root:// (eos.http.ssl)" : "");
 
     public TimeSpan Timeout => timeout;
 
@@ -59,6 +60,7 @@ internal sealed class RootPort(
         {
             LocalEndPoint = here,
             Authorities = Authorities,
+            Network = Network,
         };
         _sessions[id] = session;
         return session;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using Eos.Host.Authentication;
+using Eos.Host.Callers;
 
 namespace Eos.Host.XRootD;
 
@@ -30,6 +31,9 @@ internal sealed class RootSession(Guid id, string host, (string Host, int Port) 
 
     /// <summary>The certificate authorities that are trusted for the sources of third-party copies.</summary>
     public required SourceAuthorities Authorities { get; init; }
+
+    /// <summary>Decides about third-party copies.</summary>
+    public required NetworkGuard Network { get; init; }
 
     /// <summary>Whether the first connection uses TLS.</summary>
     public bool IsSecure { get; set; }

@@ -22,10 +22,10 @@ internal enum QueryType
 internal static class ServerResponses
 {
     /// <summary>Returns one line per requested key. As in XRootD, an unknown key is echoed.</summary>
-    public static Reply Configuration(string text, string role)
+    public static Reply Configuration(string text, string role, bool hasCopies)
     {
         var lines = text.Split([' ', '\n', '\t'], StringSplitOptions.RemoveEmptyEntries)
-            .Select(text => ValueOf(text, role) + "\n");
+            .Select(text => ValueOf(text, role, hasCopies) + "\n");
         return Reply.Ok(System.Text.Encoding.UTF8.GetBytes(string.Concat(lines)));
     }
 
@@ -38,7 +38,7 @@ internal static class ServerResponses
                 + $"src=\"{RootHost.Format(here)}\" pgm=\"eos\" pid=\"{Environment.ProcessId}\"></statistics>"
         );
 
-    private static string ValueOf(string text, string role) =>
+    private static string ValueOf(string text, string role, bool hasCopies) =>
         text switch
         {
             "bind_max" => "15",
@@ -48,7 +48,7 @@ internal static class ServerResponses
             "readv_ior_max" => $"{FileRange.MaxBytes}",
             "readv_iov_max" => $"{FileRange.MaxRanges}",
             "role" => role,
-            "tpc" => "1",
+            "tpc" when hasCopies => "1",
             "version" => $"eos-{NodeVersion.Server}",
             _ => text,
         };

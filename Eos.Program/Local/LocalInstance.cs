@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Eos.Cli;
 using Eos.Host;
+using Eos.Host.Authentication;
 using Eos.Kernel;
 
 namespace Eos.Program;
@@ -186,6 +187,12 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
         for (var watch = Stopwatch.StartNew(); !File.Exists(first.PathOf("keytab")); await Task.Delay(PollInterval))
             if (watch.Elapsed > timeout || first.Pid is null)
                 throw StartFailure(first);
+        if (File.Exists(first.PathOf(InstanceAuthority.FileName)))
+            File.Copy(
+                first.PathOf(InstanceAuthority.FileName),
+                other.PathOf(InstanceAuthority.FileName),
+                overwrite: true
+            );
         File.Copy(first.PathOf("keytab"), other.PathOf("keytab"));
     }
 

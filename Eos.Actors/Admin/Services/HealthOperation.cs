@@ -125,6 +125,7 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
                 ? [HealthRules.NoMaster]
                 : Array.Empty<HealthProblem>(),
             .. DeletionVerbs.Problems(Facts.DeletionPause),
+            .. NetworkHealth.Problems(Facts.Instance(), report.Roster),
             .. BackupNote.Problems(report.Backups, Facts.Now),
             .. report.Mirrors.SelectMany(mirror => mirror.Problems()),
             .. report.TreeProblems,

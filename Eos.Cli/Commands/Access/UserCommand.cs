@@ -227,8 +227,9 @@ internal static class UserCommand
         if (records[0].ValueOf("code") is not { Length: > 0 } code)
             return "";
         var node = ConsoleCommand.FindConsole(records);
-        var authority = node?.ValueOf("authority") is { Length: > 0 } fingerprint ? $"&ca={fingerprint}" : "";
-        return $"{node?.ValueOf("console")}#invitation={code}{authority}";
+        var console = node?.ValueOf("console") ?? "";
+        var fingerprint = console.StartsWith("https:", StringComparison.Ordinal) ? node!.ValueOf("authority") : "";
+        return $"{console}#invitation={code}{(fingerprint.Length > 0 ? $"&ca={fingerprint}" : "")}";
     }
 
     private static Argument<string> User() => new("name") { Description = "A user name." };

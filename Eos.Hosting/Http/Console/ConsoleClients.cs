@@ -13,12 +13,13 @@ internal static class ConsoleClients
         var own = HttpCaller.IsProxied(http)
             ? $"{http.Request.Scheme}://{http.Request.Host}"
             : UrlOf(http, ports.Plain, ports.Secure, null);
+        var prefersPlain = settings.IsTlsOptional && (settings.Network.AllowsPlain || !http.Request.IsHttps);
         return call.SendRecordsAsync([
             new
             {
                 Node = settings.PublicUrl?.GetLeftPart(UriPartial.Authority) ?? own,
                 Webdav = UrlOf(http, ports.Dav, ports.SecureDav, settings.Dav?.TlsPort),
-                S3 = settings.IsTlsOptional && !HttpCaller.IsProxied(http)
+                S3 = prefersPlain && !HttpCaller.IsProxied(http)
                     ? UrlOf(http, ports.S3, secure: null, tlsPort: null)
                     : UrlOf(http, ports.S3, ports.SecureS3, settings.S3?.TlsPort),
                 Proxied = HttpCaller.IsProxied(http),

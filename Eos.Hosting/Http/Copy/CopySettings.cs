@@ -3,7 +3,7 @@ using Eos.Kernel;
 namespace Eos.Host.Http;
 
 /// <summary>The <c>eos.grid.copy</c> settings for HTTP third-party copies.</summary>
-/// <param name="MaxRunning">The max concurrent copies on this node; 0 disables them.</param>
+/// <param name="MaxRunning">The max concurrent copies on this node; 0 disables them, also those by XRootD.</param>
 /// <param name="MarkerInterval">How often the client is sent a progress marker.</param>
 /// <param name="Timeout">How long a copy may stall or stay below <paramref name="MinRate"/>.</param>
 /// <param name="MinRate">In bytes per second.</param>

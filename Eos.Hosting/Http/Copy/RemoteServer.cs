@@ -41,8 +41,8 @@ internal sealed class RemoteServer : IDisposable
         }
     }
 
-    /// <summary>Whether requests without TLS are rejected.</summary>
-    public bool NeedsTls { get; init; }
+    /// <summary>Checks whether requests without TLS are rejected for a host.</summary>
+    public Func<string, bool> NeedsTls { get; init; } = _ => false;
 
     /// <summary>The address of the last connection, or null if there has been none.</summary>
     public IPEndPoint? Connected { get; private set; }
@@ -107,7 +107,7 @@ internal sealed class RemoteServer : IDisposable
     )
     {
         var url = request.RequestUri!;
-        if (NeedsTls && url.Scheme != Uri.UriSchemeHttps)
+        if (NeedsTls(url.IdnHost) && url.Scheme != Uri.UriSchemeHttps)
             throw new EosException(Errno.AccessDenied, "this node transfers file contents only over TLS");
         prepare(request);
         if (

@@ -21,12 +21,13 @@ internal sealed class ThirdPartyCopies(HttpSettings http, Func<int> dataPort, IC
             throw new EosException(Errno.NotSupported, "this node does not support copies from or to other servers");
         var order = CopyRequest.Read(call.Request);
         var uid = await call.UidAsync();
+        http.Network.CheckCopy(uid);
         Admit(uid, settings.MaxRunning);
         try
         {
             using var remote = new RemoteServer(order, AddressesFor(call.Http), _authorities, settings.Timeout)
             {
-                NeedsTls = http.EncryptsContents,
+                NeedsTls = host => http.EncryptsContents || http.Network.NeedsTlsTo(host),
             };
             var progress = new CopyProgress(settings, clock.Now);
             await WatchAsync(call, new CopyTransfer(call, order, remote, progress), progress, remote);
@@ -61,7 +62,8 @@ internal sealed class ThirdPartyCopies(HttpSettings http, Func<int> dataPort, IC
         return CopySourcePolicy.For(
             isForwarded ? IPAddress.None : connection.RemoteIpAddress!,
             new IPEndPoint(connection.LocalIpAddress!, dataPort()),
-            connection.LocalPort
+            connection.LocalPort,
+            http.Network.Copies
         );
     }
 

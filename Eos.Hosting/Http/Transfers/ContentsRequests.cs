@@ -13,16 +13,9 @@ namespace Eos.Host.Http;
 
 /// <summary>
 /// Handles GET, PUT and PATCH of a file. The gateway chooses a data port; the client is redirected there or, at a
-/// WebDAV port, its request is relayed. So is an HTTPS request for a data port without TLS.
+/// WebDAV port, its request is relayed. So is one whose redirect would change the scheme.
 /// </summary>
-/// <param name="needsTls">Whether this node transfers file contents only over TLS.</param>
-/// <param name="clientTimeout">How long a client may pause while it sends a body.</param>
-internal sealed class ContentsRequests(
-    ContentsRelay relay,
-    ResourceReport report,
-    bool needsTls,
-    TimeSpan clientTimeout
-)
+internal sealed class ContentsRequests(ContentsRelay relay, ResourceReport report, HttpSettings settings)
 {
     /// <param name="sendsType">Whether to send the file's content type and encoding.</param>
     public Task GetAsync(NamespaceCall call, bool sendsType = true)
@@ -92,7 +85,7 @@ internal sealed class ContentsRequests(
         }
 
         RequireTls(request);
-        await RelayedPut.RunAsync(call, options with { Server = relay.Sender }, clientTimeout);
+        await RelayedPut.RunAsync(call, options with { Server = relay.Sender }, settings.ClientTimeout);
     }
 
     public Task PatchAsync(NamespaceCall call)
@@ -137,7 +130,7 @@ internal sealed class ContentsRequests(
             return;
         }
 
-        if (call.IsRelayed || (call.Request.IsHttps && redirect.ServerKeys.IsEmpty))
+        if (call.IsRelayed || MustRelay(call.Request, redirect))
         {
             await relay.RunAsync(
                 call.Http,
@@ -156,9 +149,18 @@ internal sealed class ContentsRequests(
         string QueryFor(GatewayProtocol.Redirect to) => sendsType ? query + ContentTypes.ToQuery(call.Path, to) : query;
     }
 
+    /// <summary>
+    /// An HTTPS client must not be sent to a data port without TLS. A local client of an instance that requires TLS
+    /// may not trust the certificate of a data port.
+    /// </summary>
+    private bool MustRelay(HttpRequest request, GatewayProtocol.Redirect redirect) =>
+        request.IsHttps
+            ? redirect.ServerKeys.IsEmpty
+            : !redirect.ServerKeys.IsEmpty && !settings.Network.AllowsPlain && !settings.EncryptsContents;
+
     public void RequireTls(HttpRequest request)
     {
-        if (needsTls && !request.IsHttps)
+        if (settings.EncryptsContents && !request.IsHttps)
             throw new EosException(Errno.AccessDenied, "this node transfers file contents only over TLS");
     }
 

@@ -10,8 +10,8 @@ using Microsoft.AspNetCore.Server.Kestrel.Https;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// Provides TLS on data ports for <c>eos.http.encrypt-contents</c>. Nodes and the CLI get the cluster key's
-/// certificate, other clients the node's. Plain HTTP is still accepted, for <c>/health</c> and <c>/metrics</c>.
+/// Provides TLS on data ports. Nodes and the CLI get the cluster key's certificate, other clients the node's. Plain
+/// HTTP is still accepted on the same port, for local clients, <c>/health</c> and <c>/metrics</c>.
 /// </summary>
 internal sealed class ContentsTls
 {

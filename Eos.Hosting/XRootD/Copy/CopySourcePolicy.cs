@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
+using Eos.Instance;
 using Eos.Kernel;
 
 namespace Eos.Host.XRootD;
@@ -12,16 +13,22 @@ namespace Eos.Host.XRootD;
 /// <param name="client">The address of the client that requests the copy.</param>
 /// <param name="dataPort">The endpoint at which the client reached this node's data port.</param>
 /// <param name="own">The addresses of this machine.</param>
-internal sealed class CopySourcePolicy(IPAddress client, IPEndPoint dataPort, IReadOnlyCollection<IPAddress> own)
+/// <param name="networks">The addresses that the instance allows.</param>
+internal sealed class CopySourcePolicy(
+    IPAddress client,
+    IPEndPoint dataPort,
+    IReadOnlyCollection<IPAddress> own,
+    CopyNetworks networks
+)
 {
     /// <summary>The namespace port at which the client requested the copy, or 0 if there is none.</summary>
     public int NamespacePort { get; init; }
 
     public static CopySourcePolicy For(RootSession session) =>
-        For(IPAddress.Parse(session.Host), session.LocalEndPoint, 0);
+        For(IPAddress.Parse(session.Host), session.LocalEndPoint, 0, session.Network.Copies);
 
     /// <summary>Creates the policy from the machine's current addresses.</summary>
-    public static CopySourcePolicy For(IPAddress client, IPEndPoint dataPort, int namePort) =>
+    public static CopySourcePolicy For(IPAddress client, IPEndPoint dataPort, int namePort, CopyNetworks networks) =>
         new(
             client,
             dataPort,
@@ -30,7 +37,8 @@ internal sealed class CopySourcePolicy(IPAddress client, IPEndPoint dataPort, IR
                     .GetAllNetworkInterfaces()
                     .SelectMany(adapter => adapter.GetIPProperties().UnicastAddresses)
                     .Select(unicast => unicast.Address),
-            ]
+            ],
+            networks
         )
         {
             NamespacePort = namePort,
@@ -54,7 +62,8 @@ internal sealed class CopySourcePolicy(IPAddress client, IPEndPoint dataPort, IR
     {
         var address = Normalize(source.Address);
         if (
-            address.IsIPv6LinkLocal
+            !networks.Contains(address)
+            || address.IsIPv6LinkLocal
             || address.GetAddressBytes() is [169, 254, _, _] or [0, _, _, _]
             || address.Equals(IPAddress.IPv6Any)
         )

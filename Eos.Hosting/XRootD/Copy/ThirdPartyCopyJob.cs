@@ -59,6 +59,8 @@ internal sealed class ThirdPartyCopyJob(SourceUrl source, RootSession client)
         {
             for (var redirects = 0; redirects <= MaxRedirects; redirects++)
             {
+                if (client.Network.NeedsTlsTo(url.Host))
+                    url = url with { IsSecure = true };
                 using var connection = new SourceConnection(timeout, cancel);
                 await connection.OpenAsync(url, CopySourcePolicy.For(client), client.Authorities);
                 (var file, url) = await RemoteFile.OpenAsync(connection, url);

@@ -71,7 +71,7 @@ internal sealed partial class DataRequests
         if (opened.Value is not { } reader)
             return WaitIfBusy(opened.Refusal!);
 
-        if (path.Value("tpc.dst").Length > 0)
+        if (path.Value("tpc.dst").Length > 0 && session.Network.HasCopies)
             grants.Add(copyKey, path.Path, capability);
         return AssignHandle(new ReadFile(reader, from, handles.Server), from.Grant.Capability, path, options, share);
     }
@@ -85,8 +85,10 @@ internal sealed partial class DataRequests
     {
         var order = ThirdPartyCopyJob.Find(path, session);
         var text = path.Value(FstProtocol.CapabilityQuery);
-        var (file, refusal) = await FindOrBeginAsync(text, path, options, cancel);
         var capability = SignedCapability.Peek(text);
+        if (order is not null && capability is not null)
+            session.Network.CheckCopy(capability.Grant.Uid); // The open verifies the signature.
+        var (file, refusal) = await FindOrBeginAsync(text, path, options, cancel);
         if (file is not null)
         {
             file.CopyJob = order;

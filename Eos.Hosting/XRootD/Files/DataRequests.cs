@@ -49,7 +49,8 @@ internal sealed partial class DataRequests(
             RequestCode.Checkpoint => await Checkpoints.AnswerAsync(request, Find(request.Handle), cancel),
             RequestCode.Query when request.UInt16(4) == (int)QueryType.Configuration => ServerResponses.Configuration(
                 request.Text,
-                "server"
+                "server",
+                session.Network.HasCopies
             ),
             RequestCode.Attributes when request.Payload.Span is [] or [0, ..] => await AttributesAsync(request, cancel),
             _ when IsNamespaceRequest(request) => RedirectToNamespace(request), // A checksum query after a copy is one.

@@ -10,7 +10,11 @@ internal sealed partial class NameRequests
     private async Task<Reply> QueryAsync(Request request, CancellationToken cancel) =>
         (QueryType)request.UInt16(4) switch
         {
-            QueryType.Configuration => ServerResponses.Configuration(request.Text, "manager"),
+            QueryType.Configuration => ServerResponses.Configuration(
+                request.Text,
+                "manager",
+                session.Network.HasCopies
+            ),
             QueryType.Statistics => ServerResponses.Statistics(session.ServerAddress),
             QueryType.Checksum => await ChecksumAsync(
                 RootPath.Parse($"{request.Text}?{session.Opened.FindKeys(request) ?? session.ChecksumKeys}"),

@@ -21,6 +21,7 @@ public sealed class GridNodesTests : IDisposable
         await using var nodes = await EosNodes.StartedAsync(3, [.. Settings.SelectMany(one => new[] { "--set", one })]);
         foreach (var line in (string[])[$"mkdir {Home}", $"chown games {Home}", $"chmod 700 {Home}"])
             await GridSites.RunCommandAsync(nodes[0], line);
+        await GridSites.RunCommandAsync(nodes[0], "network copies on 127.0.0.0/8");
         string[] user = ["-u", "games:" + await GridSites.RunCommandAsync(nodes[0], "password new test --user games")];
 
         await Eventually.Is(() => CurlAsync(nodes[2], "f", [.. user, "-d", "x"]), IsDone, "the password has arrived");

@@ -144,6 +144,7 @@ public sealed class GridSites : IAsyncLifetime
         var setup = ExamplesOf("Set up a site").Concat(ExamplesOf("Tokens of issuers"));
         foreach (var line in setup.Where(line => line.StartsWith("eos ", StringComparison.Ordinal)))
             await RunCommandAsync(node, line["eos ".Length..]);
+        await RunCommandAsync(node, "network copies on 127.0.0.0/8 ::1");
     }
 }
 

@@ -40,7 +40,7 @@ public sealed class SeveralSitesTests : IAsyncLifetime
         await _sites.FollowAsync(Guide.Sites, "Tell Eos where the clients are");
         await _sites.RunAsync(
             """
-            near vid set geotag 10.8.0.9 budapest; near vid anonymous on
+            near network plain on; near vid set geotag 10.8.0.9 budapest; near vid anonymous on
             openssl x509 -in host1/authority.pem -out ca.pem; export SSL_CERT_FILE=$PWD/ca.pem
             sent() { curl -s --interface $1 -o /dev/null -w '%{redirect_url}' "${@:2}"; }
             near mkdir /eos/dev/w/one; near attr set sys.forced.nstripes=1 /eos/dev/w/one; mkdir one

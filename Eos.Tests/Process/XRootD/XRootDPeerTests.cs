@@ -38,6 +38,7 @@ public sealed class NodeWithCertificate : IAsyncLifetime
             $"http.ssl.authorities={Authorities}",
         ];
         await Node.StartAsync([.. settings.SelectMany(setting => new[] { "--set", $"eos.{setting}" })]);
+        await Node.CliAsync("network", "copies", "on", "127.0.0.0/8", "::1");
     }
 
     public async Task DisposeAsync() => await Node.DisposeAsync();

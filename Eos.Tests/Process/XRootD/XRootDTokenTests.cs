@@ -18,6 +18,7 @@ public sealed class XRootDTokenTests(OneNode one) : IAsyncLifetime
         await one.Node.CliAsync("mkdir", "-p", Closed);
         await one.Node.CliAsync("chmod", "700", Closed);
         await one.Node.CliAsync("space", "config", "default", "space.token.generation=1");
+        await one.Node.CliAsync("network", "copies", "on", "127.0.0.0/8", "::1");
         var issued = await one.Node.CliAsync(
             $"token --path {Closed}/ --permission rwx --tree --expires 4000000000".Split(' ')
         );

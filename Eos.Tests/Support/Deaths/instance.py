@@ -161,6 +161,7 @@ class Instance:
         box.run("sudo", "-u", "eos", "eos", "server", "--init", "--host", "box", "--disk", "/srv/eos")
         box.run("systemctl", "start", "eos")
         wait_until(lambda: "stat.active=online" in box.run("eos", "fs", "ls", "-m"), "the second site is up", pause=2)
+        box.run("eos", "network", "plain", "on")
 
         token = "token --path /eos/dev/ --tree --owner root --expires 365d"
         (box.folder / "source.token").write_text(self.admin(token))

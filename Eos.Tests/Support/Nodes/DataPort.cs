@@ -2,8 +2,10 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Net;
 using Eos.Fst;
+using Eos.Host.Callers;
 using Eos.Host.Http;
 using Eos.Host.XRootD;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Transfers;
 
@@ -76,6 +78,15 @@ public sealed class DataPort : IAsyncDisposable
             ),
             gate
         );
+    }
+
+    /// <summary>Returns the settings of a port whose instance has the given row for third-party copies.</summary>
+    /// <param name="isForbidden">Whether the node's own settings forbid copies.</param>
+    public static HttpSettings WithCopies(string row, bool isForbidden = false)
+    {
+        var network = new NetworkGuard { ForbidsCopies = isForbidden };
+        network.Apply(NetworkPolicy.Closed with { Copies = CopyNetworks.Parse(row) });
+        return Settings with { Network = network };
     }
 
     /// <summary>Returns a capability to write a new file.</summary>

@@ -77,7 +77,12 @@ public sealed class RemoteServerTests
     {
         var request = new DefaultHttpContext().Request;
         request.Headers[header] = url;
-        var addresses = CopySourcePolicy.For(IPAddress.Loopback, new IPEndPoint(IPAddress.Loopback, 0), 0);
+        var addresses = CopySourcePolicy.For(
+            IPAddress.Loopback,
+            new IPEndPoint(IPAddress.Loopback, 0),
+            0,
+            Eos.Instance.CopyNetworks.Any
+        );
         return new RemoteServer(CopyRequest.Read(request), addresses, new SourceAuthorities(""), Eventually.Timeout);
     }
 }

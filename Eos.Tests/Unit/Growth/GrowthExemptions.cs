@@ -27,6 +27,7 @@ internal static class GrowthExemptions
         map link, unlink
         mirror add, demote, follow, pause, peer, promote, resume, rm, set, verify
         motd set
+        network copies, plain
         node config, drain, forget, proxygroupadd, proxygroupclear, proxygrouprm, replace, resume, rm, set
         node token, txgw
         ns cache drop, cache drop-single-container, cache drop-single-file, cache set, compact, drain
@@ -86,6 +87,7 @@ internal static class GrowthExemptions
         member
         mirror check
         motd
+        network status
         ns behaviour, mutex
         permissions compare
         preview handover, home, quota

@@ -102,7 +102,14 @@ internal static class OutgoingCalls
         http.Connection.LocalIpAddress = http.Connection.RemoteIpAddress = IPAddress.Loopback;
         http.Request.Headers[header] = $"{url}f";
         var limits = new CopySettings(2, TimeSpan.FromMilliseconds(100), Timeout, MinRate: 0, ChecksumTimeout: Timeout);
-        var copies = new ThirdPartyCopies(DataPort.Settings with { Copies = limits }, () => 0, SystemClock.Instance);
+        var copies = new ThirdPartyCopies(
+            DataPort.WithCopies("any") with
+            {
+                Copies = limits,
+            },
+            () => 0,
+            SystemClock.Instance
+        );
         await using var client = new EosClient(new CopyGateway(ports), Claim.Nobody);
         await copies.RunAsync(new NamespaceCall(http, client, "/eos/f", IsDav: false));
     }
@@ -110,7 +117,12 @@ internal static class OutgoingCalls
     public static async Task CopyOverRootAsync(Uri url, Stage _)
     {
         var source = new SourceUrl(url.Host, url.Port, "/f", None, IsSecure: false);
-        var sources = CopySourcePolicy.For(IPAddress.Loopback, new IPEndPoint(IPAddress.Loopback, 0), 0);
+        var sources = CopySourcePolicy.For(
+            IPAddress.Loopback,
+            new IPEndPoint(IPAddress.Loopback, 0),
+            0,
+            Eos.Instance.CopyNetworks.Any
+        );
         using var connection = new SourceConnection(Timeout, default);
         await connection.OpenAsync(source, sources, new SourceAuthorities(""));
         var opened = await RemoteFile.OpenAsync(connection, source);

@@ -24,8 +24,9 @@ public sealed class ContainerDefaultsTests : IDisposable
     }
 
     [Fact]
-    public void A_single_node_has_TLS_for_logins_and_serves_contents_on_every_port_without_a_redirect()
+    public async Task A_single_node_has_TLS_and_serves_contents_without_a_redirect()
     {
+        await SetUpAsync("");
         var http = HttpOf("");
 
         Assert.NotNull(http.Tls);
@@ -41,14 +42,13 @@ public sealed class ContainerDefaultsTests : IDisposable
     {
         Assert.Equal("0.0.0.0", SettingsOf(arguments).GetString(NodeAddresses.BindKey));
         Assert.Equal("posix", SettingsOf(arguments).GetString(NodeSetup.PermissionsKey));
-        Assert.NotNull(HttpOf(arguments).Tls);
         Assert.Equal(arguments == "--tls", HttpOf(arguments).EncryptsContents);
     }
 
     [Fact]
     public void A_configuration_file_and_saved_settings_override_the_defaults()
     {
-        File.WriteAllText(_folder.Of("eos.conf"), "eos.gateway.permissions = eos\neos.http.ssl.optional = off");
+        File.WriteAllText(_folder.Of("eos.conf"), "eos.gateway.permissions = eos");
         NodeRecord.Change(_folder.Path, record =>
             record with
             {
@@ -59,7 +59,6 @@ public sealed class ContainerDefaultsTests : IDisposable
 
         Assert.Equal("eos", SettingsOf(arguments).GetString(NodeSetup.PermissionsKey));
         Assert.Equal("127.0.0.1", SettingsOf(arguments).GetString(NodeAddresses.BindKey));
-        Assert.Null(HttpOf(arguments).Tls);
     }
 
     [Fact]
@@ -82,13 +81,6 @@ public sealed class ContainerDefaultsTests : IDisposable
 
         Assert.Equal("posix", SettingsOf("").GetString(NodeSetup.PermissionsKey));
     }
-
-    [Theory]
-    [InlineData("--member a:2552 --member b:2552 --member c:2552")]
-    [InlineData("--set eos.http.trusted-proxies=10.0.0.1")]
-    [InlineData("--set eos.http.enable-ssl=off")]
-    public void No_authority_is_created_for_given_members_or_against_the_users_choice(string arguments) =>
-        Assert.Null(HttpOf(arguments).Tls);
 
     [Fact]
     public async Task Only_a_new_cluster_gets_an_authority_and_it_keeps_it()

@@ -66,8 +66,8 @@ public sealed class NodeCheckTests : IDisposable
         other.Start();
         var setting = $"{key}={((IPEndPoint)other.LocalEndpoint).Port}";
 
-        Assert.Equal(0, (await CheckAsync("--set", setting)).Code);
-        Assert.Equal((int)Errno.Busy, (await CheckAsync("--tls", "--set", setting)).Code);
+        Assert.Equal(0, (await CheckAsync("--set", "eos.http.ssl.automatic=off", "--set", setting)).Code);
+        Assert.Equal((int)Errno.Busy, (await CheckAsync("--set", setting)).Code);
     }
 
     [Fact]

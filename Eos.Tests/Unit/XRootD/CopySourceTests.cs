@@ -22,7 +22,7 @@ public sealed class CopySourceTests : IAsyncLifetime
     public async Task InitializeAsync()
     {
         _source.Start();
-        _port = await DataPort.StartAsync(_folder.Path);
+        _port = await DataPort.StartAsync(_folder.Path, DataPort.WithCopies("any"));
         _client = await RootClient.OpenedAsync(_port.RootPort);
     }
 

@@ -3,6 +3,7 @@ using System.Text;
 using Eos.Fst;
 using Eos.Host.Http;
 using Eos.Host.XRootD;
+using Eos.Instance;
 using Eos.Tests.Support;
 
 namespace Eos.Tests.Unit.XRootD;
@@ -17,6 +18,7 @@ public sealed class CopyTests : IAsyncLifetime
         Write = 3019;
     private const string ForNew = "01a4 0468",
         ForReading = "0000 0450",
+        Listed = "public 127.0.0.0/8",
         Key = "0123456789abcdef01234567";
 
     private readonly TemporaryFolder _folder = new();
@@ -25,8 +27,8 @@ public sealed class CopyTests : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _source = await DataPort.StartAsync(_folder.Of("source"));
-        _target = await DataPort.StartAsync(_folder.Of("target"));
+        _source = await DataPort.StartAsync(_folder.Of("source"), DataPort.WithCopies(Listed));
+        _target = await DataPort.StartAsync(_folder.Of("target"), DataPort.WithCopies(Listed));
     }
 
     public async Task DisposeAsync()
@@ -56,6 +58,38 @@ public sealed class CopyTests : IAsyncLifetime
 
         // A key that no client has registered is rejected.
         Assert.Equal(3010, (await atSource.AskAsync(Open, ForReading, "/eos/dev/x?tpc.key=short")).Number);
+    }
+
+    [Theory]
+    [InlineData("", false, 1000, "third-party copies are off")]
+    [InlineData("any", true, 1000, "does not support copies")]
+    [InlineData(Listed, false, 99, "needs credentials")]
+    public async Task A_copy_is_refused_unless_the_instance_and_the_node_allow_it_for_the_client(
+        string row,
+        bool isForbidden,
+        uint uid,
+        string error
+    )
+    {
+        await using var port = await DataPort.StartAsync(_folder.Of("other"), DataPort.WithCopies(row, isForbidden));
+        using var client = await RootClient.OpenedAsync(port.RootPort);
+
+        var answer = await client.AskAsync(Open, ForNew, OrderOf(port.ToWrite(5), Key, uid));
+
+        Assert.Contains(error, answer.Message, StringComparison.Ordinal);
+        Assert.Empty(port.Gate.Running);
+        Assert.Equal(uid == 99 ? "1" : "tpc", (await client.AskAsync(Query, "0007", "tpc")).Text.Trim());
+    }
+
+    [Fact]
+    public async Task A_source_in_a_private_network_that_is_not_listed_is_refused()
+    {
+        await using var port = await DataPort.StartAsync(_folder.Of("other"), DataPort.WithCopies("public"));
+        using var client = await RootClient.OpenedAsync(port.RootPort);
+        await OpenTargetAsync(client, port.ToWrite(6), Key);
+        await client.AskAsync(Sync, "00000000");
+
+        Assert.Contains("not allowed", (await client.AskAsync(Sync, "00000000")).Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -96,7 +130,12 @@ public sealed class CopyTests : IAsyncLifetime
     )
     {
         IPAddress[] own = [IPAddress.Parse("192.0.2.1"), IPAddress.Parse("2001:db8::1")];
-        var sources = new CopySourcePolicy(IPAddress.Parse(client), new IPEndPoint(own[0], 1095), own);
+        var sources = new CopySourcePolicy(
+            IPAddress.Parse(client),
+            new IPEndPoint(own[0], 1095),
+            own,
+            CopyNetworks.Any
+        );
 
         Assert.Equal(reached, sources.Admit(IPEndPoint.Parse(source))?.ToString());
     }
@@ -118,9 +157,10 @@ public sealed class CopyTests : IAsyncLifetime
 
     private static string PathOf(Capability capability) => $"/eos/dev/x?cap={DataPort.Signed(capability)}";
 
-    private async Task OpenTargetAsync(RootClient client, Capability written, string key)
-    {
-        var order = $"&tpc.src=127.0.0.1:{_source.RootPort}&tpc.key={key}&tpc.lfn=/eos/dev/x&tpc.stage=copy";
-        Assert.Equal(RootAnswer.Ok, (await client.AskAsync(Open, ForNew, PathOf(written) + order)).Status);
-    }
+    private string OrderOf(Capability written, string key, uint uid) =>
+        PathOf(written with { Grant = written.Grant with { Uid = uid } })
+        + $"&tpc.src=127.0.0.1:{_source.RootPort}&tpc.key={key}&tpc.lfn=/eos/dev/x&tpc.stage=copy";
+
+    private async Task OpenTargetAsync(RootClient client, Capability written, string key) =>
+        Assert.Equal(RootAnswer.Ok, (await client.AskAsync(Open, ForNew, OrderOf(written, key, 1000))).Status);
 }

@@ -154,7 +154,7 @@ public class FrameTests
     public void A_configuration_query_echoes_keys_that_have_no_value() =>
         Assert.Equal(
             Hex("0:adler32,1:crc32c,2:md5\ntpcdlg\n"),
-            Bytes(ServerResponses.Configuration("chksum tpcdlg", "server"))
+            Bytes(ServerResponses.Configuration("chksum tpcdlg", "server", hasCopies: true))
         );
 
     private static string Listed(bool withStat, params string[] names)
