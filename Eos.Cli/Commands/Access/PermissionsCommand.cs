@@ -10,7 +10,7 @@ internal static class PermissionsCommand
     private static readonly string[] Notes =
     [
         "note: administrators can read everything",
-        "note: tokens and the URLs of 'eos file share' cannot be listed",
+        "note: tokens cannot be listed",
     ];
 
     public static Command Build(Session session)

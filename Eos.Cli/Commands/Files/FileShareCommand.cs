@@ -5,16 +5,10 @@ using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>
-/// The <c>file share</c> command, which creates a link that lets anyone read a file until it expires. The link contains
-/// a token; changing <c>space.token.generation</c> revokes all such links.
-/// </summary>
+/// <summary>The <c>file share</c> command: <c>share add --link</c> for a file, in the syntax of CERN's EOS.</summary>
 internal static class FileShareCommand
 {
     private const string DefaultLifetime = "28d";
-
-    /// <summary>The max lifetime of a link for users other than root.</summary>
-    private static readonly TimeSpan MaxLifetime = TimeSpan.FromDays(90);
 
     public static Command Build(Session session)
     {
@@ -23,15 +17,15 @@ internal static class FileShareCommand
         {
             Arity = ArgumentArity.ZeroOrOne,
             Description =
-                "The lifetime of the link: a number followed by s, min, h, d, w, mo or y (default: "
-                + $"{DefaultLifetime}). The maximum is 90d, except for root.",
+                "The lifetime of the link: a number followed by s, min, h, d, w or mo (default: "
+                + $"{DefaultLifetime}). The maximum is 90d.",
         };
         var http = new Option<string?>("--http")
         {
             Description = "The HTTP endpoint for the link (default: the public address, or that of a node).",
             HelpName = "host:port",
         };
-        var command = new Command("share", "Create a temporary link that lets others read a file.")
+        var command = new Command("share", "Create a link that lets others read a file, as `share add --link` does.")
         {
             path,
             lifetime,
@@ -42,62 +36,43 @@ internal static class FileShareCommand
             {
                 var target = session.Path(parsed.GetValue(path)!);
                 var text = parsed.GetValue(lifetime) ?? DefaultLifetime;
-                var life =
-                    LongSpan.Parse(text) is { } span && span > TimeSpan.Zero
-                        ? span
-                        : throw new EosException(
-                            Errno.Invalid,
-                            $"'{text}' is not a valid lifetime; use a value such as 12h or 28d"
-                        );
-                if (life > MaxLifetime && session.Options.Claim.Uid != 0)
+                if (LongSpan.Parse(text) is not { Ticks: > 0 })
                     throw new EosException(
                         Errno.Invalid,
-                        $"file share: the lifetime {text} exceeds the limit of 90 days"
+                        $"'{text}' is not a valid lifetime; use a value such as 12h or 28d"
                     );
-                var info = await session.Client.InfoAsync(target, cancel);
-                if (info is not Gateway.GatewayProtocol.FileInformation file)
+                if (await session.Client.InfoAsync(target, cancel) is not Gateway.GatewayProtocol.FileInformation file)
                     throw new EosException(Errno.IsADirectory, $"{target} is a directory");
-                var expires = DateTimeOffset.FromUnixTimeSeconds(
-                    SystemClock.Instance.Now.Seconds + (long)life.TotalSeconds
+
+                var added = await session.Client.AdministerAsync(
+                    "share",
+                    "add",
+                    [file.Path],
+                    [new("link", ""), new("expires", text)],
+                    cancel
                 );
-                var options = new Dictionary<string, string>
-                {
-                    ["path"] = file.Path,
-                    ["expires"] = expires.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture),
-                    ["permission"] = "rx",
-                };
-                var token = RequireToken(
-                    (await session.Client.AdministerAsync("token", "", [], options, cancel)).Lines.FirstOrDefault()
+                var link = added.Records[0];
+                var expires = DateTimeOffset.FromUnixTimeSeconds(
+                    long.Parse(link.ValueOf("expires"), CultureInfo.InvariantCulture)
                 );
                 session.Out.WriteLine(
                     $"[ expires ]: {expires.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture)}"
                 );
-                session.Out.WriteLine(
-                    $"[ http ]: {await FindBaseUrlAsync(session, parsed.GetValue(http), cancel)}{HttpUrl.Escape(file.Path)}?authz={Uri.EscapeDataString(token)}"
-                );
+                session.Out.WriteLine($"[ http ]: {UrlOf(session, link.ValueOf("url"), parsed.GetValue(http))}");
                 return 0;
             }
         );
         return command;
     }
 
-    private static string RequireToken(string? token) =>
-        token ?? throw new EosException(Errno.BadMessage, "the response does not contain a token");
-
-    /// <summary>Returns the scheme, host and port of a link. On an instance with TLS, the scheme is https.</summary>
+    /// <param name="link">The link's URL, or only its path if no node reports an HTTP address.</param>
     /// <param name="given">The host and port that the user has specified, or null.</param>
-    private static async Task<string> FindBaseUrlAsync(Session session, string? given, CancellationToken cancel)
+    private static string UrlOf(Session session, string link, string? given)
     {
-        var status = await session.Client.AdministerAsync("console", "status", [], cancel: cancel);
-        if (
-            !Uri.TryCreate(
-                ConsoleCommand.FindConsole(status.Records)?.ValueOf("console"),
-                UriKind.Absolute,
-                out var url
-            )
-        )
-            return $"http://{given ?? DefaultEndpoint(session)}";
-        return given is null ? url.GetLeftPart(UriPartial.Authority) : $"{url.Scheme}://{given}";
+        if (link.StartsWith('/'))
+            return $"http://{given ?? DefaultEndpoint(session)}{link}";
+        var url = new Uri(link);
+        return given is null ? link : $"{url.Scheme}://{given}{url.AbsolutePath}";
     }
 
     /// <summary>Returns the host of the first endpoint, with the default value of <c>eos.http.mgm-port</c>.</summary>

@@ -106,7 +106,7 @@ internal static class ConsoleFiles
         var printed = await call.RunAsync(args, call.Cancel);
         var request = call.Http.Request;
         var origin = request.Headers.Origin.FirstOrDefault($"{request.Scheme}://{request.Host}");
-        await call.SendMessageAsync(origin + printed.Split($"http://{host}", 2)[^1]);
+        await call.SendMessageAsync(origin + printed.Split($"://{host}", 2)[^1]);
     }
 
     /// <summary>Describes an entry. Unlike the command, shows a hard link's target under the link's name.</summary>

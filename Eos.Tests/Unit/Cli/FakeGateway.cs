@@ -146,6 +146,12 @@ internal sealed partial class FakeGateway : IGatewayLink
                 );
             case Administer { Noun: "console", Verb: "status" }:
                 return new Report(op, [AdminRecord.Empty.Add("root", "127.0.0.1:1194,127.0.0.3:1094")], []);
+            case Administer { Noun: "share", Verb: "add" }:
+                return new Report(
+                    op,
+                    [AdminRecord.Empty.Add("expires", "1800000000").Add("url", "https://n/s/code")],
+                    []
+                );
             case Administer { Noun: "token" }:
                 return new Report(op, [], ["zteos64:abc="]);
             case Administer { Noun: "fs", Verb: "dumpmd", Arguments: ["1"] }:

@@ -91,17 +91,13 @@ public sealed class ReplicaCommandTests
     }
 
     [Fact]
-    public async Task Share_prints_a_link_with_a_token_for_the_file()
+    public async Task Share_adds_an_ordinary_link_for_the_file()
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("file", "share", "/eos/dev/f", "1h", "--http", "mgm:80"));
-        Assert.EndsWith(
-            "[ http ]: http://mgm:80/eos/dev/f?authz=zteos64%3Aabc%3D\n",
-            run.Output,
-            StringComparison.Ordinal
-        );
-        var asked = Assert.Single(_gateway.Requests.OfType<Administer>(), a => a.Noun == "token");
-        Assert.Equal(("/eos/dev/f", "rx"), (asked.Options["path"], asked.Options["permission"]));
+        Assert.Equal("[ expires ]: 2027-01-15T08:00:00Z\n[ http ]: https://mgm:80/s/code\n", run.Output);
+        var asked = Assert.Single(_gateway.Requests.OfType<Administer>());
+        Assert.Equal(("/eos/dev/f", "", "1h"), (asked.Arguments[0], asked.Options["link"], asked.Options["expires"]));
         Assert.Equal(22, await run.Line("file", "share", "/eos/dev/f", "soon"));
         Assert.Equal(21, await run.Line("file", "share", "/eos/dev"));
     }

@@ -75,6 +75,6 @@ public sealed class EverydayCommandTests
         var printed = await _lab.CliAsync(Ann, $"permissions who {Plan}");
 
         Assert.Matches($"team lab.*read.*share {id} of {Work} by ann until 20", printed);
-        Assert.Contains("tokens and the URLs of 'eos file share' cannot be listed", printed);
+        Assert.Contains("tokens cannot be listed", printed);
     }
 }
