@@ -35,6 +35,10 @@ internal static class RemotePath
     /// <summary>Returns the last component of a path, or an empty string for the root.</summary>
     public static string Name(string path) => path[(path.TrimEnd('/').LastIndexOf('/') + 1)..].TrimEnd('/');
 
+    /// <summary>Returns the directories above an absolute path, from the root down.</summary>
+    public static IEnumerable<string> Ancestors(string path) =>
+        path.TrimEnd('/').Length == 0 ? [] : Ancestors(Parent(path)).Append(Parent(path));
+
     /// <summary>Returns the parent directory of a path. The root is its own parent.</summary>
     public static string Parent(string path)
     {

@@ -56,6 +56,9 @@ internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = 
         return target with { Name = name, KeepsPermissions = target.KeepsPermissions || path == tree.Buckets };
     }
 
+    public Task<List<DirectoryAccess>> ListAncestorsAsync(string name, CancellationToken cancel) =>
+        tree.ListAncestorsAsync(PathOf(name), cancel);
+
     public ISyncDirectory Open(SyncEntry directory) =>
         path == tree.Buckets
             ? new BucketDirectory(tree, PathOf(directory), directory, "", OpenFolder(directory), directory)

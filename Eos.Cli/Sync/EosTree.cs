@@ -69,6 +69,30 @@ internal sealed class EosTree(EosClient client)
         }
     }
 
+    /// <summary>Returns the directories above a path. One that the caller may not see counts as closed.</summary>
+    public async Task<List<DirectoryAccess>> ListAncestorsAsync(string path, CancellationToken cancel)
+    {
+        var ancestors = new List<DirectoryAccess>();
+        foreach (var ancestor in RemotePath.Ancestors(await FindRealPathAsync(client, path, cancel)))
+        {
+            try
+            {
+                var (mode, owner, _, _) = (await client.StatAsync(ancestor, cancel)).Attributes;
+                var attributes = await WithLinkedAttributesAsync(
+                    await client.AttributesAsync(ancestor, cancel),
+                    cancel
+                );
+                ancestors.Add(new(owner, mode, attributes));
+            }
+            catch (EosException refusal) when (refusal.Why is Errno.AccessDenied or Errno.NotPermitted or Errno.NoEntry)
+            {
+                ancestors.Add(DirectoryAccess.Closed);
+            }
+        }
+
+        return ancestors;
+    }
+
     /// <summary>Adds the attributes that a directory takes from the one that its link attribute names.</summary>
     public async Task<ImmutableSortedDictionary<string, string>> WithLinkedAttributesAsync(
         ImmutableSortedDictionary<string, string> own,

@@ -14,6 +14,10 @@ internal interface ISyncSource : IDisposable
     /// <summary>Returns the entry with the given name, or null if it does not exist.</summary>
     Task<SyncEntry?> DescribeAsync(string name, CancellationToken cancel);
 
+    /// <summary>Returns the directories above a subdirectory. A source without permissions has none.</summary>
+    Task<List<DirectoryAccess>> ListAncestorsAsync(string name, CancellationToken cancel) =>
+        Task.FromResult<List<DirectoryAccess>>([]);
+
     ISyncSource Open(SyncEntry directory);
 
     /// <summary>Opens a file. The stream fails before its end if the data does not match the given entry.</summary>

@@ -25,6 +25,16 @@ internal sealed class LocalDirectory(SafeFileHandle descriptor, string path) : I
 
     public Task<SyncEntry?> DescribeAsync(string name, CancellationToken cancel) => Task.FromResult(Describe(name));
 
+    public Task<List<DirectoryAccess>> ListAncestorsAsync(string name, CancellationToken cancel)
+    {
+        var depth = At(name).FindRealPath().Split('/', StringSplitOptions.RemoveEmptyEntries).Length;
+        var ancestors =
+            from steps in Enumerable.Range(1, depth)
+            let ancestor = Describe(name + string.Concat(Enumerable.Repeat("/..", steps)))
+            select ancestor?.AsDirectory ?? DirectoryAccess.Closed;
+        return Task.FromResult(ancestors.ToList());
+    }
+
     public ISyncDirectory Open(SyncEntry directory) =>
         new LocalDirectory(At(directory.Name).OpenDirectory(), PathOf(directory.Name));
 

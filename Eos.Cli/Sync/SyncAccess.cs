@@ -3,9 +3,26 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Sync;
 
-/// <summary>Limits the permissions that a sync gives an existing entry.</summary>
+/// <summary>Limits the permissions that a sync gives an existing entry, or the top of its copy.</summary>
 internal static class SyncAccess
 {
+    /// <summary>The warning for a top that has lost permissions because of the directories above its source.</summary>
+    public const string AncestorsWarning =
+        "is closed to the users whom the directories above its source keep out; use --widen to open it";
+
+    /// <summary>Returns the top of a source with the restrictions of the directories above it.</summary>
+    public static SyncEntry LimitTop(SyncEntry top, SourceAncestors ancestors)
+    {
+        var narrowed = ancestors.Narrow(top.AsDirectory);
+        var limited = top with { Attributes = narrowed.Attributes.Remove(AttributeKeys.SysAcl) };
+        return ancestors.Denials.Any()
+            ? top with
+            {
+                WideningReason = "the ACL of a directory above it has deny rules that a copy would lose",
+            }
+            : limited.WithMode(narrowed.Mode);
+    }
+
     /// <summary>
     /// Returns the wanted properties of an entry if they open it to nobody. Otherwise it keeps its owner and ACL, and
     /// only loses permissions. A private entry stays private.

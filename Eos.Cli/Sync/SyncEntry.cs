@@ -70,6 +70,8 @@ internal sealed record SyncEntry(string Name, LocalKind Kind, ulong Size, Instan
 
     public ModeAccess Access => new(Owner, Mode, Attributes);
 
+    public DirectoryAccess AsDirectory => new(Owner, Mode, Attributes);
+
     public bool IsDirectory => Kind == LocalKind.Directory;
 
     /// <summary>Whether this is a directory that gives its group access to all new entries, as a team's does.</summary>

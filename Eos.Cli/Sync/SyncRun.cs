@@ -33,7 +33,13 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
                     $"{(top.IsDirectory ? target.PathOf(to) : source.PathOf(from))}: is not a directory"
                 );
 
-        var pair = new SyncPair(options, source, top, target, existing, to);
+        var limited = options.Widens
+            ? top
+            : SyncAccess.LimitTop(top, new(await source.ListAncestorsAsync(from, cancel)));
+        if (!limited.HasAccessOf(top))
+            report.Warn($"{target.PathOf(to)}: {SyncAccess.AncestorsWarning}");
+
+        var pair = new SyncPair(options, source, limited, target, existing, to);
         await TryAsync(pair, CopyAsync, cancel);
         if (_removals.MayBegin())
             await TryAsync(pair with { Existing = await pair.DescribeAsync(cancel) }, RemoveAsync, cancel);

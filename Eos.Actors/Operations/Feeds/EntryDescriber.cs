@@ -83,10 +83,28 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
         if (reply is not DirectoryProtocol.Found found || !await IsInTreeAsync(found.Self))
             return Gone;
         if (name.Name.Length == 0)
-            return new(Describe("", found.Self).Entry! with { Settings = $"{await ReadSettingsAsync(found.Self)}" });
+            return await DescribeSelfAsync(found.Self);
         return found.Entry is { } entry && IsDescribed(found.Self, name.Name)
             ? await DescribeAsync(name.Directory, entry)
             : new(null);
+    }
+
+    /// <summary>Describes a directory with its settings. A tree's top gets the restrictions of its ancestors.</summary>
+    private async Task<Description> DescribeSelfAsync(DirectoryRecord directory)
+    {
+        var ancestors = new List<DirectoryRecord>();
+        for (var at = directory; directory.Id == tree && at.Id != DirectoryId.Root; at = ancestors[^1])
+        {
+            if (await AskAsync(Lookup(at.Parent, "")) is not DirectoryProtocol.Found parent)
+                return new(null, Errno.TryAgain, "a directory above the tree cannot be read");
+            await LearnLinkAsync(parent.Self);
+            ancestors.Add(WithLinkedAttributes(parent.Self));
+        }
+
+        var described = WithLinkedAttributes(directory);
+        if (ancestors.Count > 0)
+            described = MirroredTop.Narrow(described, ancestors, Facts.Users());
+        return new(EntryOf("", described) with { Settings = $"{await ReadSettingsAsync(directory)}" });
     }
 
     private bool IsDescribed(DirectoryRecord directory, string name) =>
@@ -126,10 +144,11 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
     private async Task<Description> DescribeAsync(DirectoryId directory, DirectoryEntry entry)
     {
         if (entry is ChildEntry child)
-            return Describe(
-                entry.Name,
-                (await AskAsync(Lookup(child.Id, "")) as DirectoryProtocol.Found)?.Self ?? child.Seed
-            );
+        {
+            var self = (await AskAsync(Lookup(child.Id, "")) as DirectoryProtocol.Found)?.Self ?? child.Seed;
+            return new(EntryOf(entry.Name, WithLinkedAttributes(self)));
+        }
+
         return await Shared.ResolveAsync(directory, entry) switch
         {
             LinkOutcome.Removed => new(null),
@@ -140,18 +159,15 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
         };
     }
 
-    /// <summary>Describes a directory with its linked attributes, which the other site cannot resolve.</summary>
-    private Description Describe(string name, DirectoryRecord directory) =>
-        new(
-            TreeEntry.Of(
-                name,
-                directory with
-                {
-                    Attributes = AttributeRules.Effective(Caller, directory),
-                },
-                Facts.Roster()?.Store ?? ""
-            )
-        );
+    private TreeEntry EntryOf(string name, DirectoryRecord directory) =>
+        TreeEntry.Of(name, directory, Facts.Roster()?.Store ?? "");
+
+    /// <summary>Adds a directory's linked attributes, which the other site cannot resolve.</summary>
+    private DirectoryRecord WithLinkedAttributes(DirectoryRecord directory) =>
+        directory with
+        {
+            Attributes = AttributeRules.Effective(Caller, directory),
+        };
 
     /// <summary>Checks tree membership via ancestors, as a newly arrived directory may not be marked yet.</summary>
     private async Task<bool> IsInTreeAsync(DirectoryRecord? directory)

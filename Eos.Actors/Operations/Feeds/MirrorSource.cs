@@ -17,6 +17,7 @@ internal sealed class MirrorSource : IAsyncDisposable
     private readonly string _path;
     private volatile string _connectionError = "";
     private volatile PeerSite? _site;
+    private volatile TreeEntry? _top;
 
     public MirrorSource(MirrorSettings settings, string token)
     {
@@ -34,6 +35,9 @@ internal sealed class MirrorSource : IAsyncDisposable
     /// <summary>The site as of the latest description. Null before that, or if its release does not send it.</summary>
     public PeerSite? Site => _site;
 
+    /// <summary>The tree's top as of the latest <see cref="ReadSiteAsync"/>, or null if that is unknown.</summary>
+    public TreeEntry? Top => _top;
+
     public bool HasHistory => _site is { HasHistory: true };
 
     public async Task<Changes> ReadChangesAsync(string since, CancellationToken cancel)
@@ -49,9 +53,9 @@ internal sealed class MirrorSource : IAsyncDisposable
     public Task<Described> DescribeAsync(ImmutableArray<TreeName> names, bool isListing, CancellationToken cancel) =>
         AskAsync(head => new(head, _path, names) { IsListing = isListing }, cancel);
 
-    /// <summary>Updates <see cref="Site"/>. Fails unless the source's path is the top of a tree.</summary>
-    public Task ReadSiteAsync(DirectoryId top, CancellationToken cancel) =>
-        DescribeAsync([new(top, "")], isListing: false, cancel);
+    /// <summary>Updates <see cref="Site"/> and <see cref="Top"/>. Fails unless the path is a tree's top.</summary>
+    public async Task ReadSiteAsync(DirectoryId top, CancellationToken cancel) =>
+        _top = (await DescribeAsync([new(top, "")], isListing: false, cancel)).Entries[0].Entry;
 
     /// <summary>Returns which changes of this site the source applied as its mirror, or null if unknown.</summary>
     public async Task<AppliedChanges?> ReadAppliedAsync(DirectoryId top, CancellationToken cancel) =>

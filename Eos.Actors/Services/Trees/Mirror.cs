@@ -24,6 +24,7 @@ internal sealed class Mirror(TreeDependencies dependencies, DirectoryId top, Tre
     private MirrorFiles? _files;
     private KeptEntries? _kept;
     private MirrorRepair? _repair;
+    private TreeEntry? _appliedTop;
     private TimeSpan _retryInterval = IdleInterval;
     private Instant _retriedAt;
 
@@ -120,8 +121,14 @@ internal sealed class Mirror(TreeDependencies dependencies, DirectoryId top, Tre
             .Concat(TakeRetries())
             .Concat(_files.Transfers.ReadyAmong(Progress.Waiting))
             .Concat(lost);
+
+        // The top has the restrictions of the directories above it, whose changes are not in the feed.
+        var sourceTop = Source.Top;
+        if (sourceTop is not null && _appliedTop?.HasPropertiesOf(sourceTop) != true)
+            names = names.Append(new(changes.Tree, ""));
         using (var pass = new MirrorPass(_files, top, isWalk: false, cancel))
             await pass.SyncNamesAsync(names, changes.Page.HasMore);
+        _appliedTop = sourceTop;
         await _files.Transfers.CleanUpAsync();
         RecordPosition(changes, askedAt);
         if (changes.Page.HasMore)

@@ -19,11 +19,15 @@ internal sealed class TreeCheck(ImportContext context, EosCommands commands, Can
     public async Task RunAsync(ImportPaths top)
     {
         _report.AddOutOfScope("members of groups", "EOS does not reveal them, so those of the new instance count");
-        await _report.TryAsync(CheckReport.Entries, () => CheckDirectoryAsync(top, []));
+        await _report.TryAsync(CheckReport.Entries, async () =>
+        {
+            var ancestors = context.Options.Widens ? [] : await EosSource.ListAncestorsAsync(commands, top.From);
+            await CheckDirectoryAsync(top, [.. ancestors.Select(one => SourceRights.Of(one, _owners))]);
+        });
         await _report.TryAsync(CheckReport.Access, () => _access.CheckSharesAsync(top.To));
     }
 
-    /// <param name="above">The rights in the directories from the top down to the parent.</param>
+    /// <param name="above">The rights in the directories above, of which the parent is the last.</param>
     private async Task CheckDirectoryAsync(ImportPaths at, ImmutableList<SourceRights> above)
     {
         var found = await _probe.FindAsync(at.From);

@@ -93,6 +93,9 @@ internal sealed class EosImport
         if (!found.Entry.IsDirectory && parent is null)
             throw new EosException(Errno.NotADirectory, $"{_commands.Server.UrlOf(at.From)}: is not a directory");
 
+        if (parent is null && _context.Options is { CopiesAll: true, Widens: false })
+            found = found with { Entry = await LimitTopAsync(at, found.Entry) };
+
         var folder = await VisitAsync(at, found, parent);
         if (!found.Entry.IsDirectory)
             return;
@@ -111,6 +114,17 @@ internal sealed class EosImport
         if (!_context.Options.IsDryRun && copy.Modified != found.Entry.Modified)
             await _target.SetTimeAsync(at.To, found.Entry.Modified);
         await _surplus.FindAsync(at, found);
+    }
+
+    /// <summary>Gives the top the restrictions of the directories above it, which are not imported.</summary>
+    private async Task<SyncEntry> LimitTopAsync(ImportPaths at, SyncEntry top)
+    {
+        var ancestors = await EosSource.ListAncestorsAsync(_commands, at.From);
+        var narrowed = new SourceAncestors(ancestors.ConvertAll(one => one.AsDirectory)).Narrow(top.AsDirectory);
+        var limited = top with { Mode = narrowed.Mode, Attributes = narrowed.Attributes };
+        if (limited.Mode != top.Mode || !limited.HasAttributesOf(top))
+            _context.Report.Warn($"{at.To}: {SyncAccess.AncestorsWarning}");
+        return limited;
     }
 
     /// <param name="directories">Receives the name if it is that of a directory, which is visited later.</param>

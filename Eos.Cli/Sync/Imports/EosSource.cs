@@ -81,6 +81,22 @@ internal sealed class EosSource(EosCommands commands, CancellationToken cancel)
         };
     }
 
+    /// <summary>Returns the directories above a path, without listing them. Symbolic links are resolved.</summary>
+    public static async Task<List<SyncEntry>> ListAncestorsAsync(EosCommands commands, string path)
+    {
+        var (probe, ancestors) = (new EosProbe(commands), new List<SyncEntry>());
+        var real = (await commands.DescribeBrieflyAsync(path)).Path;
+        foreach (var ancestor in RemotePath.Ancestors(real.StartsWith('/') ? real : path))
+        {
+            if (await probe.FindAsync(ancestor) is not { Entry.IsDirectory: true } found)
+                continue;
+            var entry = await probe.WithAttributesAsync(ancestor, found);
+            ancestors.Add(entry with { Mode = entry.Mode & MaskOf(entry.Attributes) });
+        }
+
+        return ancestors;
+    }
+
     /// <summary>Reads a file, a hard link or a symbolic link.</summary>
     public async Task<EffectiveEntry> ReadFileAsync(string path, SyncEntry parent)
     {

@@ -73,6 +73,10 @@ public sealed class MirrorTests : IAsyncLifetime
             ln m/back/d/e/later m/linked
             b mirror resume $B; same; is $((files + 1)) "$(field b files)"
             a mv $A/linked $A/renamed; a rm $A/back/d/f; same; is linked "$(b -r 4001 4002 cat $B/back/d/e/hard)"
+
+            # The feed does not report a change above the tree.
+            reads() { b -r 4006 4006 cat $B/last 2>&1 || true; }; has text reads
+            a chmod 700 /eos/a; soon has errc=13 reads; a chmod 755 /eos/a; soon has text reads
             """
         );
     }

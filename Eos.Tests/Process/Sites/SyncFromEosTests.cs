@@ -30,6 +30,20 @@ public sealed class SyncFromEosTests(OneNode one) : EosImportTest(one), IClassFi
     }
 
     [XRootDFact]
+    public async Task The_copy_is_closed_to_those_whom_a_directory_above_its_source_keeps_out()
+    {
+        Source.Add("/eos/old", null).Mode = Modes.Parse("750");
+        Source.Add($"{Old}/f", "text");
+
+        Assert.Contains("the directories above its source", (await ImportAsync()).MustBe(Errno.None, "").Error);
+
+        Assert.Equal(("text", null), (await ReadAsync("/f", 2001), await ReadAsync("/f", 2002)));
+        (await ImportAsync(Checking)).MustBe(Errno.None, "result: passed");
+        (await ImportAsync("--widen")).MustBe(Errno.None, "");
+        Assert.Equal("text", await ReadAsync("/f", 2002));
+    }
+
+    [XRootDFact]
     public async Task An_ordinary_sync_follows_hard_links_and_counts_versions_instead_of_failing()
     {
         Source.AddHardLink($"{Old}/object", Source.Add($"{Old}/...eos.ino...80", "unnamed"));

@@ -57,6 +57,9 @@ internal sealed class SyncInMemory(ISyncDirectory real, EosClient client, Namesp
 
     public Task<SyncEntry?> DescribeAsync(string name, CancellationToken cancel) => real.DescribeAsync(name, cancel);
 
+    public Task<List<DirectoryAccess>> ListAncestorsAsync(string name, CancellationToken cancel) =>
+        real.ListAncestorsAsync(name, cancel);
+
     public SyncEntry Adapt(SyncEntry wanted, SyncEntry? existing) => real.Adapt(wanted, existing);
 
     public string? FindWidening(SyncEntry entry) => real.FindWidening(entry);
