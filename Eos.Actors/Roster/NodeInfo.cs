@@ -20,6 +20,9 @@ internal sealed record NodeInfo(Incarnation Node, string Name, string Version, L
     /// <summary>The URL of the node's web console, or empty if it serves none.</summary>
     public string ConsoleUrl { get; init; } = "";
 
+    /// <summary>The URLs of the node's S3 endpoints, comma-separated. The one with TLS comes first.</summary>
+    public string S3Urls { get; init; } = "";
+
     /// <summary>The <c>host:port</c> of the <c>root://</c> endpoint and of its alias, comma-separated.</summary>
     public string RootAddresses { get; init; } = "";
 
@@ -134,6 +137,8 @@ internal sealed record NodeInfo(Incarnation Node, string Name, string Version, L
         ];
         if (UncoveredNames.Length > 0)
             fields = [.. fields, ("uncovered", UncoveredNames)];
+        if (S3Urls.Length > 0)
+            fields = [.. fields, ("s3", S3Urls)];
         if (IsGroupGrowing)
             fields = [.. fields, ("growing", "yes")];
         if (IsStarved)
@@ -156,6 +161,7 @@ internal sealed record NodeInfo(Incarnation Node, string Name, string Version, L
             DataAddress = Text("data"),
             Geotag = Text("geotag"),
             ConsoleUrl = Text("console"),
+            S3Urls = Text("s3"),
             RootAddresses = Text("root"),
             Format = (int)Number("format"),
             ClusterKeys = new KeyPins(Text("keys")),

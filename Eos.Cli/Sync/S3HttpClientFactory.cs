@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using Amazon.Runtime;
 using Eos.Kernel;
 
@@ -10,10 +11,16 @@ namespace Eos.Cli.Sync;
 /// <param name="timeout">The limit for the headers, and for each pause within the body.</param>
 internal sealed class S3HttpClientFactory(TimeSpan timeout) : HttpClientFactory
 {
+    /// <summary>Whether the server is this instance, which is reached without a proxy.</summary>
+    public bool IsOwn { get; init; }
+
+    /// <summary>A certificate authority to trust besides those of the system, or null.</summary>
+    public X509Certificate2? Authority { get; init; }
+
     public override HttpClient CreateHttpClient(IClientConfig clientConfig)
     {
-        var sockets = DirectHttp.Handler(timeout);
-        sockets.UseProxy = true; // The server is usually outside the site.
+        var sockets = DirectHttp.Handler(timeout).Trusting(Authority);
+        sockets.UseProxy = !IsOwn;
         var handler = new BodyTimeoutHandler(sockets, timeout);
         return new HttpClient(handler) { Timeout = timeout };
     }

@@ -57,7 +57,8 @@ internal static class S3Profile
         string endpoint,
         string region,
         AWSCredentials credentials,
-        TimeSpan timeout
+        TimeSpan timeout,
+        S3HttpClientFactory? factory = null
     )
     {
         var config = new AmazonS3Config
@@ -68,7 +69,7 @@ internal static class S3Profile
             DefaultConfigurationMode = DefaultConfigurationMode.Standard,
             ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
             Timeout = timeout,
-            HttpClientFactory = new S3HttpClientFactory(timeout),
+            HttpClientFactory = factory ?? new S3HttpClientFactory(timeout),
         };
         var client = new ExactKeyS3Client(credentials, config);
         client.BeforeRequestEvent += ResponseHeaders.RequestChecksum;

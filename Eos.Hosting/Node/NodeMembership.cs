@@ -38,6 +38,7 @@ internal static class NodeMembership
             Authority = endpoints.Certificate?.Authority?.Fingerprint ?? "",
             RootAddresses = RootAddressesOf(system, settings.Host, endpoints.RootPort),
             IsRedisOpen = hasRedis && NodeKeytab.LeavesRedisOpen(system.Settings.Config),
+            S3Urls = S3UrlsOf(settings.Host, endpoints),
             IsFolderOpen = !folder.IsPrivate,
             HasUplink = uplink is not null,
         };
@@ -78,6 +79,15 @@ internal static class NodeMembership
         var isPlain = endpoints.TlsPort == 0 || (http.IsTlsOptional && !(http.IsExposed && http.ConsoleNeedsTls));
         var (scheme, port) = isPlain ? ("http", endpoints.MgmPort) : ("https", endpoints.TlsPort);
         return port == 0 ? "" : new UriBuilder(scheme, host, port, $"{ConsoleEndpoint.Path}/").Uri.AbsoluteUri;
+    }
+
+    private static string S3UrlsOf(string host, HttpDoors endpoints)
+    {
+        (string Scheme, int Port)[] ports = [("https", endpoints.S3Ports.Secure), ("http", endpoints.S3Ports.Plain)];
+        return string.Join(
+            ',',
+            ports.Where(one => one.Port != 0).Select(one => new UriBuilder(one.Scheme, host, one.Port).Uri)
+        );
     }
 
     private static string RootAddressesOf(ActorSystem system, string host, int port)

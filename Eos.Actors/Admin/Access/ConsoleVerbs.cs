@@ -168,6 +168,7 @@ internal static class ConsoleVerbs
                     .Add("data", info.DataAddress)
                     .Add("console", info.ConsoleUrl)
                     .Add("root", info.RootAddresses)
+                    .Add("s3", info.S3Urls)
                     .Add("authority", info.Authority)
             )
             : [];

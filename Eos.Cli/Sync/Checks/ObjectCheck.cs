@@ -10,10 +10,14 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Sync;
 
-/// <summary>Compares what an S3 server answers for one version of an object with what its copy stores.</summary>
+/// <summary>Compares what the source and the copy answer to the same requests for one version of an object.</summary>
+/// <param name="copies">Reads from the instance's S3 port.</param>
+/// <param name="bucket">The name of the copy's bucket.</param>
 internal sealed partial class ObjectCheck(
     ImportContext context,
     S3Probe probe,
+    S3Probe copies,
+    string bucket,
     bool hasOpaqueETags,
     CancellationToken cancel
 )
@@ -21,6 +25,10 @@ internal sealed partial class ObjectCheck(
     private const string Headers = "headers",
         Tags = "tags",
         Parts = "part boundaries",
+        Length = "content-length",
+        Modified = "last-modified",
+        VersionHeader = "x-amz-version-id",
+        LockPrefix = "x-amz-object-lock-",
         ChecksumPrefix = "x-amz-checksum-",
         EncryptionHeader = "x-amz-server-side-encryption";
 
@@ -47,30 +55,44 @@ internal sealed partial class ObjectCheck(
     /// <returns>The id of the source's version if the copy has the same, or else null.</returns>
     public async Task<string?> CompareAsync(ProbeRequest source, KeyFound copy, string path)
     {
-        var (headers, file) = (await probe.HeadAsync(source), copy.File!);
-        var id = headers.GetValueOrDefault("x-amz-version-id");
-        var isSameVersion = id is not null && _report.Compare("version ids", path, id, file.VersionId());
-        _report.Compare(CheckReport.Sizes, path, headers.GetValueOrDefault("content-length"), $"{file.Content.Size}");
-        if (TimeOf(headers.GetValueOrDefault("last-modified")) is { } modified)
-            _report.Compare(CheckReport.Times, path, Format(modified), Format(file.Times.Modified.ToDateTimeOffset()));
+        var target = source with { Bucket = bucket };
+        var (headers, served) = (await probe.HeadAsync(source), await copies.HeadAsync(target));
+        var id = headers.GetValueOrDefault(VersionHeader);
+        var isSameVersion =
+            id is not null
+            && _report.Compare(
+                "version ids",
+                path,
+                id,
+                served.GetValueOrDefault(VersionHeader, ObjectAttributes.NullVersion)
+            );
+        _report.Compare(CheckReport.Sizes, path, headers.GetValueOrDefault(Length), served.GetValueOrDefault(Length));
+        if (TimeOf(headers, Modified) is { } modified)
+            _report.Compare(CheckReport.Times, path, Format(modified), Format(TimeOf(served, Modified) ?? default));
 
         // An ETag that is not a digest of the contents is replaced by one.
-        var etag = DigestETag.Match(headers.GetValueOrDefault("etag", "").Trim('"').ToLowerInvariant());
+        var etag = DigestETag.Match(ETagOf(headers));
         if (etag.Success && !hasOpaqueETags && !headers.ContainsKey(EncryptionHeader))
-            _report.Compare("ETags", path, etag.Value, file.Attributes.GetValueOrDefault(ObjectAttributes.ETag));
+            _report.Compare("ETags", path, etag.Value, ETagOf(served));
         if (etag.Groups["parts"] is { Success: true } count)
             await _report.TryAsync(Parts, () =>
-                ComparePartsAsync(source, int.Parse(count.Value, CultureInfo.InvariantCulture), file, path)
+                ComparePartsAsync(source, target, int.Parse(count.Value, CultureInfo.InvariantCulture), headers, path)
             );
 
-        CompareHeaders(headers, file, path);
-        CompareLocks(headers, file, path);
+        CompareHeaders(headers, served, path);
+        CompareIfAny(Omissions.Retentions, path, RetentionOf(headers), RetentionOf(served));
+        CompareIfAny(Omissions.LegalHolds, path, HoldOf(headers), HoldOf(served));
         await _report.TryAsync(Tags, async () =>
-            CompareIfAny(Tags, path, TagsOf(await probe.FindXmlAsync(source.With("tagging"))), TagsOf(file.Attributes))
+            CompareIfAny(
+                Tags,
+                path,
+                TagsOf(await probe.FindXmlAsync(source.With("tagging"))),
+                TagsOf(await copies.FindXmlAsync(target.With("tagging")))
+            )
         );
         if (context.Options.ComparesChecksums)
-            await _report.TryAsync(CheckReport.Contents, () => CompareContentsAsync(source, copy.Path, path));
-        else if (file.Content.Size > 0 && !file.IsOnTape())
+            await _report.TryAsync(CheckReport.Contents, () => CompareContentsAsync(source, target, path));
+        else if (copy.File!.Content.Size > 0 && !copy.File.IsOnTape())
             await _report.TryAsync(CheckReport.Contents, () => CheckReplicasAsync(copy.Path, path));
         return isSameVersion ? id : null;
     }
@@ -80,10 +102,37 @@ internal sealed partial class ObjectCheck(
 
     private static string Format(DateTimeOffset time) => time.ToString("u", CultureInfo.InvariantCulture);
 
-    private static DateTimeOffset? TimeOf(string? text) =>
-        DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+    private static DateTimeOffset? TimeOf(Dictionary<string, string> headers, string name) =>
+        DateTimeOffset.TryParse(
+            headers.GetValueOrDefault(name),
+            CultureInfo.InvariantCulture,
+            DateTimeStyles.AssumeUniversal,
+            out var time
+        )
             ? time
             : null;
+
+    private static string ETagOf(Dictionary<string, string> headers) =>
+        headers.GetValueOrDefault("etag", "").Trim('"').ToLowerInvariant();
+
+    private static string RetentionOf(Dictionary<string, string> headers) =>
+        TimeOf(headers, LockPrefix + "retain-until-date") is { } end && end > Ambient.Time.GetUtcNow()
+            ? $"{headers.GetValueOrDefault(LockPrefix + "mode")} until {Format(end)}"
+            : "";
+
+    private static string HoldOf(Dictionary<string, string> headers) =>
+        headers.GetValueOrDefault(LockPrefix + "legal-hold") == "ON" ? "ON" : "";
+
+    private static string ChecksumsOf(Dictionary<string, string> headers) =>
+        Format(
+            from header in headers
+            where
+                header.Key.StartsWith(ChecksumPrefix, StringComparison.Ordinal) && header.Key != ChecksumPrefix + "type"
+            select (header.Key[ChecksumPrefix.Length..].ToUpperInvariant(), header.Value)
+        );
+
+    private static List<(string, string)> MetadataOf(Dictionary<string, string> headers) =>
+        [.. headers.Where(one => StoredHeader.IsMatch(one.Key)).Select(one => (one.Key, one.Value))];
 
     private void CompareIfAny(string kind, string path, string source, string copy)
     {
@@ -91,27 +140,11 @@ internal sealed partial class ObjectCheck(
             _report.Compare(kind, path, source, copy);
     }
 
-    private void CompareHeaders(Dictionary<string, string> headers, FileRecord file, string path)
+    private void CompareHeaders(Dictionary<string, string> headers, Dictionary<string, string> served, string path)
     {
-        var served = headers.Where(one => StoredHeader.IsMatch(one.Key)).Select(one => (one.Key, one.Value)).ToList();
-        var stored = file
-            .Attributes.Where(one => one.Key.StartsWith(ObjectAttributes.Header, StringComparison.Ordinal))
-            .Select(one => (one.Key[ObjectAttributes.Header.Length..], one.Value))
-            .ToList();
-        _report.Compare(Headers, path, Format(served.Except(stored)), Format(stored.Except(served)));
-
-        var checksums =
-            from header in headers
-            where
-                header.Key.StartsWith(ChecksumPrefix, StringComparison.Ordinal) && header.Key != ChecksumPrefix + "type"
-            select (header.Key[ChecksumPrefix.Length..].ToUpperInvariant(), header.Value);
-        var kept = file.Attributes.GetValueOrDefault(ObjectAttributes.Checksum)?.Split(',');
-        CompareIfAny(
-            Omissions.Checksums,
-            path,
-            Format(checksums),
-            kept is [var kind, _, var sum] ? Format([(kind, sum)]) : ""
-        );
+        var (original, copied) = (MetadataOf(headers), MetadataOf(served));
+        _report.Compare(Headers, path, Format(original.Except(copied)), Format(copied.Except(original)));
+        CompareIfAny(Omissions.Checksums, path, ChecksumsOf(headers), ChecksumsOf(served));
 
         if (headers.ContainsKey("x-amz-website-redirect-location"))
             context.Report.Drop(path, new("website redirects", "has no website redirect in the copy"));
@@ -121,46 +154,37 @@ internal sealed partial class ObjectCheck(
             context.Omissions.Add("storage classes");
     }
 
-    private void CompareLocks(Dictionary<string, string> headers, FileRecord file, string path)
+    /// <param name="whole">The source's headers for the whole object.</param>
+    private async Task ComparePartsAsync(
+        ProbeRequest source,
+        ProbeRequest target,
+        int count,
+        Dictionary<string, string> whole,
+        string path
+    )
     {
-        const string prefix = "x-amz-object-lock-";
-        var (until, kept) = (
-            TimeOf(headers.GetValueOrDefault(prefix + "retain-until-date")),
-            Retention.Of(file.Attributes)
-        );
-        CompareIfAny(
-            Omissions.Retentions,
-            path,
-            RetentionOf(headers.GetValueOrDefault(prefix + "mode"), until),
-            RetentionOf(kept?.Mode, kept?.End)
-        );
-        CompareIfAny(
-            Omissions.LegalHolds,
-            path,
-            HoldOf(headers.GetValueOrDefault(prefix + "legal-hold")),
-            HoldOf(file.Attributes.GetValueOrDefault(ObjectAttributes.LegalHold))
-        );
-
-        static string RetentionOf(string? mode, DateTimeOffset? end) =>
-            end > Ambient.Time.GetUtcNow() ? $"{mode} until {Format(end.Value)}" : "";
-
-        static string HoldOf(string? status) => status == "ON" ? status : "";
-    }
-
-    private async Task ComparePartsAsync(ProbeRequest source, int count, FileRecord file, string path)
-    {
-        var sizes = new List<long>();
+        var (sizes, copied) = (new List<long>(), new List<long>());
         for (var number = 1; number <= count; number++)
         {
             var headers = await probe.HeadAsync(source.With("partNumber", $"{number}"));
-            if (!Digits.TryParse(headers.GetValueOrDefault("content-length", ""), out long size))
+            if (!Digits.TryParse(headers.GetValueOrDefault(Length, ""), out long size))
                 return;
-            if (count > 1 && (ulong)size == file.Content.Size && number == 1 && !headers.ContainsKey("content-range"))
+            if (
+                count > 1
+                && number == 1
+                && headers[Length] == whole.GetValueOrDefault(Length)
+                && !headers.ContainsKey("content-range")
+            )
                 return; // The server ignores the number, so no client can have relied on the parts.
             sizes.Add(size);
+
+            var served = await copies.HeadAsync(target.With("partNumber", $"{number}"));
+            copied.Add(long.Parse(served[Length], CultureInfo.InvariantCulture));
+            if (copied[^1] != size)
+                break; // The copy may not have the later parts.
         }
 
-        _report.Compare(Parts, path, PartSizes.Text(sizes), PartSizes.Text(PartSizes.Of(file)));
+        _report.Compare(Parts, path, PartSizes.Text(sizes), PartSizes.Text(copied));
     }
 
     /// <summary>Finds the damage that the instance knows of, without reading the contents.</summary>
@@ -173,16 +197,9 @@ internal sealed partial class ObjectCheck(
             _report.AddDifference(CheckReport.Contents, path, "is lost or offline in the copy");
     }
 
-    /// <param name="stored">The path of the file that holds the copy.</param>
-    private async Task CompareContentsAsync(ProbeRequest source, string stored, string path)
+    private async Task CompareContentsAsync(ProbeRequest source, ProbeRequest target, string path)
     {
-        if (
-            await context.Reader.AreEqualAsync(
-                () => probe.OpenAsync(source),
-                async () => await context.Client.OpenReadAsync(stored, cancel),
-                cancel
-            )
-        )
+        if (await context.Reader.AreEqualAsync(() => probe.OpenAsync(source), () => copies.OpenAsync(target), cancel))
             _report.AddEqual(CheckReport.Contents);
         else
             _report.AddDifference(CheckReport.Contents, path, "differs from its source, or cannot be read");

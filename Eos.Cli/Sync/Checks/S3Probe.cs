@@ -37,6 +37,9 @@ internal sealed class S3Probe(ExactKeyS3Client source, CancellationToken cancel)
 
     private readonly HttpClient _http = source.Config.HttpClientFactory.CreateHttpClient(source.Config);
 
+    /// <summary>The text that precedes the bucket in an error.</summary>
+    public string Origin { get; init; } = S3Bucket.Scheme;
+
     /// <summary>Returns an object's headers by their lowercase names, with values that are UTF-8 decoded.</summary>
     public async Task<Dictionary<string, string>> HeadAsync(ProbeRequest request)
     {
@@ -163,7 +166,9 @@ internal sealed class S3Probe(ExactKeyS3Client source, CancellationToken cancel)
         static byte[] HashWith(byte[] key, string text) => HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(text));
     }
 
-    private static HttpResponseMessage Require(ProbeRequest request, HttpResponseMessage response)
+    private string UrlOf(ProbeRequest request) => $"{Origin}{request.Bucket}/{request.Key}";
+
+    private HttpResponseMessage Require(ProbeRequest request, HttpResponseMessage response)
     {
         if (response.IsSuccessStatusCode)
             return response;
@@ -171,7 +176,7 @@ internal sealed class S3Probe(ExactKeyS3Client source, CancellationToken cancel)
         response.Dispose();
         throw new EosException(
             response.StatusCode == HttpStatusCode.NotFound ? Errno.NoEntry : Errno.InputOutput,
-            $"{request}: the server answered {(int)response.StatusCode} {response.ReasonPhrase}"
+            $"{UrlOf(request)}: the server answered {(int)response.StatusCode} {response.ReasonPhrase}"
         );
     }
 
@@ -210,7 +215,7 @@ internal sealed class S3Probe(ExactKeyS3Client source, CancellationToken cancel)
                 )
             {
                 if (attempt == MaxAttempts)
-                    throw new EosException(Errno.InputOutput, $"{request}: {ErrorText.Of(failure)}");
+                    throw new EosException(Errno.InputOutput, $"{UrlOf(request)}: {ErrorText.Of(failure)}");
             }
 
             await Task.Delay(RetryDelay * attempt, cancel);

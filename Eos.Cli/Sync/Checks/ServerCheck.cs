@@ -11,7 +11,14 @@ namespace Eos.Cli.Sync;
 /// <see cref="S3Probe"/>, and takes the current objects from ListObjectsV2 and HEAD, so that a fault of the import
 /// cannot hide itself.
 /// </summary>
-internal sealed class ServerCheck(ImportContext context, S3Probe probe, bool hasOpaqueETags, CancellationToken cancel)
+/// <param name="copies">Reads the copies from the instance's S3 port.</param>
+internal sealed class ServerCheck(
+    ImportContext context,
+    S3Probe probe,
+    S3Probe copies,
+    bool hasOpaqueETags,
+    CancellationToken cancel
+)
 {
     private const string Buckets = "buckets",
         Objects = "current objects";
@@ -78,7 +85,7 @@ internal sealed class ServerCheck(ImportContext context, S3Probe probe, bool has
         await _report.TryAsync(CheckReport.Access, access.CheckBucketAsync);
         await _report.TryAsync(CheckReport.Access, () => _instance.CheckAsync(copy));
 
-        var objects = new ObjectCheck(context, probe, hasOpaqueETags, cancel);
+        var objects = new ObjectCheck(context, probe, copies, RemotePath.Name(path), hasOpaqueETags, cancel);
         var (keys, versions) = (new NameSet(), new NameSet());
         var listing = ListAsync(copy, bucket.With("list-type", "2"), [("continuation-token", "NextContinuationToken")]);
         await context.ForEachAsync(listing, row => _report.TryAsync(Objects, () => CheckCurrentAsync(row.Key)), cancel);

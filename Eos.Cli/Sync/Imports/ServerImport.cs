@@ -39,9 +39,14 @@ internal sealed class ServerImport(ImportContext context, S3Bucket source, strin
         if (context.Options.Iam is { } export)
             await context.TryAsync(() => new IamImport(context, source, top, cancel).RunAsync(export, names));
         if (context.Options.Checks)
-            await new ServerCheck(context, probe, source.HasOpaqueETags, cancel).RunAsync(
-                source.Name,
-                target.TrimEnd('/')
+            await CopyEndpoint.UseAsync(
+                context.Client,
+                copies =>
+                    new ServerCheck(context, probe, copies, source.HasOpaqueETags, cancel).RunAsync(
+                        source.Name,
+                        target.TrimEnd('/')
+                    ),
+                cancel
             );
     }
 

@@ -54,6 +54,20 @@ public sealed class SyncCheckTests(OneNode one) : S3Test(one)
         ];
 
     [MinioFact]
+    public async Task The_check_names_a_stored_header_that_the_S3_port_serves_differently()
+    {
+        await using var minio = await RealS3Server.StartMinioAsync();
+        await minio.Admin.PutBucketAsync($"{B}-new");
+        await minio.RunAsync($"echo text >f; mc cp --attr place=Z\u00fcrich f old/{B}-new/f");
+        string[] sync = [$"s3://{B}-new", $"{Folder}-new"];
+        (await minio.SyncAsync(Node, [.. sync, .. Import])).MustBe(Errno.None, "");
+
+        (await minio.SyncAsync(Node, [.. sync, .. Check])).MustBe(Differs, "differs: headers: 1");
+
+        Assert.DoesNotContain("EOSCHECK", await MustAsync("s3", "key", "ls"));
+    }
+
+    [MinioFact]
     public async Task The_check_names_each_damage_of_a_finished_copy()
     {
         await using var minio = await RealS3Server.StartMinioAsync();
