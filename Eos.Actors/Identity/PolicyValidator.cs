@@ -11,11 +11,9 @@ namespace Eos.Identity;
 /// </summary>
 internal static partial class PolicyValidator
 {
-    private const string HeaderKey = "s3:x-amz-";
-
     private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>The patterns of the headers that a condition can test, without <see cref="HeaderKey"/>.</summary>
+    /// <summary>The patterns of the headers that a condition can test, without <c>s3:x-amz-</c>.</summary>
     private static readonly string[] Headers = (
         "acl bypass-governance-retention checksum-* content-sha256 copy-source copy-source-* grant-full-control "
         + "grant-read grant-read-acp grant-write grant-write-acp metadata-directive object-lock-legal-hold "
@@ -31,6 +29,14 @@ internal static partial class PolicyValidator
 
     [GeneratedRegex(@"\$\{(?!aws:(username|userid)\})[^}]*\}", RegexOptions.IgnoreCase)]
     private static partial Regex UnknownVariable { get; }
+
+    /// <summary>The forms of a date that AWS accepts: Unix time, and the W3C profile of ISO 8601.</summary>
+    [GeneratedRegex(@"\A(\d+|\d{4}-\d\d(-\d\d(T\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:?\d\d)?)?)?)\z")]
+    private static partial Regex Date { get; }
+
+    /// <summary>Checks whether a statement has a date in another form, such as 02.01.2027.</summary>
+    public static bool HasAmbiguousDate(PolicyStatement statement) =>
+        statement.Conditions.Any(test => FindAmbiguousDate(test) is not null);
 
     /// <summary>Returns the first error of each statement that has one.</summary>
     public static IEnumerable<(PolicyStatement Statement, string Text)> FindErrors(
@@ -121,13 +127,17 @@ internal static partial class PolicyValidator
         {
             if (!Operator.IsMatch(test.Name))
                 yield return $"there is no operator '{test.Name}'";
-            if (
-                test.Key.StartsWith(HeaderKey, StringComparison.Ordinal)
-                && !Headers.Any(header => PolicyPattern.IsMatch(HeaderKey + header, test.Key))
-            )
+            if (test.IsOfHeader && !Headers.Any(name => PolicyPattern.IsMatch(PolicyCondition.Header + name, test.Key)))
                 yield return $"the condition key '{test.Key}' is not supported";
+            if (FindAmbiguousDate(test) is { } date)
+                yield return $"the date '{date}' must be a Unix time, or have a form such as 2027-01-31T12:00:00Z";
         }
     }
+
+    private static string? FindAmbiguousDate(PolicyCondition test) =>
+        test.Operator.StartsWith("Date", StringComparison.Ordinal)
+            ? test.Values.FirstOrDefault(value => !Date.IsMatch(value))
+            : null;
 
     private static string? ValidatePrincipal(PolicyStatement statement, string principal, UserBook users)
     {

@@ -173,6 +173,37 @@ public sealed class CredentialPolicyProperties
 
     private static string Pick(Random random, string[] values) => values[random.Next(values.Length)];
 
+    [Theory]
+    [InlineData("02.01.2027", false)]
+    [InlineData("2/1/2027", false)]
+    [InlineData("2.1", false)]
+    [InlineData("2027-01-02", true)]
+    [InlineData("2027-01-02T10:00:00.5+01:00", true)]
+    [InlineData("1798848000", true)]
+    public void A_date_must_have_a_form_that_AWS_accepts(string date, bool isValid)
+    {
+        var policy = PolicyOf(
+            "'Effect':'Allow','Action':'s3:*','Resource':'*',"
+                + $"'Condition':{{'DateLessThan':{{'aws:CurrentTime':'{date}'}}}}"
+        );
+
+        Assert.Equal(isValid, CredentialPolicy.Validate(policy, 2048) is null);
+    }
+
+    [Theory]
+    [InlineData("open", true)]
+    [InlineData("closed", false)]
+    public void A_bucket_that_a_key_is_denied_is_not_listed(string bucket, bool isListed)
+    {
+        var policy = PolicyOf(
+            "'Effect':'Allow','Action':['s3:ListBucket','s3:GetBucketLocation'],'Resource':'*'",
+            "'Effect':'Deny','Action':['s3:ListBucket','s3:GetBucketLocation'],'Resource':'arn:aws:s3:::closed'"
+        );
+        var listing = new PolicyRequest(["ListAllMyBuckets"], null, NoOptions);
+
+        Assert.Equal(isListed, Authorization.ShowsBucket(CredentialPolicy.Parse("it", policy), Ann, bucket, listing));
+    }
+
     private static string PolicyOf(params string[] statements) =>
         $"{{'Statement':[{{{string.Join("},{", statements)}}}]}}".Replace('\'', '"');
 

@@ -12,8 +12,8 @@ namespace Eos.Admin;
 internal sealed record PolicyProblems(Instant ReadAt, ImmutableArray<HealthProblem> Problems);
 
 /// <summary>
-/// Finds the stored bucket policies with a Deny that cannot apply. It loads no directory, and skips those that do not
-/// respond, because <c>eos health</c> must work during an outage.
+/// Finds the stored bucket policies with a Deny that cannot apply, or with an ambiguous date. It loads no directory,
+/// and skips those that do not respond, because <c>eos health</c> must work during an outage.
 /// </summary>
 internal sealed class PolicyHealth(IOperationContext context, OperationFacts facts)
 {
@@ -55,11 +55,12 @@ internal sealed class PolicyHealth(IOperationContext context, OperationFacts fac
         if (!lookup.IsCompleted)
             await context.WaitAsync(lookup);
         return from error in PolicyValidator.FindErrors(policy, await lookup)
-            where !error.Statement.Allows
+            where !error.Statement.Allows || PolicyValidator.HasAmbiguousDate(error.Statement)
+            let kind = error.Statement.Allows ? "an Allow" : "a Deny"
             select new HealthProblem(
                 HealthLevel.Warning,
                 "buckets",
-                $"the policy of bucket {bucket} has a Deny that does not work as written, in {error.Text}",
+                $"the policy of bucket {bucket} has {kind} that does not work as written, in {error.Text}",
                 "Have the bucket's owner store a corrected policy. The rest of the policy is enforced."
             );
     }

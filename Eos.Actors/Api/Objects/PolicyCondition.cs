@@ -15,6 +15,7 @@ internal sealed record PolicyCondition(string Operator, string Key, ImmutableArr
 {
     public const string ExistingTag = "s3:existingobjecttag/",
         RequestTag = "s3:requestobjecttag/",
+        Header = "s3:x-amz-",
         SourceIp = "aws:sourceip";
 
     /// <summary>The condition keys that are available on every protocol.</summary>
@@ -46,6 +47,9 @@ internal sealed record PolicyCondition(string Operator, string Key, ImmutableArr
     /// <summary>Whether the statement is a Deny, in which a negated operator always matches a missing key.</summary>
     public bool IsOfDeny { get; init; }
 
+    /// <summary>Whether the condition tests an <c>x-amz-</c> header of the request.</summary>
+    public bool IsOfHeader => Key.StartsWith(Header, StringComparison.Ordinal);
+
     /// <summary>Whether the condition is met by a request that lacks the key.</summary>
     public bool IsMetWithoutKey =>
         Operator == "Null"
@@ -74,9 +78,7 @@ internal sealed record PolicyCondition(string Operator, string Key, ImmutableArr
         if (
             !CommonKeys.Contains(key)
             && !S3OnlyKeys.Contains(key)
-            && !new[] { ExistingTag, RequestTag, "s3:x-amz-" }.Any(start =>
-                key.StartsWith(start, StringComparison.Ordinal)
-            )
+            && !new[] { ExistingTag, RequestTag, Header }.Any(start => key.StartsWith(start, StringComparison.Ordinal))
         )
             throw PolicyParser.Malformed($"the condition key '{key}' is not supported");
 

@@ -40,7 +40,15 @@ internal static class CredentialPolicyRules
     /// <inheritdoc cref="Authorization.ShowsBucket"/>
     public static bool ShowsBucket(CredentialPolicy limit, PolicyCaller caller, string bucket, PolicyRequest listing) =>
         limit.Policy.Evaluate(caller, listing with { Key = "" }) == PolicyEffect.Allow
-        || MayAllow(limit.Policy, caller, listing with { Key = bucket }, "ListBucket", "GetBucketLocation");
+        || MayUse(limit.Policy, caller, listing with { Key = bucket }, "ListBucket")
+        || MayUse(limit.Policy, caller, listing with { Key = bucket }, "GetBucketLocation");
+
+    /// <summary>Checks whether an action on a bucket can be allowed, and is not always denied.</summary>
+    private static bool MayUse(BucketPolicy policy, PolicyCaller caller, PolicyRequest request, string action) =>
+        MayAllow(policy, caller, request, action)
+        && !policy.Statements.Any(one =>
+            one is { Allows: false, Conditions.IsEmpty: true } && one.Names(action) && one.Covers(caller.AddTo(request))
+        );
 
     /// <summary>Rejects a batch in which no deletion can be allowed. Each of its keys is checked later.</summary>
     private static PolicyDecision DecideBatch(BucketPolicy policy, PolicyCaller caller, PolicyRequest tree) =>
