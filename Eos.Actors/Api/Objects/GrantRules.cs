@@ -68,6 +68,22 @@ internal static class GrantRules
                 && (one.Grantee == Everybody || (uid is not null && (one.Grantee == Users || one.Grantee == $"{uid}")))
             );
 
+    /// <summary>
+    /// Checks whether somebody other than the owner of an object's directory has set its ACL, or could have. Such an
+    /// ACL applies only to the present contents, so that an uploader never reads what others write later.
+    /// </summary>
+    public static bool EndWithContents(DirectoryRecord directory, FileRecord file)
+    {
+        if (!file.Attributes.TryGetValue(ObjectAttributes.Grants, out var text))
+            return false;
+
+        string[] owners = ["0", $"{directory.Owner.Uid}"];
+        return !owners.Contains($"{file.Owner.Uid}")
+            || (ObjectOrigin.Of(file) is { } origin && !owners.Contains($"{origin.Uid}"))
+            || Parse(text)
+                .Any(one => one.Right is S3Right.FULL_CONTROL or S3Right.WRITE_ACP && !owners.Contains(one.Grantee));
+    }
+
     /// <summary>Checks whether stored grants give a right to everybody or to all users.</summary>
     public static bool ArePublic(string text) => Parse(text).Any(one => !IsUid(one.Grantee));
 

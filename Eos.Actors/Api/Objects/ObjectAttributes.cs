@@ -140,9 +140,14 @@ internal static class ObjectAttributes
     public static IEnumerable<KeyValuePair<string, string>> OfContents(FileRecord file) =>
         file.Attributes.Where(one => one.Key is not (Upload or Origin) && ContentKeys.Contains(one.Key));
 
-    public static ImmutableSortedDictionary<string, string> AfterUpdate(
-        ImmutableSortedDictionary<string, string> attributes
-    ) => attributes.IsEmpty ? attributes : attributes.RemoveRange(ContentKeys);
+    /// <summary>Returns the attributes that remain when a file's contents are changed in place.</summary>
+    public static ImmutableSortedDictionary<string, string> AfterUpdate(DirectoryRecord directory, FileRecord file)
+    {
+        if (file.Attributes.IsEmpty)
+            return file.Attributes;
+        var kept = file.Attributes.RemoveRange(ContentKeys);
+        return GrantRules.EndWithContents(directory, file) ? kept.Remove(Grants) : kept;
+    }
 
     /// <summary>Drops S3 metadata when another protocol overwrites an object, which makes a new version.</summary>
     public static ImmutableSortedDictionary<string, string> AfterOverwrite(

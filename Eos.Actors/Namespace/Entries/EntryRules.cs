@@ -208,7 +208,7 @@ public static class EntryRules
             // Snapshots find the old data by its id, so the empty file gets a new one.
             var empty = EmptyFile(s, c.Call, c.File, file.File.Mode, file.File.Content.Layout, facts) with
             {
-                Attributes = ObjectAttributes.AfterUpdate(file.File.Attributes),
+                Attributes = ObjectAttributes.AfterUpdate(s.Self!, file.File),
                 Times = file.File.Times.ModifiedAt(facts.Now),
             };
             return Decision.Accept(

@@ -105,13 +105,13 @@ internal static class RewriteRules
         };
 
     /// <summary>Returns the file record after an in-place update.</summary>
-    public static FileRecord Updated(FileRecord file, OpenRecord open, FileCommitted x) =>
+    public static FileRecord Updated(DirectoryRecord directory, FileRecord file, OpenRecord open, FileCommitted x) =>
         WithAppendsOrHoles(file, open, x) with
         {
             Open = x.Open,
             RecentUpdates = open.Plan.IsRecorded ? RecentUpdates.Add(file.RecentUpdates, x.Open) : "",
             SetIds = 0,
-            Attributes = ObjectAttributes.AfterUpdate(file.Attributes),
+            Attributes = ObjectAttributes.AfterUpdate(directory, file),
             Times = file.Times with { Changed = x.Stamp.At, Modified = x.Modified },
             Content = file.Content with
             {

@@ -26,6 +26,10 @@ internal static partial class KeyCommands
         [Field(7)]
         public FileRecord? Shared { get; init; }
 
+        /// <summary>Whether the caller acts as the bucket's owner, who may overwrite whatever she may delete.</summary>
+        [Field(8)]
+        public bool IsByBucketOwner { get; init; }
+
         IEnumerable<string> ICommand.NamesIn(DirectoryState directory) =>
             [Name, ObjectNames.EscapedFile + Name, HiddenNames.VersionsOf(Name), Change.Source];
 

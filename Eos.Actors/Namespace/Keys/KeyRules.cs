@@ -86,8 +86,8 @@ internal static class KeyRules
     }
 
     /// <summary>
-    /// Lets an upload that takes its key at commit replace only a plain, unversioned file with no other upload in
-    /// progress. The open is pinned to that file, because the permissions were checked for it.
+    /// Lets an upload that takes its key at commit replace only a plain, unversioned, writable file with no other
+    /// upload in progress. The open is pinned to that file, because the permissions were checked for it.
     /// </summary>
     public static OpenFile Restrict(DirectoryState s, OpenFile c, DirectoryEntry? entry, Facts facts)
     {
@@ -102,6 +102,7 @@ internal static class KeyRules
             || c.Plan is not { Bucket: null, Versions: null }
             || s.Current.ContainsKey(c.Name)
             || c.Authorize(s, facts, EntryAction.Create) is not null
+            || c.Authorize(s, facts, EntryAction.Write.WithoutLocks, entry) is not null
         )
             return c with { Overwrite = false };
 
@@ -147,7 +148,7 @@ internal static class KeyRules
         var hasVersions = key.Current?.File.IsNullVersion() == false || key.Earlier.Any();
         if (c.Change.Versioning == BucketVersioning.Off && hasVersions)
             c = c with { Change = c.Change with { Versioning = BucketVersioning.Suspended } };
-        var (decision, refusal) = RetireCurrentVersion(s, c, key, EntryAction.Write, facts);
+        var (decision, refusal) = RetireCurrentVersion(s, c, key, facts);
         if ((refusal ?? (key.Current is null ? ValidateName(s, key.EntryName) : null)) is { } no)
             return c.Refuse(no);
 
@@ -156,11 +157,12 @@ internal static class KeyRules
         if (replaced is not null && HandoverRules.AgainstDisplacing(s, replaced, c.Displaces) is { } error)
             return c.Refuse(error);
         var (leaves, effects) = HandoverRules.Displaced(s, replaced, c.Displaces, c.Call.Op, upload, facts);
-        var attributes = WithInherited(NewAttributes(c.Change), key.Current?.File);
+        var predecessor = KeyOverwriteRules.FindPredecessor(s, c, key.Current, facts);
+        var attributes = WithInherited(NewAttributes(c.Change), predecessor?.File);
         decision = decision with
         {
             Events = decision.Events.AddRange(
-                PosixCreation.Publish(s.Self!, upload, key.Current, c.Name, stamp, facts)
+                PosixCreation.Publish(s.Self!, upload, predecessor, c.Name, stamp, facts)
             ),
         };
         decision = decision
@@ -183,10 +185,9 @@ internal static class KeyRules
         )
             return c.Refuse(Errno.NotSupported, $"copying '{c.Name}' onto itself requires a new file");
 
-        if (
-            (c.Authorize(s, facts, EntryAction.Create) ?? c.Authorize(s, facts, EntryAction.Write, current)) is
-            { } denied
-        )
+        var denied = c.Authorize(s, facts, EntryAction.Create)
+            ?? KeyOverwriteRules.Check(s, c, current, isKept: false, facts);
+        if (denied is not null)
             return c.Refuse(denied);
 
         var attributes = ObjectAttributes
@@ -239,7 +240,7 @@ internal static class KeyRules
     {
         if (c.Change.Versioning == BucketVersioning.Off)
             return c.Refuse(Errno.Invalid, "an unversioned bucket cannot have delete markers");
-        var (decision, refusal) = RetireCurrentVersion(s, c, key, EntryAction.DeleteKey, facts);
+        var (decision, refusal) = RetireCurrentVersion(s, c, key, facts);
         if (refusal is not null)
             return c.Refuse(refusal);
 
@@ -253,18 +254,16 @@ internal static class KeyRules
     }
 
     /// <summary>Moves the current file into the history, and removes the null version if a new one follows.</summary>
-    /// <param name="action">The action to authorize on the current file.</param>
     private static (Decision Steps, Refusal? Refusal) RetireCurrentVersion(
         DirectoryState s,
         AlterKey c,
         StoredKey key,
-        EntryAction action,
         Facts facts
     )
     {
         var (steps, isKept) = (Done(c), c.Change.Versioning != BucketVersioning.Off);
         var refusal = key.Current is { } current
-            ? c.Authorize(s, facts, isKept ? action.KeepingData : action, current)
+            ? AuthorizeRetiring(s, c, current, isKept, facts)
             : c.Authorize(s, facts, EntryAction.Create);
         if (!isKept)
             return (steps, refusal);
@@ -276,7 +275,7 @@ internal static class KeyRules
         var goes = c.Change.Versioning == BucketVersioning.Suspended ? key.Find(ObjectAttributes.NullVersion) : null;
         if (goes is not null)
         {
-            refusal ??= c.Authorize(s, facts, action, goes);
+            refusal ??= AuthorizeRetiring(s, c, goes, isKept: false, facts);
             steps = WithRemoval(steps, goes, c, facts);
         }
 
@@ -284,6 +283,11 @@ internal static class KeyRules
             steps = steps.And(new EntryRenamed(c.StampAt(facts), stays.Name, first));
         return (steps, refusal);
     }
+
+    private static Refusal? AuthorizeRetiring(DirectoryState s, AlterKey c, FileEntry old, bool isKept, Facts facts) =>
+        c.Change.Action == KeyAction.Publish
+            ? KeyOverwriteRules.Check(s, c, old, isKept, facts)
+            : c.Authorize(s, facts, isKept ? EntryAction.DeleteKey.KeepingData : EntryAction.DeleteKey, old);
 
     /// <summary>Removes a version. If it was the latest, the previous version becomes current.</summary>
     private static Decision RemoveVersion(DirectoryState s, AlterKey c, StoredKey key, FileEntry version, Facts facts)
@@ -325,6 +329,8 @@ internal static class KeyRules
             return c.Refuse(kept);
 
         ImmutableArray<string> removed = [.. wanted.Where(one => one.Value.Length == 0).Select(one => one.Key)];
+        if (wanted.ContainsKey(ObjectAttributes.Grants) && c.Call.Caller.Grant is null)
+            removed = removed.Add(ObjectAttributes.Origin); // The ACL is no longer the uploader's.
         return Done(c).And(new AttributesChanged(c.StampAt(facts), version.Name, wanted.RemoveRange(removed), removed));
     }
 

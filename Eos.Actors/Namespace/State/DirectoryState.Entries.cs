@@ -15,7 +15,7 @@ public sealed partial record DirectoryState
         if (!x.Truncated)
             return WithRecord(entry, file);
         var content = file.Content with { Size = 0, Checksum = Checksum.None, Locations = [], Fills = [] };
-        var attributes = ObjectAttributes.AfterUpdate(file.Attributes);
+        var attributes = ObjectAttributes.AfterUpdate(Self!, file);
         return WithHolders(entry, file with { Content = content, Holes = "", Attributes = attributes });
     }
 

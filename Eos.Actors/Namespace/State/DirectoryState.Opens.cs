@@ -87,7 +87,9 @@ public sealed partial record DirectoryState
         var there = Entries.Find(open.Name) as FileEntry;
         if (open.Plan.Updates is not null && there is not null)
         {
-            var updated = answered.WithoutOpen(x.Open).WithHolders(there, RewriteRules.Updated(there.File, open, x));
+            var updated = answered
+                .WithoutOpen(x.Open)
+                .WithHolders(there, RewriteRules.Updated(Self!, there.File, open, x));
             return x.Next is { } next ? updated.WithOpen(next) : updated;
         }
         var old = there?.File;

@@ -26,7 +26,12 @@ internal sealed class BucketUploads(
     private readonly Dictionary<DirectoryId, EosPath?> _folders = new() { [bucket] = path };
 
     /// <summary>Returns the uploads after an id whose keys have a prefix. The page is empty only at the end.</summary>
-    public async Task<(List<UploadRow> Rows, bool More)> ListAsync(string prefix, string after)
+    /// <param name="isShown">Selects the folders whose uploads are listed.</param>
+    public async Task<(List<UploadRow> Rows, bool More)> ListAsync(
+        string prefix,
+        string after,
+        Func<EosPath, Task<bool>> isShown
+    )
     {
         for (; ; )
         {
@@ -34,7 +39,8 @@ internal sealed class BucketUploads(
             var inside = new List<UploadRow>();
             foreach (var row in rows.Where(row => row.Key.StartsWith(prefix, StringComparison.Ordinal)))
             {
-                if (await FindFolderAsync(row.Directory) is not null)
+                var folder = await FindFolderAsync(row.Directory);
+                if (folder is not null && await isShown(folder))
                     inside.Add(row);
             }
 

@@ -15,6 +15,8 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
 {
     private const int MaxTries = 8;
 
+    private bool _ownsBucket;
+
     private enum Outcome
     {
         Applied,
@@ -41,12 +43,13 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
             return Refuse(Errno.NotPermitted, "the voucher of the upload is invalid");
         if (MayBeUnlink && await CreateRemover().RemoveAsync([request.At]) is not [])
             return Success();
-        if (Change.BypassesGovernance)
+        if (Change.BypassesGovernance || Change.Action is KeyAction.Publish or KeyAction.ReplaceMetadata)
         {
             var (bucket, end) = await GetEffectiveDirectoryAsync(Bucket);
             if (end is not null)
                 return end;
-            Change = Change with { BypassesGovernance = Authorize(EntryAction.Own, Bucket, bucket.Record) is null };
+            _ownsBucket = Authorize(EntryAction.Own, Bucket, bucket.Record) is null;
+            Change = Change with { BypassesGovernance = Change.BypassesGovernance && _ownsBucket };
         }
 
         var (link, failure) = await AdaptToHardLinkAsync();
@@ -335,6 +338,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         var (reply, end) = await AskFolderAsync(Folder, at => new KeyCommands.AlterKey(at, Call, Name, Change, marker)
         {
             Displaces = displaces,
+            IsByBucketOwner = _ownsBucket,
         });
         if (end is not null)
             return new(end);

@@ -69,6 +69,11 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
 
     protected abstract Task<IFinal> RunInBucketAsync();
 
+    /// <summary>Checks whether listings leave out unreadable folders, as they do in a team's bucket.</summary>
+    protected async Task<bool> HidesClosedFoldersAsync() =>
+        await GetCachedDirectoryAsync(Bucket) is ({ } bucket, null)
+        && (bucket.Record.IsOfTeam() || TeamDirectory.Is(bucket.Record));
+
     /// <summary>Sends a message to a directory that must be reachable without following symbolic links.</summary>
     /// <returns>The reply, or null if there is no such directory.</returns>
     protected async Task<Result<DirectoryProtocol.IReply?>> AskFolderAsync(

@@ -12,7 +12,7 @@ namespace Eos.Operations;
 /// <summary>
 /// Lists one page of keys. Starts at the first requested key and skips keys under a common prefix, so the cost depends
 /// on the page size. Directories without keys are omitted. An unreadable directory fails the listing, because sync
-/// tools delete what is not listed.
+/// tools delete what is not listed. In a team's bucket it is omitted, so that no member can break the others' listings.
 /// </summary>
 internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, OperationFacts facts)
     : KeyOperation(request, who, facts)
@@ -170,14 +170,21 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
         {
             if (await ValidateReadingAsync(path, page) is not { } denied)
                 await ListAsync(path, folder, page);
-            else if (CommonPrefix(folder) is not null)
-                Add(new KeyRow(folder, null, IsLatest: false), null);
-            else
-                _denied = denied.At(path);
+            else if (!await HidesClosedFoldersAsync())
+                AddClosed(folder, denied.At(path));
         }
 
         if (!IsFull)
             AdvanceTo(folder[..^1] + (char)('/' + 1));
+    }
+
+    /// <summary>Lists a folder that the caller cannot read as a common prefix, or else fails the listing.</summary>
+    private void AddClosed(string folder, Refusal denial)
+    {
+        if (CommonPrefix(folder) is not null)
+            Add(new KeyRow(folder, null, IsLatest: false), null);
+        else
+            _denied = denial;
     }
 
     private async Task PrefetchDirectoriesAsync(

@@ -11,6 +11,8 @@ namespace Eos.Operations;
 internal sealed class ListUploadsOperation(ListUploads request, VirtualIdentity who, OperationFacts facts)
     : KeyOperation(request, who, facts)
 {
+    private readonly Dictionary<string, bool> _listable = [];
+
     protected override async Task<IFinal> RunInBucketAsync()
     {
         var (reply, end) = await AskFolderAsync(Bucket, at => Lookup(at, ""));
@@ -28,7 +30,24 @@ internal sealed class ListUploadsOperation(ListUploads request, VirtualIdentity 
                 return new UploadListing(Op, earlier, More: true);
         }
 
-        var (rows, more) = await Uploads.ListAsync(request.Prefix, after);
+        var showsAll = !await HidesClosedFoldersAsync();
+        var (rows, more) = await Uploads.ListAsync(request.Prefix, after, async folder =>
+            showsAll || await MayListAsync(folder)
+        );
         return new UploadListing(Op, [.. rows], more);
+    }
+
+    /// <summary>Checks whether the caller may list a folder and those between it and the bucket.</summary>
+    private async Task<bool> MayListAsync(EosPath folder)
+    {
+        if (folder.Names.Length <= Bucket.Names.Length)
+            return true;
+        if (_listable.TryGetValue($"{folder}", out var known))
+            return known;
+
+        var (reply, _) = await AskFolderAsync(folder, at => Lookup(at, ""));
+        var isReadable =
+            reply is DirectoryProtocol.Found found && Authorize(EntryAction.List, folder, found.Self) is null;
+        return _listable[$"{folder}"] = isReadable && await MayListAsync(folder.Parent);
     }
 }

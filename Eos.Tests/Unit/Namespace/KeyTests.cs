@@ -157,6 +157,22 @@ public sealed class KeyTests
         Assert.Equal(2ul, _bucket.Find("f")!.Content.Size);
     }
 
+    [Theory]
+    [InlineData("8:FULL_CONTROL", "", false)]
+    [InlineData("8:READ", "Put,8", false)]
+    [InlineData("AllUsers:READ,7:FULL_CONTROL", "Copy,7", true)]
+    public void An_update_or_truncation_ends_the_grants_of_an_uploader(string grants, string origin, bool stay)
+    {
+        foreach (var key in (string[])["updated", "truncated"])
+            _bucket.Put(key, 1, (ObjectAttributes.Grants, grants), (ObjectAttributes.Origin, origin));
+
+        Eos.Commit(Assert.IsType<Redirect>(Eos.Do(h => new OpenUpdate(h, $"{B}/updated"), Owner)), 2);
+        Eos.Must(h => new TouchFile(h, $"{B}/truncated", true, Truncate: true), Owner);
+
+        Assert.Equal(stay, _bucket.Find("updated")!.Attributes.ContainsKey(ObjectAttributes.Grants));
+        Assert.Equal(stay, _bucket.Find("truncated")!.Attributes.ContainsKey(ObjectAttributes.Grants));
+    }
+
     [Fact]
     public void A_write_through_another_protocol_removes_the_ETag_and_the_grants()
     {

@@ -39,7 +39,9 @@ internal static class BucketAccessRules
         if (found is null)
             return IsGranted(query.Right, null) ? Lend(AccessRule.BucketGrant, grantsOnlyRead) : default;
         if (file is not null)
-            return default;
+            return ReadsOwnCopy(caller, bucket, request, file)
+                ? Lend(AccessRule.BucketPolicy, isReadOnly: true)
+                : default;
 
         // A caller who may list the bucket may learn that the object is missing.
         var listing = request is null
@@ -102,6 +104,36 @@ internal static class BucketAccessRules
             ? Denied
             : null;
 
+    /// <summary>
+    /// Lets the maker of a copy, who has read its source, read the unchanged copy while the policy lets her write its
+    /// key. Conditions on the headers of the copy request are skipped, because a read has none of them.
+    /// </summary>
+    private static bool ReadsOwnCopy(
+        PolicyCaller caller,
+        DirectoryRecord bucket,
+        PolicyRequest? request,
+        FileRecord file
+    )
+    {
+        if (
+            request is not { Actions: ["GetObject"] }
+            || ObjectOrigin.Of(file) is not { Request: NotificationRule.Copy } origin
+            || origin.Uid != caller.Uid
+            || BucketPolicy.Of(bucket) is not { } policy
+            || IsRestricted(bucket, policy)
+        )
+            return false;
+
+        var writing = caller.AddTo(request);
+        return policy
+            .Statements.Where(one => one.Allows)
+            .Select(one => one with { Conditions = one.Conditions.RemoveAll(test => test.IsOfHeader) })
+            .Any(one => one.Applies(caller, "PutObject", writing));
+    }
+
+    private static bool IsRestricted(DirectoryRecord bucket, BucketPolicy policy) =>
+        bucket.Has(PublicAccessBlock.RestrictPublicBuckets) && policy.IsPublic;
+
     /// <summary>A hard link target counts as the link that was used, or else as any key beside it.</summary>
     private static bool IsDenied(
         PathContext context,
@@ -151,8 +183,7 @@ internal static class BucketAccessRules
             return PolicyEffect.None;
 
         var effect = Evaluate(policy, caller, request);
-        var isRestricted = bucket.Has(PublicAccessBlock.RestrictPublicBuckets) && policy.IsPublic;
-        return effect == PolicyEffect.Allow && isRestricted ? PolicyEffect.None : effect;
+        return effect == PolicyEffect.Allow && IsRestricted(bucket, policy) ? PolicyEffect.None : effect;
     }
 
     /// <summary>Evaluates a policy. A Deny for a key also applies to that key in snapshots.</summary>

@@ -77,6 +77,8 @@ internal sealed record GrantList(ImmutableArray<(string Grantee, S3Right Right)>
 
     public static GrantList Private(uint owner) => new([($"{owner}", S3Right.FULL_CONTROL)]);
 
+    public GrantList Without(uint uid) => new(Grants.RemoveAll(one => one.Grantee == $"{uid}"));
+
     /// <summary>Returns the attribute value to store, or an empty string for the owner's default ACL.</summary>
     public string TextFor(uint owner) => Text == Private(owner).Text ? "" : Text;
 

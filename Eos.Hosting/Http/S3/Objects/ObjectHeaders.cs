@@ -190,16 +190,19 @@ internal static partial class ObjectHeaders
     }
 
     /// <summary>
-    /// Builds the ACL. The bucket owner owns a grantee's upload, but the grantee keeps full control. In a team's
-    /// bucket, no writer keeps any.
+    /// Builds the ACL. The bucket owner owns a grantee's upload. A grantee of the bucket's ACL keeps full control,
+    /// whereas the writer gets no grant under a policy or in a team's bucket, even if the headers ask for one.
     /// </summary>
     private static string GrantsOf(S3Call call, IReadOnlyDictionary<string, string> headers)
     {
         var bucketOwner = call.Bucket.Owner.Uid;
-        var writer = call.Bucket.Record.IsOfTeam() ? bucketOwner : call.Uid ?? bucketOwner;
-        var owner = call.IsGranted(call.Bucket, S3Right.WRITE) || call.IsAllowedByPolicy ? bucketOwner : writer;
+        var isByAcl = call.IsGranted(call.Bucket, S3Right.WRITE);
+        var isByPolicy = !isByAcl && call.IsAllowedByPolicy;
+        var writer = isByPolicy || call.Bucket.Record.IsOfTeam() ? bucketOwner : call.Uid ?? bucketOwner;
         var grants = GrantList.FromHeaders(headers, writer, bucketOwner) ?? GrantList.Private(writer);
-        return grants.TextForObject(call.Bucket, owner);
+        if (call.Uid is { } uid && uid != writer)
+            grants = grants.Without(uid);
+        return grants.TextForObject(call.Bucket, isByAcl ? bucketOwner : writer);
     }
 
     [GeneratedRegex("[^ -~]+")]
