@@ -39,6 +39,11 @@ internal static class TrustVerbs
         string[] values = [f.Option("issuer"), f.Option("audience"), f.Option("subject")];
         if (values.Any(value => value.Length > MaxValueLength || value.Any(char.IsControl)))
             return Refuse(Errno.Invalid, $"--issuer, --audience and --subject take up to {MaxValueLength} characters");
+        if (f.Has("bound-users") && f.Option("audience") == TrustRule.KeycloakAudience)
+            return Refuse(
+                Errno.Invalid,
+                "all clients of Keycloak get the audience 'account'; use the application's client id"
+            );
         if (f.Has("keys"))
             return IsPublicKeySet(f.Option("keys"))
                 ? null
@@ -128,8 +133,8 @@ internal static class TrustVerbs
             };
 
     /// <summary>
-    /// Lists the owners that the options <c>issuer</c>, <c>subject</c> and <c>audiences</c> map to. If <c>role</c> is
-    /// the name of a rule, only that rule counts.
+    /// Lists the owners that the options <c>issuer</c>, <c>subject</c>, <c>audiences</c> and <c>client</c> map to. If
+    /// <c>role</c> is the name of a rule, only that rule counts.
     /// </summary>
     private static AdminVerdict Match(AdminFacts f)
     {
@@ -137,7 +142,7 @@ internal static class TrustVerbs
         var rules = TrustRule.Find(f.Instance, f.Option("role")) is { } named ? [named] : TrustRule.In(f.Instance);
         return Rows(
             rules
-                .Where(rule => rule.Matches(f.Option("issuer"), audiences, f.Option("subject")))
+                .Where(rule => rule.Matches(f.Option("issuer"), audiences, f.Option("client"), f.Option("subject")))
                 .Select(rule => Resolve(f, rule))
                 .OfType<AdminRecord>()
         );
@@ -149,9 +154,7 @@ internal static class TrustVerbs
     /// </summary>
     private static AdminRecord? Resolve(AdminFacts f, TrustRule? rule)
     {
-        var bound = rule is { Uid: null }
-            ? f.Users.Accounts.UserOfSubject($"{rule.Issuer}#{f.Option("subject")}")
-            : null;
+        var bound = rule is { Uid: null } ? rule.FindBoundUser(f.Users.Accounts, f.Option("subject")) : null;
         if (rule is null || (rule.Uid ?? bound?.Uid) is not { } uid || !IsOrdinary(f, uid))
             return null;
 

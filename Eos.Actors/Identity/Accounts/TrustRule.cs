@@ -13,6 +13,9 @@ internal sealed record TrustRule(string Name, string Issuer, string Audience, st
 {
     public const string Section = AccountSections.TrustRule;
 
+    /// <summary>The audience in the access tokens of all clients of a Keycloak realm.</summary>
+    public const string KeycloakAudience = "account";
+
     private static readonly ConditionalWeakTable<string, TrustRule> Parsed = [];
 
     /// <summary>The uid of a user or of a team's keys, or null for the user who is bound to the subject.</summary>
@@ -33,8 +36,20 @@ internal sealed record TrustRule(string Name, string Issuer, string Audience, st
     public static Revision RemoveAllOf(Revision revision, InstanceState state, uint uid) =>
         In(state).Where(rule => rule.Uid == uid).Aggregate(revision, (all, rule) => all.And(Section, rule.Name, null));
 
-    public bool Matches(string issuer, IEnumerable<string> audiences, string subject) =>
-        issuer == Issuer && audiences.Contains(Audience) && PolicyPattern.IsMatch(Subject, subject);
+    /// <summary>
+    /// Ignores a final slash of the issuer, as discovery does. For bound users, the audience is the id of an
+    /// application, which Keycloak's access tokens name only as their client.
+    /// </summary>
+    /// <param name="client">The token's claim <c>azp</c>, or empty.</param>
+    public bool Matches(string issuer, IEnumerable<string> audiences, string client, string subject) =>
+        issuer.TrimEnd('/') == Issuer.TrimEnd('/')
+        && (audiences.Contains(Audience) || (Uid is null && client == Audience))
+        && PolicyPattern.IsMatch(Subject, subject);
+
+    /// <summary>Returns the user who is bound to a subject, with or without the issuer's final slash.</summary>
+    public Account? FindBoundUser(AccountTable accounts, string subject) =>
+        accounts.UserOfSubject($"{Issuer}#{subject}")
+        ?? accounts.UserOfSubject($"{(Issuer.EndsWith('/') ? Issuer[..^1] : Issuer + '/')}#{subject}");
 
     public string Write() => JsonSerializer.Serialize(this, TrustRuleJson.Default.TrustRule);
 

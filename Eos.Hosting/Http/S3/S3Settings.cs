@@ -12,6 +12,9 @@ internal sealed record S3Settings(int Port, int TlsPort, ImmutableArray<string> 
 {
     private static readonly Lazy<S3Settings> Default = new(() => From(new Settings(Settings.Reference, "eos.s3")));
 
+    /// <summary>The origins whose pages may send any request, whatever the CORS rules of a bucket say.</summary>
+    public ImmutableArray<string> CorsOrigins { get; private init; } = [];
+
     public string Instance { get; init; } = "";
 
     /// <summary>Returns the keys that all nodes share: the current one, and another during a rotation.</summary>
@@ -27,6 +30,14 @@ internal sealed record S3Settings(int Port, int TlsPort, ImmutableArray<string> 
 
     public static S3Settings From(Settings s)
     {
-        return new(s.Port("port"), s.Port("ssl-port"), [.. s.Texts("domains").OrderByDescending(name => name.Length)]);
+        return new(s.Port("port"), s.Port("ssl-port"), [.. s.Texts("domains").OrderByDescending(name => name.Length)])
+        {
+            CorsOrigins = [.. s.Texts("cors-origins").Select(origin => ParseOrigin(s, origin))],
+        };
     }
+
+    private static string ParseOrigin(Settings s, string text) =>
+        Uri.TryCreate(text, UriKind.Absolute, out var url) && url is { Scheme: "https" or "http", PathAndQuery: "/" }
+            ? url.GetLeftPart(UriPartial.Authority)
+            : throw s.Invalid("cors-origins", "URLs without a path, such as https://app.example.org", text);
 }

@@ -164,6 +164,38 @@ public sealed class AccessKeyTests
         Assert.Empty(Matched($"{Token} --subject=dan"));
     }
 
+    [Theory]
+    [InlineData("", "/", "/")]
+    [InlineData("", "", "/")]
+    [InlineData("/", "", "")]
+    public void A_rule_for_bound_users_ignores_a_final_slash_of_the_issuer(string signOn, string rule, string token)
+    {
+        _lab.Run(Root, "user add dan --email=dan@example.org");
+        _lab.Run(Root, $"login bind --subject=https://issuer.example{signOn}#dan1 --email=dan@example.org");
+        _lab.Run(Root, $"s3 trust add jobs --issuer=https://issuer.example{rule} --audience=eos --bound-users");
+
+        Assert.Single(Matched($"--issuer=https://issuer.example{token} --audiences=eos --subject=dan1"));
+    }
+
+    [Fact]
+    public void A_rule_for_bound_users_accepts_the_access_tokens_of_one_client_of_Keycloak()
+    {
+        const string token = "--issuer=https://issuer.example --audiences=account --subject=dan1";
+        _lab.Run(Root, "user add dan --email=dan@example.org");
+        _lab.Run(Root, "login bind --subject=https://issuer.example#dan1 --email=dan@example.org");
+        _lab.Run(Root, $"{Rule} --user=ann --subject=dan1");
+        Assert.Empty(Matched($"{token} --client=eos"));
+
+        _lab.Run(Root, "s3 trust add app --issuer=https://issuer.example --audience=eos --bound-users");
+
+        Assert.Equal("app", Assert.Single(Matched($"{token} --client=eos"))["name"]);
+        Assert.Empty(Matched($"{token} --client=other"));
+        Assert.Equal(
+            Errno.Invalid,
+            _lab.Fails(Root, "s3 trust add all --issuer=https://issuer.example --audience=account --bound-users")
+        );
+    }
+
     private AdminRecord[] Listed(uint uid) => [.. _lab.Run(uid, "s3 key ls").Records];
 
     private AdminRecord[] Matched(string options) => [.. _lab.Run(Root, $"s3 trust match {options}").Records];

@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Host.Http;
 
-/// <summary>Applies a bucket's CORS rules, which control browser access from other origins.</summary>
+/// <summary>Applies a bucket's CORS rules and <c>eos.s3.cors-origins</c>, which admit pages of other origins.</summary>
 internal static class Cors
 {
     public const string Key = ObjectAttributes.User + "cors",
@@ -43,17 +43,19 @@ internal static class Cors
         var request = call.Request;
         if (request.Header("origin") is null || request.Header("access-control-request-method") is null)
             throw new S3Error(400, "BadRequest", "OPTIONS needs Origin and Access-Control-Request-Method");
-        if (call.RequestedBucket is null)
-            throw Bucket.Missing();
-        if (!AddHeaders(call))
-            throw new S3Error(403, "AccessForbidden", "no CORS rule allows this request");
+        if (AddHeaders(call))
+            return;
+        throw call.RequestedBucket is null
+            ? Bucket.Missing()
+            : new S3Error(403, "AccessForbidden", "no CORS rule allows this request");
     }
 
     /// <summary>Adds the CORS response headers and returns whether a rule allows the request.</summary>
     public static bool AddHeaders(S3Call call)
     {
         var request = call.Request;
-        if (call.RequestedBucket?[Key] is not { } text)
+        var (text, trusted) = (call.RequestedBucket?[Key], call.Dependencies.Settings.CorsOrigins);
+        if (text is null && trusted.IsEmpty)
             return false;
         call.SetHeader("Vary", "Origin, Access-Control-Request-Headers, Access-Control-Request-Method");
         if (request.Header("origin") is not { } origin)
@@ -63,14 +65,22 @@ internal static class Cors
             ',',
             StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries
         );
-        var rule = Rules(text)
-            .FirstOrDefault(rule =>
-                All(rule, "AllowedMethod").Contains(method)
-                && Matches(rule, "AllowedOrigin", origin)
-                && asked.All(header => Matches(rule, "AllowedHeader", header))
-            );
+        var rule = (text is null ? [] : Rules(text)).FirstOrDefault(rule =>
+            All(rule, "AllowedMethod").Contains(method)
+            && Matches(rule, "AllowedOrigin", origin)
+            && asked.All(header => Matches(rule, "AllowedHeader", header))
+        );
         if (rule is null)
-            return false;
+        {
+            if (!trusted.Contains(origin))
+                return false;
+
+            Set("Allow-Origin", [origin]);
+            Set("Allow-Methods", [method]);
+            Set("Allow-Headers", asked);
+            Set("Expose-Headers", ["*"]);
+            return true;
+        }
 
         var isForAll = All(rule, "AllowedOrigin").Contains("*");
         Set("Allow-Origin", [isForAll ? "*" : origin]);

@@ -78,6 +78,7 @@ internal sealed class StsActions(S3Call call, AccessKeys keys, WebIdentityVerifi
             new("issuer", token.Issuer),
             new("subject", token.Subject),
             new("audiences", string.Join('\n', token.Audiences.Where(name => !name.Contains('\n')))),
+            new("client", token.Azp ?? ""),
             new("role", request.RoleName),
         ];
         var rules = (

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Eos.Host.Authentication;
 using Eos.Host.XRootD;
+using Eos.Identity;
 using Eos.Kernel;
 using Microsoft.Extensions.Logging;
 using Microsoft.IdentityModel.JsonWebTokens;
@@ -47,12 +48,18 @@ internal sealed class WebIdentityVerifier(HttpSettings settings, IClock clock, I
     }
 
     /// <summary>The error is the same for a wrong signature, so that a forged token reveals no rule.</summary>
-    public static S3Error Untrusted(JsonWebToken token) =>
-        Invalid(
+    public static S3Error Untrusted(JsonWebToken token)
+    {
+        // A rule for Keycloak's common audience would trust every client, so the error does not suggest it.
+        var hasClient = !string.IsNullOrEmpty(token.Azp);
+        var audiences = token.Audiences.Where(name => !hasClient || name != TrustRule.KeycloakAudience);
+        return Invalid(
             $"no trust rule accepts this token, or its signature is wrong: issuer '{token.Issuer}', audience "
-                + $"'{string.Join("', '", token.Audiences)}', subject '{token.Subject}'; "
+                + $"'{string.Join("', '", audiences)}', {(hasClient ? $"client '{token.Azp}', " : "")}"
+                + $"subject '{token.Subject}'; "
                 + "a RoleArn with the name of a rule selects only that rule; see 'eos s3 trust ls'"
         );
+    }
 
     /// <param name="keySet">The issuer's keys as JSON, or empty to fetch them.</param>
     /// <exception cref="S3Error">The token is not valid, or the keys cannot be fetched.</exception>
