@@ -13,8 +13,15 @@ internal sealed record SignOnClaims(string Subject, string VerifiedEmail)
 
     public string FullName { get; init; } = "";
 
-    /// <summary>The person's groups, or null if the provider has sent no such claim.</summary>
+    /// <summary>The person's groups, or null if the claim is missing or has a <see cref="Problem"/>.</summary>
     public ImmutableArray<string>? Groups { get; init; }
+
+    public GroupsProblem Problem { get; init; }
+
+    /// <summary>The name of the claim in which the node expects the groups.</summary>
+    public string GroupsClaim { get; init; } = "";
+
+    public string GroupsSource => $"{Subject.Split('#')[0]} {GroupsClaim}";
 
     /// <summary>Reads the options of <c>login bind</c>.</summary>
     public static SignOnClaims From(AdminFacts f) =>
@@ -22,6 +29,8 @@ internal sealed record SignOnClaims(string Subject, string VerifiedEmail)
         {
             UserName = f.Option("name"),
             FullName = f.Option(FullNames.Key),
+            GroupsClaim = f.Option("groups-claim"),
+            Problem = Enum.TryParse<GroupsProblem>(f.Option("groups-problem"), out var problem) ? problem : default,
             Groups = f.Has("groups")
                 ? ImmutableArray.Create(f.Option("groups").Split('\n', StringSplitOptions.RemoveEmptyEntries))
                 : null,
@@ -34,10 +43,21 @@ internal sealed record SignOnClaims(string Subject, string VerifiedEmail)
         yield return ("email", VerifiedEmail);
         yield return ("name", UserName);
         yield return (FullNames.Key, FullName);
+        yield return ("groups-claim", GroupsClaim);
+        yield return ("groups-problem", $"{Problem}");
         if (Groups is { } groups)
             yield return ("groups", string.Join('\n', groups.Where(group => !group.Contains('\n'))));
     }
 
+    /// <summary>
+    /// Returns the person's groups, or null if they are unknown. Keycloak and Entra omit an empty list, so a missing
+    /// claim is empty once the provider has sent that claim for anybody.
+    /// </summary>
+    public ImmutableArray<string>? GroupsIn(SignOnTable table) =>
+        Groups is null && Problem == GroupsProblem.None && table.GroupsSource == GroupsSource
+            ? ImmutableArray<string>.Empty
+            : Groups;
+
     /// <summary>Checks whether the person is in an admitted group. Returns null if the groups are unknown.</summary>
-    public bool? IsAdmittedBy(SignOnPolicy policy) => Groups?.Intersect(policy.Groups).Any();
+    public bool? IsAdmittedBy(SignOnTable table) => GroupsIn(table)?.Intersect(table.Policy!.Groups).Any();
 }

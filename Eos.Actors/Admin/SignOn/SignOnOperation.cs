@@ -73,6 +73,8 @@ internal sealed class SignOnOperation(AdminFacts admin, OperationFacts facts)
 
     private async Task<IFinal> FinishAsync(InstanceState state, string note)
     {
+        if (_claims.Problem == GroupsProblem.UserInfoFailed)
+            return Refuse(SignOnRules.UserInfoFailed);
         if (AccountTable.Of(state).UserOfSubject(_claims.Subject) is not { } user)
             return new Report(Op, [], []);
         if (SuspensionRules.Check(user.Uid, state) is { } suspended)

@@ -20,6 +20,11 @@ internal sealed class SignOnRules(AdminFacts f, SignOnClaims claims, Func<Accoun
         Revoked = "the single sign-on of this identity was revoked, or its user was removed; ask for an invitation",
         OtherIssuer = "this identity is bound under another issuer URL; an administrator must run 'eos sso rebind'";
 
+    public static readonly Refusal UserInfoFailed = new(
+        Errno.NoNetwork,
+        "single sign-on failed: the provider's UserInfo endpoint did not answer; try again, or see the node's log"
+    );
+
     /// <summary>Checks whether the sign-on creates a user, who then needs a name.</summary>
     public bool CreatesUser(InstanceState now) => FindUser(AccountTable.Of(now)) is null && RejectNewUser(now) is null;
 
@@ -27,18 +32,20 @@ internal sealed class SignOnRules(AdminFacts f, SignOnClaims claims, Func<Accoun
     /// <param name="names">The names for a new user whose homes can be created, best first.</param>
     public Revision Revise(InstanceState now, IEnumerable<string> names)
     {
+        if (claims.Problem == GroupsProblem.UserInfoFailed)
+            return RecordFailure(now);
         if (FindUser(AccountTable.Of(now)) is not { } user)
             return RejectNewUser(now) ?? Create(now, names);
 
         var isBound = user.Subject == claims.Subject;
         var next = isBound ? user : user.BoundTo(claims.Subject, f.Now);
         var notes = isBound ? [] : new List<string> { "uses single sign-on" };
-        if (SignOnTable.Of(now).Policy is not { } policy)
+        if (SignOnTable.Of(now).Policy is null)
             return Store(Revision.None, user, next with { Suspension = Suspension.None }, notes);
         if (user.IsDisabled)
             return Revision.Refuse(Lineage.Disabled);
 
-        var suspension = SuspensionAfter(user, policy, now);
+        var suspension = SuspensionAfter(user, now);
         if (suspension != Suspension.None && !isBound)
             return Deny(NotAdmitted);
         next = next with
@@ -47,7 +54,7 @@ internal sealed class SignOnRules(AdminFacts f, SignOnClaims claims, Func<Accoun
             FullName = user.FullName ?? FullNames.OfClaim(claims.FullName),
             Suspension = suspension,
         };
-        return Store(Follow(now, next, notes), user, next, notes);
+        return Store(Follow(now, next, isBound, notes), user, next, notes);
     }
 
     private static Revision Deny(string why) => Revision.Refuse(Errno.AccessDenied, why);
@@ -73,16 +80,29 @@ internal sealed class SignOnRules(AdminFacts f, SignOnClaims claims, Func<Accoun
         ?? findInvited(accounts)
         ?? accounts.UsersOfEmail(claims.VerifiedEmail).FirstOrDefault(user => user.Subject.Length == 0);
 
-    /// <summary>Without a claim of groups, the user is as admitted as at the last sign-on.</summary>
-    private Suspension SuspensionAfter(Account user, SignOnPolicy policy, InstanceState now)
+    /// <summary>A failed sign-on binds nobody, and stores only why the groups of a bound user are unknown.</summary>
+    private Revision RecordFailure(InstanceState now)
     {
-        var isAdmitted = claims.IsAdmittedBy(policy) ?? user.Suspension != Suspension.NotAdmitted;
+        if (SignOnTable.Of(now).Policy is null || AccountTable.Of(now).UserOfSubject(claims.Subject) is not { } user)
+            return Revision.None;
+
+        List<string> notes = [];
+        return Store(RecordClaim(now, user, notes), user, user, notes);
+    }
+
+    /// <summary>If the groups are unknown, the user is as admitted as at the last sign-on.</summary>
+    private Suspension SuspensionAfter(Account user, InstanceState now)
+    {
+        if (claims.Problem != GroupsProblem.None && user.Subject == claims.Subject)
+            return user.Suspension;
+
+        var isAdmitted = claims.IsAdmittedBy(SignOnTable.Of(now)) ?? user.Suspension != Suspension.NotAdmitted;
         return isAdmitted || SuspensionRules.IsExempt(user.Uid, now) ? Suspension.None : Suspension.NotAdmitted;
     }
 
     private Revision? RejectNewUser(InstanceState now)
     {
-        if (SignOnTable.Of(now).Policy is not { } policy)
+        if (SignOnTable.Of(now).Policy is null)
             return Deny(Unknown);
 
         // A second account would undo a revocation, or leave the person without her files.
@@ -91,8 +111,11 @@ internal sealed class SignOnRules(AdminFacts f, SignOnClaims claims, Func<Accoun
         if (earlier.Count > 0)
             return Deny(earlier.Exists(user => user.FollowedSubject == claims.Subject) ? Revoked : OtherIssuer);
 
-        return claims.IsAdmittedBy(policy) switch
+        return claims.IsAdmittedBy(SignOnTable.Of(now)) switch
         {
+            null when claims.Problem != GroupsProblem.None => Deny(
+                $"no user was created, because your groups are unknown: {SignOnRecords.Describe(claims.Problem)}"
+            ),
             null => Deny(NoGroups),
             false => Deny(NotAdmitted),
             true => UserVerbs.RejectIfFull(accounts),
@@ -118,23 +141,45 @@ internal sealed class SignOnRules(AdminFacts f, SignOnClaims claims, Func<Accoun
             FollowedSubject = claims.Subject,
         }.BoundTo(claims.Subject, f.Now);
         var notes = new List<string> { $"is added by single sign-on with uid {uid}" };
-        return Store(Follow(now, user, notes), null, user, notes);
+        return Store(Follow(now, user, wasBound: false, notes), null, user, notes);
     }
 
     /// <summary>Returns the changes of the user's teams and of the date, and adds notes that describe them.</summary>
-    private Revision Follow(InstanceState now, Account user, List<string> notes)
+    private Revision Follow(InstanceState now, Account user, bool wasBound, List<string> notes)
     {
-        var revision = Revision.None;
-        foreach (var team in claims.Groups is { } groups ? TeamLinks.Follow(now, user.Uid, groups) : [])
+        var revision = RecordClaim(now, user, notes);
+        foreach (
+            var team in claims.GroupsIn(SignOnTable.Of(now)) is { } groups
+                ? TeamLinks.Follow(now, user.Uid, groups)
+                : []
+        )
         {
             revision = AccountTable.Store(revision, team);
             notes.Add($"{(team.Members.Contains(user.Uid) ? "joins" : "leaves")} {team.Name}");
         }
 
+        // Unknown groups do not restart the days. An invitation does, since an administrator has made it.
         return
             user.Suspension == Suspension.None
+            && (claims.Problem == GroupsProblem.None || !wasBound)
             && SuspensionRules.DateToStore(user.Uid, SignOnTable.Of(now), f.Now) is { } date
             ? SignOnTable.Store(revision, user.Uid, date)
             : revision;
+    }
+
+    /// <summary>Records that the provider sends groups, or why it has not.</summary>
+    private Revision RecordClaim(InstanceState now, Account user, List<string> notes)
+    {
+        var revision = Revision.None;
+        if (f.Format < Levels.SafeDefaultsFormat)
+            return revision;
+        if (claims.Groups is not null && SignOnTable.Of(now).GroupsSource != claims.GroupsSource)
+            revision = SignOnTable.StoreGroupsSource(revision, claims.GroupsSource);
+        if (SignOnTable.ProblemOf(user.Uid, now) == claims.Problem)
+            return revision;
+
+        if (claims.Problem != GroupsProblem.None)
+            notes.Add($"has unknown groups: {SignOnRecords.Describe(claims.Problem)}");
+        return SignOnTable.Store(revision, user.Uid, claims.Problem);
     }
 }

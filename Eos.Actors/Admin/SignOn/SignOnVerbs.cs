@@ -178,6 +178,8 @@ internal static class SignOnVerbs
             .Add("max-users", (ulong)AccountTable.MaxUsers)
             .Add("warned", (ulong)users.Count(user => SuspensionRules.NeedsWarning(user, f.Instance)))
             .Add("suspended", (ulong)users.Count(user => SuspensionRules.Check(user.Uid, f.Instance) is not null));
+        if (users.Count(user => SignOnRecords.HasUnknownGroups(f, user)) is > 0 and var unknown)
+            record = record.Add(SignOnRecords.UnknownGroupsKey, (ulong)unknown);
         return Rows([record], record.Pairs.Select(pair => $"{pair.Key + ':', -10} {pair.Value}".TrimEnd()));
     }
 }

@@ -46,11 +46,28 @@ internal sealed record SignOnDate(long Day, long Hours);
 /// <param name="Pinned">The members who were added by hand, and whom no sign-on removes.</param>
 internal sealed record TeamLink(ImmutableArray<string> Groups, ImmutableArray<uint> Pinned);
 
+/// <summary>Why a sign-on has left a person's groups unknown. The names are stored.</summary>
+internal enum GroupsProblem
+{
+    None,
+
+    /// <summary>The list does not fit into a request.</summary>
+    TooLong,
+
+    /// <summary>The provider refers to the list instead of sending it, as Entra does for a long one.</summary>
+    Omitted,
+
+    /// <summary>The provider has authenticated the person, but its UserInfo endpoint has failed.</summary>
+    UserInfoFailed,
+}
+
 /// <summary>The rows with which accounts and teams follow the identity provider. Immutable.</summary>
 internal sealed record SignOnTable
 {
     private const string PolicyKey = "policy",
-        ClockKey = "clock";
+        ClockKey = "clock",
+        GroupsSourceKey = "groups-source",
+        ProblemPrefix = "unknown-groups.";
 
     private static readonly InstanceIndex<SignOnTable> Index = new(new(), (table, edit) => table.Apply(edit));
 
@@ -58,6 +75,9 @@ internal sealed record SignOnTable
     public SignOnPolicy? Policy { get; private init; }
 
     public ProviderClock Clock { get; private init; } = new(0, 0);
+
+    /// <summary>The issuer and claim in which groups were last received, or null if they never were.</summary>
+    public string? GroupsSource { get; private init; }
 
     /// <summary>The last sign-ons, by uid.</summary>
     public ImmutableDictionary<uint, SignOnDate> Dates { get; private init; } =
@@ -70,6 +90,25 @@ internal sealed record SignOnTable
     public RowLookup<string, uint> TeamsOfGroup { get; private init; } = RowLookup<string, uint>.Empty;
 
     public static SignOnTable Of(InstanceState instance) => Index.Of(instance);
+
+    public static TeamLink ParseLink(string row) => Parse<TeamLink>(row)!;
+
+    /// <summary>Returns why the user's last sign-on has left her groups unknown.</summary>
+    public static GroupsProblem ProblemOf(uint uid, InstanceState instance) =>
+        instance[AccountSections.SignOn, $"{ProblemPrefix}{uid}"] is { } name
+            ? Enum.Parse<GroupsProblem>(name)
+            : default;
+
+    public static bool HasProblems(InstanceState instance) =>
+        instance
+            .Section(AccountSections.SignOn)
+            .Keys.Any(key => key.StartsWith(ProblemPrefix, StringComparison.Ordinal));
+
+    public static Revision Store(Revision revision, uint uid, GroupsProblem problem) =>
+        revision.And(AccountSections.SignOn, $"{ProblemPrefix}{uid}", problem == default ? null : $"{problem}");
+
+    public static Revision StoreGroupsSource(Revision revision, string source) =>
+        revision.And(AccountSections.SignOn, GroupsSourceKey, source);
 
     /// <summary>Sets the policy, or removes it if it is null.</summary>
     public static Revision Store(Revision revision, SignOnPolicy? policy) =>
@@ -98,9 +137,10 @@ internal sealed record SignOnTable
         {
             (AccountSections.SignOn, PolicyKey) => this with { Policy = Parse<SignOnPolicy>(edit.After) },
             (AccountSections.SignOn, ClockKey) => this with { Clock = Parse<ProviderClock>(edit.After) ?? new(0, 0) },
+            (AccountSections.SignOn, GroupsSourceKey) => this with { GroupsSource = edit.After },
             (AccountSections.SignOnDate, _) => WithDate(IdOf(edit), Parse<SignOnDate>(edit.After)),
             (AccountSections.TeamLink, _) => edit.Steps.Aggregate(this, (table, step) =>
-                table.WithLink(IdOf(edit), Parse<TeamLink>(step.Row)!, step.IsPresent)
+                table.WithLink(IdOf(edit), ParseLink(step.Row), step.IsPresent)
             ),
             _ => this,
         };

@@ -81,6 +81,13 @@ internal sealed class AccountLogins(HttpSettings settings, Func<EosClient> node,
     /// <param name="invitation">Empty if the identity is already bound or matches a user's email address.</param>
     public async Task<VerifiedUser> BindAsync(HttpContext http, SignOnClaims identity, string invitation)
     {
+        if (identity.Problem is GroupsProblem.TooLong or GroupsProblem.Omitted)
+            log.LogWarning(
+                "the groups of {Subject} are unknown: {Problem}",
+                PlainText.Quoted(identity.Subject),
+                SignOnRecords.Describe(identity.Problem)
+            );
+
         var unused = (SignOnNames.UnusedOption, await FindUnusedNamesAsync(identity));
         var report = await LogFailureAsync(http, "sso", () =>
             RunCommandAsync(http, "bind", "", [.. identity.ToOptions(), unused, ("code", invitation)])

@@ -23,7 +23,7 @@ internal sealed record DevicePoll(SignOnClaims? Identity, bool SlowDown);
 /// Runs the OAuth device flow (RFC 8628) for <c>eos login</c>, so that the CLI needs no client secret and never holds
 /// a provider token. The CLI gets the <see cref="DeviceGrant"/> encrypted, and may present it to any node.
 /// </summary>
-internal sealed class DeviceLogins(OidcSettings settings, HttpClient http)
+internal sealed class DeviceLogins(OidcSettings settings, HttpClient http, Action<Exception> logUserInfoFailure)
 {
     private const string GrantType = "urn:ietf:params:oauth:grant-type:device_code";
 
@@ -86,12 +86,7 @@ internal sealed class DeviceLogins(OidcSettings settings, HttpClient http)
         {
             answer = await PostAsync(provider.TokenEndpoint, form, cancel);
         }
-        catch (Exception e)
-            when (e
-                    is HttpRequestException
-                        or JsonException
-                        or TaskCanceledException { InnerException: TimeoutException }
-            )
+        catch (Exception e) when (SingleSignOn.IsRequestFailure(e))
         {
             return new(null, SlowDown: false); // The code is still valid, so the next poll may succeed.
         }
@@ -100,13 +95,39 @@ internal sealed class DeviceLogins(OidcSettings settings, HttpClient http)
         if (error is "authorization_pending" or "slow_down" or "temporarily_unavailable" or "server_error")
             return new(null, error == "slow_down");
 
-        using var request = new HttpRequestMessage(HttpMethod.Get, provider.UserInfoEndpoint);
-        request.Headers.Authorization = new("Bearer", (string?)answer["access_token"] ?? throw ErrorOf(answer));
-        using var response = await http.SendAsync(request, cancel);
-        var claims = await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonElement>(cancel);
-        var identity = ProviderClaims.IdentityOf(settings.Issuer, name => ProviderClaims.TextOf(claims, name));
+        var accessToken = (string?)answer["access_token"] ?? throw ErrorOf(answer);
         var idToken = ProviderClaims.PayloadOf(answer["id_token"]?.ToString());
+        JsonElement claims;
+        try
+        {
+            claims = await ReadUserInfoAsync(provider, accessToken, cancel);
+        }
+        catch (Exception e) when (SingleSignOn.IsRequestFailure(e))
+        {
+            logUserInfoFailure(e);
+            return ProviderClaims.TextOf(idToken, "sub") is null
+                ? throw SignOnRules.UserInfoFailed.ToException()
+                : new(ProviderClaims.WithoutUserInfo(settings.Issuer, idToken), SlowDown: false);
+        }
+
+        var identity = ProviderClaims.IdentityOf(settings.Issuer, name => ProviderClaims.TextOf(claims, name));
         return new(ProviderClaims.WithProfile(identity, settings, claims, idToken), SlowDown: false);
+    }
+
+    /// <summary>A provider that signs its UserInfo responses sends them as a token instead of JSON.</summary>
+    private async Task<JsonElement> ReadUserInfoAsync(
+        OpenIdConnectConfiguration provider,
+        string accessToken,
+        CancellationToken cancel
+    )
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, provider.UserInfoEndpoint);
+        request.Headers.Authorization = new("Bearer", accessToken);
+        using var response = await http.SendAsync(request, cancel);
+        var content = response.EnsureSuccessStatusCode().Content;
+        return "application/jwt".Equals(content.Headers.ContentType?.MediaType, StringComparison.OrdinalIgnoreCase)
+            ? ProviderClaims.PayloadOf((await content.ReadAsStringAsync(cancel)).Trim())
+            : await content.ReadFromJsonAsync<JsonElement>(cancel);
     }
 
     private static Kernel.EosException ErrorOf(JsonObject answer) =>

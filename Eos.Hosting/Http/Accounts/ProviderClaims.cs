@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Collections.Immutable;
 using System.Text.Json;
 using Eos.Admin;
+using Eos.Identity;
 
 namespace Eos.Host.Http;
 
@@ -11,7 +12,7 @@ namespace Eos.Host.Http;
 /// </summary>
 internal static class ProviderClaims
 {
-    /// <summary>The max characters of all groups, which must fit into a request. More count as not sent.</summary>
+    /// <summary>The max characters of all groups, which must fit into a request.</summary>
     public const int MaxGroupsLength = 60_000;
 
     private const int MaxNameLength = 255;
@@ -32,11 +33,18 @@ internal static class ProviderClaims
         var own = Array.FindAll(documents, one => $"{settings.Issuer}#{TextOf(one, "sub")}" == identity.Subject);
         var lists = own.Select(one => GroupsIn(one, settings.GroupsClaim)).OfType<string[]>().ToList();
         var groups = lists.SelectMany(list => list).Distinct().ToImmutableArray();
+        var problem = GroupsProblem.None;
+        if (groups.Sum(group => group.Length + 1) > MaxGroupsLength)
+            problem = GroupsProblem.TooLong;
+        else if (groups.IsEmpty && own.Any(one => OmitsGroups(one, settings.GroupsClaim)))
+            problem = GroupsProblem.Omitted;
         return identity with
         {
             UserName = NameOf("preferred_username"),
             FullName = NameOf("name"),
-            Groups = lists.Count > 0 && groups.Sum(group => group.Length + 1) <= MaxGroupsLength ? groups : null,
+            Groups = lists.Count > 0 && problem == GroupsProblem.None ? groups : null,
+            GroupsClaim = settings.GroupsClaim,
+            Problem = problem,
         };
 
         string NameOf(string claim) =>
@@ -44,18 +52,25 @@ internal static class ProviderClaims
             ?? "";
     }
 
+    /// <summary>Returns the identity in an ID token, marked so that it is only recorded and gets no login.</summary>
+    public static SignOnClaims WithoutUserInfo(string issuer, JsonElement idToken) =>
+        IdentityOf(issuer, name => TextOf(idToken, name)) with
+        {
+            Problem = GroupsProblem.UserInfoFailed,
+        };
+
     /// <summary>Returns a claim as text, or null if it is missing.</summary>
     public static string? TextOf(JsonElement document, string claim) => Find(document, claim)?.ToString();
 
     /// <summary>
-    /// Returns the claims of an ID token, or an undefined element if it is missing or malformed. The signature is not
-    /// checked, so the token must have come straight from the provider's token endpoint.
+    /// Returns the claims of a signed token, or an undefined element if it is missing or malformed. The signature is
+    /// not checked, so the token must have come straight from one of the provider's endpoints.
     /// </summary>
-    public static JsonElement PayloadOf(string? idToken)
+    public static JsonElement PayloadOf(string? token)
     {
         try
         {
-            return idToken?.Split('.') is [_, var payload, _]
+            return token?.Split('.') is [_, var payload, _]
                 ? JsonSerializer.Deserialize<JsonElement>(Base64Url.DecodeFromChars(payload))
                 : default;
         }
@@ -64,6 +79,13 @@ internal static class ProviderClaims
             return default;
         }
     }
+
+    /// <summary>Checks for a distributed claim, or for the flag that Entra sends in its place.</summary>
+    private static bool OmitsGroups(JsonElement document, string claim) =>
+        (
+            Find(document, "_claim_names") is { } names
+            && (Find(names, claim) ?? Find(names, claim.Split('.')[0])) is not null
+        ) || (claim == "groups" && bool.TryParse(TextOf(document, "hasgroups"), out var hasGroups) && hasGroups);
 
     /// <summary>Returns null if the claim is missing. Some providers send a single group without a list.</summary>
     private static string[]? GroupsIn(JsonElement document, string claim) =>

@@ -30,7 +30,8 @@ internal sealed class SingleSignOn : IDisposable
     private const string Scheme = "oidc",
         InvitationItem = "invitation",
         IdTokenItem = "oidc-id-token",
-        UserInfoItem = "oidc-user-info";
+        UserInfoItem = "oidc-user-info",
+        UserInfoFailureItem = "oidc-user-info-failure";
 
     private const int MaxDescriptionLength = 300;
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
@@ -40,6 +41,7 @@ internal sealed class SingleSignOn : IDisposable
     private readonly HttpClient _http;
     private readonly ServiceProvider _services;
     private readonly DeviceLogins _devices;
+    private volatile IList<SecurityKey> _signingKeys = [];
 
     public SingleSignOn(HttpSettings settings, ILogger log)
     {
@@ -51,7 +53,7 @@ internal sealed class SingleSignOn : IDisposable
             authorities.IsTrusted(shown, sent, errors);
         var handler = new ClientSecretHandler(sockets, DiscoverAsync);
         _http = new HttpClient(handler) { Timeout = Timeout, MaxResponseContentBufferSize = MaxResponseBytes };
-        _devices = new DeviceLogins(_settings, _http);
+        _devices = new DeviceLogins(_settings, _http, LogUserInfoFailure);
         var services = new ServiceCollection()
             .AddLogging()
             .AddSingleton<Microsoft.Extensions.Configuration.IConfiguration>(
@@ -71,6 +73,8 @@ internal sealed class SingleSignOn : IDisposable
     public async Task<(SignOnClaims Identity, string Invitation)> FinishAsync(HttpContext http)
     {
         await RunHandlerAsync(http, handler => handler.HandleRequestAsync());
+        if (http.Items[UserInfoFailureItem] is SignOnClaims failed)
+            return (failed, "");
         if (http.Items[Scheme] is not TicketReceivedContext { Principal: { } user } ticket)
             throw Failed("the provider's response is not valid");
 
@@ -142,6 +146,40 @@ internal sealed class SingleSignOn : IDisposable
     internal static EosException Failed(string why) =>
         new(Errno.AccessDenied, $"single sign-on failed: {PlainText.OneLine(why)}");
 
+    internal static bool IsRequestFailure(Exception? failure) =>
+        failure is HttpRequestException or JsonException or TaskCanceledException { InnerException: TimeoutException };
+
+    private void LogUserInfoFailure(Exception failure) =>
+        _log.LogWarning(
+            "the UserInfo request to {Issuer} failed, so the person's groups are unknown: {Text}",
+            _settings.Issuer,
+            failure.GetBaseException().Message
+        );
+
+    /// <summary>A failure after the ID token was validated is that of the UserInfo request.</summary>
+    private Task HandleFailureAsync(RemoteFailureContext context)
+    {
+        var items = context.HttpContext.Items;
+        if (items[IdTokenItem] is not JsonElement idToken || !IsRequestFailure(context.Failure))
+        {
+            _log.LogWarning("single sign-on failed: {Text}", PlainText.OneLine(context.Failure?.Message ?? ""));
+            throw Failed(Describe(context.Failure));
+        }
+
+        LogUserInfoFailure(context.Failure!);
+        items[UserInfoFailureItem] = ProviderClaims.WithoutUserInfo(_settings.Issuer, idToken);
+        context.HandleResponse();
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Fetches the keys for each sign-on. The handler's cache is refreshed only by a failure.</summary>
+    private async Task FetchSigningKeysAsync(TokenResponseReceivedContext context)
+    {
+        var cancel = context.HttpContext.RequestAborted;
+        var url = new Uri((await DiscoverAsync(cancel)).JwksUri);
+        _signingKeys = new JsonWebKeySet(await _http.GetStringAsync(url, cancel)).GetSigningKeys();
+    }
+
     private void Configure(OpenIdConnectOptions options)
     {
         (options.Authority, options.ClientId) = (_settings.Issuer, _settings.ClientId);
@@ -161,11 +199,9 @@ internal sealed class SingleSignOn : IDisposable
             options.Scope.Add(scope);
         foreach (var cookie in new[] { options.CorrelationCookie, options.NonceCookie })
             (cookie.SameSite, cookie.SecurePolicy) = (SameSiteMode.Lax, CookieSecurePolicy.SameAsRequest);
-        options.Events.OnRemoteFailure = context =>
-        {
-            _log.LogWarning("single sign-on failed: {Text}", PlainText.OneLine(context.Failure?.Message ?? ""));
-            throw Failed(Describe(context.Failure));
-        };
+        options.TokenValidationParameters.IssuerSigningKeyResolver = (_, _, _, _) => _signingKeys;
+        options.Events.OnTokenResponseReceived = FetchSigningKeysAsync;
+        options.Events.OnRemoteFailure = HandleFailureAsync;
         options.Events.OnTokenValidated = context =>
         {
             context.HttpContext.Items[IdTokenItem] = ProviderClaims.PayloadOf(context.TokenEndpointResponse?.IdToken);
@@ -207,13 +243,7 @@ internal sealed class SingleSignOn : IDisposable
             return await ask();
         }
         catch (Exception e)
-            when (e
-                    is HttpRequestException
-                        or JsonException
-                        or InvalidOperationException
-                        or OpenIdConnectProtocolException
-                        or TaskCanceledException { InnerException: TimeoutException }
-            )
+            when (IsRequestFailure(e) || e is InvalidOperationException or OpenIdConnectProtocolException)
         {
             _log.LogWarning(
                 "a request to the identity provider {Issuer} failed: {Text}",

@@ -76,7 +76,7 @@ public sealed class SingleSignOnTests : IAsyncLifetime
 
         var identity = await LogInAsync(Node(), Node());
 
-        Assert.Equal(new($"{Issuer}#s1", "ann@example.org"), identity);
+        Assert.Equal(new($"{Issuer}#s1", "ann@example.org") { GroupsClaim = "groups" }, identity);
         var verifier = $"{_forms[^1]["code_verifier"]}";
         var challenge = Base64Url.EncodeToString(SHA256.HashData(Encoding.ASCII.GetBytes(verifier)));
         Assert.Equal(requiresPkce, verifier.Length > 0);
@@ -87,7 +87,7 @@ public sealed class SingleSignOnTests : IAsyncLifetime
     public async Task An_address_that_the_provider_does_not_mark_as_verified_is_ignored()
     {
         _claims = new { sub = "s1", email = "ann@example.org" };
-        Assert.Equal(new($"{Issuer}#s1", ""), await LogInAsync(Node(), Node()));
+        Assert.Equal(new($"{Issuer}#s1", "") { GroupsClaim = "groups" }, await LogInAsync(Node(), Node()));
     }
 
     [Theory]

@@ -173,14 +173,15 @@ public sealed class SuspensionTests
     }
 
     [Fact]
-    public void Without_the_claim_a_user_is_as_admitted_as_at_her_last_sign_on()
+    public void Under_a_claim_that_was_never_sent_a_user_is_as_admitted_as_at_her_last_sign_on()
     {
+        var withoutGroups = Person("ann", groups: null) with { GroupsClaim = "other" };
         _lab.Pass(days: 11);
-        _lab.SignOn(Person("ann", groups: null));
+        _lab.SignOn(withoutGroups);
         Assert.Null(_lab.Check(Ann));
 
         _lab.Denial(Person("ann", ""));
-        Assert.Contains("suspended", _lab.Denial(Person("ann", groups: null)));
+        Assert.Contains("suspended", _lab.Denial(withoutGroups));
     }
 
     [Theory]

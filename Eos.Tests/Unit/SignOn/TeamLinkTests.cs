@@ -19,12 +19,12 @@ public sealed class TeamLinkTests
     }
 
     [Fact]
-    public void Membership_follows_every_sign_on_that_has_the_claim()
+    public void Membership_follows_every_sign_on_whose_groups_are_known()
     {
         Assert.True(ReadsAfter("staff physics"));
-        Assert.True(ReadsAfter(null));
+        Assert.True(ReadsAfterUnknownGroups());
         Assert.False(ReadsAfter("staff"));
-        Assert.False(ReadsAfter(null));
+        Assert.False(ReadsAfterUnknownGroups());
         Assert.True(ReadsAfter("staff /a/b"));
         Assert.Equal("physics;/a/b", _lab.Admin("team ls").Records[0]["groups"]);
     }
@@ -94,7 +94,7 @@ public sealed class TeamLinkTests
                         byGroup.Clear();
                         break;
                     case 3:
-                        lab.SignOn(Person(name, groups: null));
+                        lab.SignOn(Person(name, groups: null) with { Problem = GroupsProblem.Omitted });
                         break;
                     case 4 or 5:
                         lab.SignOn(Person(name));
@@ -112,5 +112,8 @@ public sealed class TeamLinkTests
             }
         });
 
-    private bool ReadsAfter(string? groups) => _lab.Users.Reads(_lab.SignOn(Person("mia", groups)).Uid, Plan);
+    private bool ReadsAfterUnknownGroups() =>
+        _lab.Users.Reads(_lab.SignOn(Person("mia", groups: null) with { Problem = GroupsProblem.Omitted }).Uid, Plan);
+
+    private bool ReadsAfter(string groups) => _lab.Users.Reads(_lab.SignOn(Person("mia", groups)).Uid, Plan);
 }

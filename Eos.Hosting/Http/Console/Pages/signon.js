@@ -20,8 +20,12 @@ export const suspensionWarning = () =>
  * Returns a user's last sign-on and deadline, if the listing has them.
  * @param {Record<string, string>} user
  */
-export function signOnState({ "signed-on": date = "-", "days-left": days = "-" }) {
-    const parts = [date !== "-" && `signed on ${date}`, days !== "-" && `must sign on ${within(days)}`].filter(Boolean);
+export function signOnState({ "signed-on": date = "-", "days-left": days = "-", "unknown-groups": problem = "-" }) {
+    const parts = [
+        date !== "-" && `signed on ${date}`,
+        days !== "-" && `must sign on ${within(days)}`,
+        problem !== "-" && `groups unknown: ${problem}`,
+    ].filter(Boolean);
     return parts.length > 0 && h("small.quiet", ` ${parts.join(", ")}`);
 }
 
@@ -42,6 +46,7 @@ function status([sso]) {
             ["Users", `${number(sso.users)} of at most ${number(sso["max-users"])}`],
             ["Suspended soon", number(sso.warned)],
             ["Suspended", number(sso.suspended)],
+            sso["unknown-groups"] > 0 && ["Groups unknown", number(sso["unknown-groups"])],
         ]),
         h("div.buttons", admit, action("Stop following the provider", "sso/disable")),
     ];
