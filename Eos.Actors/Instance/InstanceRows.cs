@@ -36,8 +36,9 @@ public static class InstanceRows
     /// <summary>The prefix of S3 keys. They are not values, so that the change log never shows a secret.</summary>
     internal const string AccessKeys = "s3-key/";
 
+    internal const string ChangeCountKey = Live + "changes";
+
     private const string ValuePrefix = Live + "v/",
-        ChangeCountKey = Live + "changes",
         RecentOperationsKey = Live + "recent",
         NameKey = Live + "name";
 

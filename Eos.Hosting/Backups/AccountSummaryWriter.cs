@@ -1,7 +1,7 @@
+using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
 using Eos.Fst;
-using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
 using Eos.Remoting;
@@ -10,19 +10,15 @@ namespace Eos.Host;
 
 /// <summary>
 /// Keeps an <see cref="AccountSummary"/> in the node's data folder and on each of its data disks. Before it first
-/// replaces a summary, it reapplies whatever a restore has undone.
+/// replaces a summary, it applies it if a restore has undone its changes, since a disk may appear after the start.
 /// </summary>
 internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
 {
     public const string Name = "account-summary";
 
-    private const string FileName = "accounts.json",
-        DeltaFileName = "accounts-delta.json";
-
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5),
         Timeout = TimeSpan.FromSeconds(30);
 
-    private readonly OpSource _ops = OpSource.Fresh();
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ActorSelection _instance = Context.ActorSelection(
         $"/user/{Context.System.NameOf(InstanceProtocol.Name)}"
@@ -30,6 +26,7 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
     private readonly string _cluster = Context.System.Settings.Config.GetString("eos.qdb.cluster");
     private readonly string _dataFolder;
     private readonly NodeDisks? _disks;
+    private readonly RevocationRecovery _recovery;
 
     /// <summary>The summary and the delta that each folder is known to have.</summary>
     private readonly Dictionary<string, (AccountSummary Summary, AccountSummaryDelta Delta)> _written = [];
@@ -38,19 +35,24 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
     private AccountSummaryDelta? _delta;
     private bool _isOutdated;
 
+    /// <summary>The digests of the signing keys, and the configuration version for which they were read.</summary>
+    private (ImmutableArray<string> Digests, ulong Version) _signingKeys;
+
     /// <param name="disks">Null if the node does not have the fst role.</param>
-    public AccountSummaryWriter(string dataFolder, NodeDisks? disks)
+    public AccountSummaryWriter(string dataFolder, NodeDisks? disks, CapabilityKeys signingKeys)
     {
+        _recovery = RevocationRecovery.Of(Context.System);
+        _signingKeys = (Entitlements.Of(signingKeys), 0);
         _dataFolder = dataFolder;
         _disks = disks;
         Receive<InstanceProtocol.Published>(Follow);
-        ReceiveAsync<Poll>(_ => WriteAllAsync());
+        ReceiveAsync<Poll>(_ => PollAsync());
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(string dataFolder, NodeDisks? disks) =>
-        Akka.Actor.Props.Create(() => new AccountSummaryWriter(dataFolder, disks));
+    public static Props Props(string dataFolder, NodeDisks? disks, CapabilityKeys signingKeys) =>
+        Akka.Actor.Props.Create(() => new AccountSummaryWriter(dataFolder, disks, signingKeys));
 
     protected override void PreStart()
     {
@@ -66,7 +68,8 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
         if (_isOutdated)
             return;
 
-        var delta = published.Edits.IsEmpty ? null : _delta?.With(published.Edits, _state, _summary!);
+        var isSmall = !published.Edits.IsEmpty && published.Edits.All(AccountSummaryDelta.CanRecord);
+        var delta = isSmall ? _delta?.With(published.Edits, _state, _summary!) : null;
         if (delta is not null && ReferenceEquals(delta, _delta))
             return;
         _delta = delta;
@@ -76,9 +79,31 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
 
     private void Summarize()
     {
-        _summary = AccountSummary.Of(_state, _cluster, SystemClock.Instance.Now);
+        _summary = AccountSummary.Of(_state, _cluster, SystemClock.Instance.Now, _signingKeys.Digests);
         _delta = AccountSummaryDelta.EmptyFor(_summary);
         _isOutdated = false;
+    }
+
+    /// <summary>Writes first, so that a revocation reaches the disks even if the store has just failed.</summary>
+    private async Task PollAsync()
+    {
+        await WriteAllAsync();
+        if (_signingKeys.Version == _state.Version)
+            return;
+
+        try
+        {
+            var digests = Entitlements.Of(await _recovery.ReadSigningKeysAsync());
+            _isOutdated = !digests.SequenceEqual(_signingKeys.Digests);
+            _signingKeys = (digests, _state.Version);
+        }
+        catch (EosException e)
+        {
+            _log.Debug("the signing keys were not read, will try again: {0}", e.Message);
+        }
+
+        if (_isOutdated)
+            await WriteAllAsync();
     }
 
     private async Task WriteAllAsync()
@@ -103,58 +128,31 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
         if (ReferenceEquals(known.Delta, _delta))
             return;
 
-        var file = Path.Combine(folder, FileName);
         try
         {
-            if (known.Summary is null && await RunAsync(gate, () => Read(folder)) is { } earlier)
-                await ReapplyAsync(earlier);
+            if (
+                known.Summary is null
+                && await RunAsync(gate, () => AccountSummaryFiles.Read(folder)) is { } earlier
+                && _recovery.IsNeeded(_state, earlier)
+            )
+            {
+                // The folder keeps its summary until this node has received the result.
+                await _recovery.RunAsync([earlier], wasRestored: false);
+                return;
+            }
 
             var (summary, delta) = (_summary!, _delta!);
             _written[folder] = await RunAsync(gate, () =>
             {
-                if (summary.Ids.IsEmpty && summary.Shares.IsEmpty && !File.Exists(file))
-                    return (summary, delta);
                 gate?.Disk.CheckLabel();
-                StableStorage.CreateFolder(folder);
-                if (!ReferenceEquals(known.Summary, summary) || !File.Exists(file))
-                    StableStorage.WriteFile(file, summary.Encode());
-                if (!delta.Ids.IsEmpty || !delta.Shares.IsEmpty)
-                    StableStorage.WriteFile(Path.Combine(folder, DeltaFileName), delta.Encode());
+                AccountSummaryFiles.Write(folder, summary, delta, ReferenceEquals(known.Summary, summary));
                 return (summary, delta);
             });
         }
-        catch (Exception e)
-            when (e is IOException or UnauthorizedAccessException or AskTimeoutException or TimeoutException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or EosException or TimeoutException)
         {
-            _log.Debug("{0} was not updated, will try again: {1}", file, ErrorText.Of(e));
+            _log.Debug("the summary in {0} was not updated, will try again: {1}", folder, ErrorText.Of(e));
         }
-    }
-
-    /// <summary>A delta that an earlier summary has left behind does not apply to a later one.</summary>
-    private static AccountSummary? Read(string folder) =>
-        AccountSummary.Decode(ReadFile(folder, FileName)) is { } summary
-            ? AccountSummaryDelta.Decode(ReadFile(folder, DeltaFileName))?.ApplyTo(summary) ?? summary
-            : null;
-
-    private static byte[] ReadFile(string folder, string name) =>
-        Path.Combine(folder, name) is var file && File.Exists(file) ? File.ReadAllBytes(file) : [];
-
-    private async Task ReapplyAsync(AccountSummary earlier)
-    {
-        var cluster = _cluster;
-        InstanceState state;
-        do
-        {
-            var change = new InstanceProtocol.Change(_ops.Next(), now => earlier.ReapplyTo(now, cluster));
-            if (await _instance.Ask<InstanceProtocol.IReply>(change, Timeout) is not InstanceProtocol.Changed changed)
-                throw new IOException("the metadata store does not respond");
-            state = changed.State;
-        } while (!earlier.ReapplyTo(state, cluster).Values.IsEmpty);
-
-        if (state.Version < _state.Version || state.Changes == _delta!.Changes)
-            return;
-        _state = state;
-        Summarize();
     }
 
     private sealed record Poll;

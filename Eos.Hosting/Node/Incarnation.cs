@@ -112,6 +112,7 @@ internal sealed class Incarnation
             group = await NodeEntry.EnterAsync(_system, _options, group, _ended.Token);
             _uplink = group.Uplink;
             SetStartupStep("starting");
+            await store.RepeatRevocationsAsync(_ended.Token);
             _roster = await NodeMembership.JoinAsync(
                 _system,
                 _options.Name,

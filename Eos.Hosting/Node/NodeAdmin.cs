@@ -96,7 +96,11 @@ internal sealed class NodeAdmin
     public void Start()
     {
         _dependencies.System.ActorOf(
-            AccountSummaryWriter.Props(_dependencies.Folder.Path, _dependencies.Disks),
+            AccountSummaryWriter.Props(
+                _dependencies.Folder.Path,
+                _dependencies.Disks,
+                _dependencies.Roster.Signing.Keys
+            ),
             AccountSummaryWriter.Name
         );
         _ = RepeatAsync(_members.AdvanceAsync);

@@ -70,6 +70,28 @@ internal sealed class NodeStore
             );
     }
 
+    /// <summary>
+    /// Repeats the revocations that a restore has undone, from the summaries in the data folder and on the disks. Call
+    /// it before the node reads the signing keys or starts its gateway, so that no revived credential is ever accepted.
+    /// </summary>
+    public async Task RepeatRevocationsAsync(CancellationToken cancel)
+    {
+        var store = await StoreCheck.RetryAsync(() => _rows.ReadAsync(StoreId.Row), cancel);
+        var summaries = ReadSummaries(store);
+
+        // Each restore advances the log, and so the token of every later session, by a fixed gap.
+        var group = KvGroup.Get(_system);
+        var wasRestored = group.HasSession && (await group.Session.Begun.WaitAsync(cancel)).Token >= GroupRestore.Gap;
+        var recovery = RevocationRecovery.Of(_system);
+        await StoreCheck.RetryAsync(RecoverAsync, cancel);
+
+        async Task<bool> RecoverAsync()
+        {
+            await recovery.RunAsync(summaries, wasRestored);
+            return true;
+        }
+    }
+
     /// <summary>Opens the store for the node's filesystems. Call after the node has joined the roster.</summary>
     public async Task<MetadataStore> OpenAsync(NodeRoster roster, EosClient root, CancellationToken cancel) =>
         new(_rows, () => roster.Last.Store, upTo => StoreCheck.ReserveFileIdsAsync(root, upTo))
@@ -77,6 +99,29 @@ internal sealed class NodeStore
             Position = await StoreCheck.RetryAsync(ReadPositionAsync, cancel),
             RequiresEncryption = () => roster.RequiresEncryption,
         };
+
+    /// <summary>Skips the disks of other instances, which the node rejects later.</summary>
+    private List<AccountSummary> ReadSummaries(string? store)
+    {
+        List<AccountSummary> summaries = [];
+        foreach (var path in _allDisks.Prepend(_folder.Path))
+        {
+            try
+            {
+                var isDisk = path != _folder.Path;
+                if (isDisk && store is not null && StoreLabel.Read(new FolderDisk(path))?.Store != store)
+                    continue;
+                if (AccountSummaryFiles.Read(isDisk ? Path.Combine(path, DiskBackups.FolderName) : path) is { } summary)
+                    summaries.Add(summary);
+            }
+            catch (Exception e) when (DiskFault.Covers(e))
+            {
+                _system.Log.Warning("the summary of the accounts in {0} can't be read: {1}", path, ErrorText.Of(e));
+            }
+        }
+
+        return summaries;
+    }
 
     private async Task<StorePosition> ReadPositionAsync() =>
         StorePosition.Create(_qdb.Cluster, await _rows.ReadVersionAsync());

@@ -117,4 +117,42 @@ public sealed class RestoredIdTests
         Assert.True(run.Code == 0, run.Error);
         Assert.Matches(@"^uid: +70001\nuid: +70002\n$", run.Output);
     }
+
+    [Fact]
+    public async Task A_restored_node_never_accepts_a_credential_that_its_disks_know_to_be_revoked()
+    {
+        using var script = StartScript.OfThisBuild();
+        script["EOS_QUIET"] = "1";
+        script["EOS_DATA"] = script.Of("data");
+        script["EOS_UP_TIMEOUT"] = "240";
+        var run = await script.RunAsync(
+            """
+            set -eo pipefail; trap './eos down' EXIT; exec 3>&1 >&2
+            ./eos up; for name in ann bob cem; do ./eos user add $name; done; ./eos team add lab ann bob
+            for name in ann bob cem; do ./eos s3 key add --user $name --id $name-key --secret 0123456789abcdef; done
+            token=$(./eos token --path /eos/dev/ --tree --expires 1d)
+            ./eos backup --folder $PWD/backups
+            ./eos user disable ann; ./eos s3 key rm bob-key; ./eos team leave lab bob; ./eos key rotate; ./eos key retire
+            address() { ./eos status | sed "s/.* $1=\([^ ]*\).*/\1/"; }
+            list() {
+              curl -s -o /dev/null -w '%{http_code}\n' --aws-sigv4 aws:amz:us-east-1:s3 -u $1-key:0123456789abcdef \
+                -H 'x-amz-content-sha256: UNSIGNED-PAYLOAD' http://$s3/ || true
+            }
+            s3=$(address s3)
+
+            # Only the disks know of the revocations. The keys are tried all through the start.
+            ./eos down; rm -r data/node1/qdb data/node1/accounts*.json; ./eos restore backups/* --cluster two
+            while [ ! -e started ]; do list ann; list bob; sleep 0.1; done >answers &
+            ./eos up; touch started; wait
+            [ $s3 = $(address s3) ]
+            echo $(grep -c 200 answers) $(list ann) $(list bob) $(list cem) >&3
+            ./eos team ls -m | grep -o 'members=\S*' >&3
+            if EOSAUTHZ=$token ./eos ls /eos/dev/; then echo the token works >&3; fi
+            ./eos config changelog | grep 'after a restore'
+            """
+        );
+
+        Assert.True(run.Code == 0, run.Error);
+        Assert.Equal("0 403 403 200\nmembers=ann\n", run.Output);
+    }
 }

@@ -1,3 +1,4 @@
+using Eos.Host;
 using Eos.Identity;
 using Eos.Instance;
 using Eos.Tests.Support;
@@ -78,7 +79,7 @@ public sealed class ShareEndTests
 
     private static IEnumerable<string?> SharesAfterRestore(InstanceState backup, AccountSummary summary)
     {
-        var ended = summary.ReapplyTo(backup, "restored").Values.Where(row => row.Value is null);
+        var ended = summary.ReapplyTo(backup).Values.Where(row => row.Value is null);
         return ShareTable
             .Of(backup)
             .All.Select(share => share.Id)

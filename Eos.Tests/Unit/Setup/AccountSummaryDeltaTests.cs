@@ -1,3 +1,4 @@
+using Eos.Host;
 using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
@@ -37,7 +38,9 @@ public sealed class AccountSummaryDeltaTests
                     .Decode(delta.Encode())!
                     .ApplyTo(AccountSummary.Decode(summary.Encode())!);
                 var backup = backups[random.Next(backups.Count)];
-                Assert.Equal(current.ReapplyTo(backup, "second").Values, stored.ReapplyTo(backup, "second").Values);
+                Assert.Equal(current.ReapplyTo(backup).Values, stored.ReapplyTo(backup).Values);
+                Assert.Equal(current.Entitlements!.Order(), stored.Entitlements!.Order());
+                Assert.Equal(current.Revoked.OrderBy(row => row.Key), stored.Revoked.OrderBy(row => row.Key));
             }
         });
 
@@ -55,11 +58,14 @@ public sealed class AccountSummaryDeltaTests
     private static Revision AnyChange(Random random, InstanceState state, int second)
     {
         var uid = AccountTable.FirstId + (uint)random.Next(8);
+        if (random.Next(5) == 0)
+            return Revision.None.And(Lineage.RevokedSection, $"token:{uid}", random.Next(2) == 0 ? $"{uid}" : null);
         if (random.Next(2) == 0)
             return AccountTable.Store(
                 Revision.None,
                 new Account($"user{uid}", uid, uid)
                 {
+                    PasswordHash = $"{random.Next(3)}",
                     IsDisabled = random.Next(2) == 0,
                     FollowedSubject = random.Next(2) == 0 ? $"issuer#{uid}" : null,
                     Suspension = (Suspension)random.Next(3),

@@ -66,22 +66,14 @@ public sealed class RestoredAccountTests
                         var summary = AccountSummary.Decode(AccountSummary.Of(state, cluster, default).Encode())!;
                         cluster = $"restore-{step}";
                         state = backups[random.Next(backups.Count)];
-                        state = Apply(state, summary.ReapplyTo(state, cluster));
+                        state = Apply(state, summary.ReapplyTo(state));
                         break;
                 }
             }
         });
 
     [Fact]
-    public void An_outdated_summary_changes_nothing_without_a_restore()
-    {
-        var disabled = Apply(InstanceState.Empty, AccountTable.Store(Revision.None, Ann with { IsDisabled = true }));
-        var enabled = Apply(disabled, AccountTable.Store(Revision.None, Ann));
-        Assert.Empty(AccountSummary.Of(disabled, "dev", default).ReapplyTo(enabled, "dev").Values);
-    }
-
-    [Fact]
-    public void A_summary_is_written_again_only_after_a_change_that_a_restore_must_not_undo()
+    public void Ids_states_and_shares_are_recorded_only_after_a_change_that_a_restore_must_not_undo()
     {
         var old = new Share("old", Ann.Uid, default, ShareKind.Link, 0, false, 0);
         var state = Apply(InstanceState.Empty, AccountTable.Store(ShareRow(old), Ann));
@@ -111,7 +103,7 @@ public sealed class RestoredAccountTests
     public void A_restore_leaves_active_users_enabled()
     {
         var state = Apply(InstanceState.Empty, AccountTable.Store(Revision.None, Ann));
-        Assert.Empty(AccountSummary.Of(state, "dev", default).ReapplyTo(state, "dev-2").Values);
+        Assert.Empty(AccountSummary.Of(state, "dev", default).ReapplyTo(state).Values);
     }
 
     [Theory]

@@ -1,4 +1,5 @@
 using Eos.Admin;
+using Eos.Host;
 using Eos.Identity;
 using Eos.Instance;
 using static Eos.Tests.Support.LabInMemory;
@@ -99,9 +100,9 @@ public sealed class BindingTests
         );
         Assert.Null(_lab.Check(_mia.Uid));
 
-        _lab.Change(now => summary.ReapplyTo(now, "second"));
+        _lab.Change(summary.ReapplyTo);
 
-        Assert.Empty(summary.ReapplyTo(_lab.State, "second").Values);
+        Assert.Empty(summary.ReapplyTo(_lab.State).Values);
         Assert.Equal(("suspended", "disabled"), (_lab.Show("mia", "state"), _lab.Show("ann", "state")));
         _lab.SignOn(Person("mia"));
         Assert.Null(_lab.Check(_mia.Uid));

@@ -1,10 +1,11 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
 
-namespace Eos.Identity;
+namespace Eos.Host;
 
 /// <summary>
 /// The facts about accounts that a restore must not undo. Nodes store them outside the metadata store. Pure.
@@ -23,7 +24,22 @@ internal sealed record AccountSummary(
     /// <summary>The time at which the summary was made, in Unix seconds.</summary>
     public long Time { get; init; }
 
-    /// <summary>The shares that existed at that time.</summary>
+    /// <inheritdoc cref="HistoryPosition.History"/>
+    public long History { get; init; }
+
+    [JsonIgnore]
+    public HistoryPosition Position => new(History, Changes);
+
+    /// <summary>The digests of all entitlements and signing keys, or null if an earlier release wrote this.</summary>
+    public ImmutableHashSet<string>? Entitlements { get; init; }
+
+    /// <inheritdoc cref="Revocations.In"/>
+    public ImmutableDictionary<string, string> Revoked { get; init; } = ImmutableDictionary<string, string>.Empty;
+
+    /// <summary>The value of <c>space.token.generation</c>, or null if it was not set.</summary>
+    public string? TokenGeneration { get; init; }
+
+    /// <summary>The shares that existed at <see cref="Time"/>.</summary>
     public ImmutableArray<string> Shares { get; init; } = [];
 
     /// <summary>The suspended users, by uid.</summary>
@@ -33,7 +49,13 @@ internal sealed record AccountSummary(
     [JsonIgnore]
     public ImmutableHashSet<string> EndedShares { get; init; } = [];
 
-    public static AccountSummary Of(InstanceState instance, string cluster, Instant now)
+    /// <param name="signingKeys">The digests of the signing keys.</param>
+    public static AccountSummary Of(
+        InstanceState instance,
+        string cluster,
+        Instant now,
+        params IEnumerable<string> signingKeys
+    )
     {
         var accounts = AccountTable.Of(instance);
         ImmutableArray<uint> ids = [.. accounts.UsedIds.Order()];
@@ -41,6 +63,10 @@ internal sealed record AccountSummary(
         return new(cluster, instance.Changes, ids, [.. disabled])
         {
             Time = now.Seconds,
+            History = HistoryPosition.Of(instance).History,
+            Entitlements = [.. Host.Entitlements.In(instance), .. signingKeys],
+            Revoked = Revocations.In(instance),
+            TokenGeneration = Revocations.TokenGenerationIn(instance).Value,
             Suspended = accounts
                 .UsersWithRemoved.Where(user => user.Suspension != Suspension.None)
                 .ToImmutableDictionary(user => user.Uid, user => user.Suspension),
@@ -56,7 +82,13 @@ internal sealed record AccountSummary(
             var summary = JsonSerializer.Deserialize<AccountSummary>(bytes);
             return
                 summary
-                    is { Ids.IsDefault: false, Disabled.IsDefault: false, Shares.IsDefault: false, Suspended: not null }
+                    is {
+                        Ids.IsDefault: false,
+                        Disabled.IsDefault: false,
+                        Shares.IsDefault: false,
+                        Suspended: not null,
+                        Revoked: not null
+                    }
                 ? summary
                 : null;
         }
@@ -68,19 +100,16 @@ internal sealed record AccountSummary(
 
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this);
 
-    /// <summary>Checks whether this summary still protects everything after the edits.</summary>
+    /// <summary>Checks whether the ids, user states and shares of this summary are valid after the edits.</summary>
     public bool Survives(IEnumerable<RowEdit> edits) => edits.All(Survives);
 
     /// <summary>
-    /// Reserves the ids, disables the users and ends the shares again if the configuration was rolled back. A removed
+    /// Reserves the ids, disables the users and ends the shares again after a restore. A removed
     /// user is only disabled, because the restore may be meant to undo the removal. Suspensions follow in further
     /// changes, until one has no values.
     /// </summary>
-    public Revision ReapplyTo(InstanceState now, string cluster)
+    public Revision ReapplyTo(InstanceState now)
     {
-        if (cluster == Cluster && now.Changes >= Changes)
-            return Revision.None;
-
         var accounts = AccountTable.Of(now);
         var disabled = Disabled.ToHashSet();
         var revived = accounts.Users.Where(user => !user.IsDisabled && disabled.Contains(user.Uid)).ToList();

@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json;
+using System.Text.Json.Serialization;
+using Eos.Identity;
 using Eos.Instance;
 
-namespace Eos.Identity;
+namespace Eos.Host;
 
 /// <summary>The changes since an <see cref="AccountSummary"/>, so that a large one is rarely written.</summary>
 /// <param name="Base">Identifies the summary.</param>
@@ -24,6 +26,19 @@ internal sealed record AccountSummaryDelta(
     public ImmutableDictionary<uint, Suspension> Suspensions { get; init; } =
         ImmutableDictionary<uint, Suspension>.Empty;
 
+    /// <summary>Whether each changed entitlement now exists.</summary>
+    public ImmutableDictionary<string, bool> Entitlements { get; init; } = ImmutableDictionary<string, bool>.Empty;
+
+    /// <summary>The changed rows of <see cref="AccountSummary.Revoked"/>. Null stands for a removed one.</summary>
+    public ImmutableDictionary<string, string?> Revoked { get; init; } = ImmutableDictionary<string, string?>.Empty;
+
+    [JsonIgnore]
+    public int Count => Ids.Count + Shares.Count + Entitlements.Count + Revoked.Count;
+
+    /// <summary>Checks whether a delta can record an edit. Otherwise a new summary is needed.</summary>
+    public static bool CanRecord(RowEdit edit) =>
+        edit.Section != StoreHistory.Section && !Revocations.IsTokenGeneration(edit.Section, edit.Key);
+
     public static AccountSummaryDelta EmptyFor(AccountSummary summary) =>
         new(
             NameOf(summary),
@@ -39,7 +54,13 @@ internal sealed record AccountSummaryDelta(
         {
             return
                 JsonSerializer.Deserialize<AccountSummaryDelta>(bytes)
-                    is { Ids: not null, Shares: not null, Suspensions: not null } delta
+                    is {
+                        Ids: not null,
+                        Shares: not null,
+                        Suspensions: not null,
+                        Entitlements: not null,
+                        Revoked: not null
+                    } delta
                 ? delta
                 : null;
         }
@@ -52,13 +73,15 @@ internal sealed record AccountSummaryDelta(
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this);
 
     public bool IsTooLargeFor(AccountSummary summary) =>
-        100L * (Ids.Count + Shares.Count) > MaxPercent * (summary.Ids.Length + summary.Shares.Length);
+        100L * Count
+        > MaxPercent
+            * (summary.Ids.Length + summary.Shares.Length + summary.Revoked.Count + (summary.Entitlements?.Count ?? 0));
 
     /// <summary>Adds the edits that have led to a state. Returns this delta if none of them matters.</summary>
-    public AccountSummaryDelta With(IEnumerable<RowEdit> edits, InstanceState state, AccountSummary summary)
+    public AccountSummaryDelta With(ImmutableArray<RowEdit> edits, InstanceState state, AccountSummary summary)
     {
         var accounts = AccountTable.Of(state);
-        var next = this;
+        var next = edits.Aggregate(this, (delta, edit) => delta.WithAccess(edit, state.Changes));
         foreach (var edit in edits.Where(edit => !summary.Survives([edit])))
         foreach (var (row, isPresent) in edit.Steps)
         {
@@ -99,7 +122,28 @@ internal sealed record AccountSummaryDelta(
                     .Where(user => user.Value != Suspension.None)
                     .ToImmutableDictionary(),
                 EndedShares = [.. Shares.Keys.Where(share => !Shares[share])],
+                Entitlements = summary
+                    .Entitlements?.Except(Entitlements.Keys)
+                    .Union(Entitlements.Keys.Where(digest => Entitlements[digest])),
+                Revoked = Revoked.Aggregate(summary.Revoked, (all, row) =>
+                    row.Value is null ? all.Remove(row.Key) : all.SetItem(row.Key, row.Value)
+                ),
             };
+
+    private AccountSummaryDelta WithAccess(RowEdit edit, ulong changes)
+    {
+        if (Revocations.Contains(edit.Section, edit.Key))
+            return this with { Changes = changes, Revoked = Revoked.SetItem($"{edit.Section}:{edit.Key}", edit.After) };
+
+        var after = Host.Entitlements.Of(edit.Section, edit.Key, edit.After).ToHashSet();
+        var changed = Host.Entitlements.Of(edit.Section, edit.Key, edit.Before).ToHashSet();
+        changed.SymmetricExceptWith(after);
+        if (changed.Count == 0)
+            return this;
+
+        var entries = changed.Select(digest => KeyValuePair.Create(digest, after.Contains(digest)));
+        return this with { Changes = changes, Entitlements = Entitlements.SetItems(entries) };
+    }
 
     private static string NameOf(AccountSummary summary) => $"{summary.Cluster} {summary.Changes} {summary.Time}";
 }
