@@ -45,7 +45,7 @@ public sealed class RootBench : IBenchmark
                     "eos.http.fst-port=0",
                     $"eos.root.port={ports[0]}",
                     "eos.root.fst-port=0",
-                    "eos.gateway.one-replica-alone=on",
+                    "eos.gateway.replicas=1",
                 ]
             );
             await using var rival = await StartXRootDAsync(folder, ports[1]);

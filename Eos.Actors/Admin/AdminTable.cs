@@ -12,6 +12,7 @@ public static class AdminTable
     public static readonly FrozenDictionary<(string Noun, string Verb), AdminVerb> All = new[]
     {
         ConfigVerbs.All,
+        ReplicaVerbs.All,
         ConsoleVerbs.All,
         MapVerbs.All,
         AccessKeyVerbs.All,

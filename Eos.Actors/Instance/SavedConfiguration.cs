@@ -48,10 +48,11 @@ internal static class SavedConfiguration
     {
         var keepsCredentials = values.ContainsKey(OmittedKey) || !IncludesCredentials(now);
         var gone = (keepsCredentials ? WithoutCredentials(now) : now)
-            .All.Where(value => !values.ContainsKey(value.Key))
+            .All.Where(value => !values.ContainsKey(value.Key) && !DefaultReplicas.IsKept(value.Key))
             .Select(value => KeyValuePair.Create(value.Key, (string?)null));
         var loaded = values
             .Where(value => value.Key != OmittedKey && !InstanceState.IsAccountSection(value.Key))
+            .Where(value => InstanceRows.Split(value.Key).Section != DefaultReplicas.Section)
             .Where(value => !keepsCredentials || !CredentialSections.Contains(InstanceRows.Split(value.Key).Section))
             .Select(value => KeyValuePair.Create(value.Key, (string?)value.Value));
         return Revision.None with { Values = gone.Concat(loaded).ToImmutableSortedDictionary(StringComparer.Ordinal) };

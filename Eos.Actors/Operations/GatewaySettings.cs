@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Scheduling;
 using Eos.Views;
@@ -9,9 +10,6 @@ namespace Eos.Operations;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GatewaySettings
 {
-    /// <summary>The key of the default space that is <c>on</c> if <c>replicas = auto</c> means two replicas.</summary>
-    internal const string RedundantKey = "redundant";
-
     private const int MaxAutoWalkWidthPerNode = 4;
 
     public GatewaySettings(Settings s, string instance, TimeSpan offlineAfter, string geotag)
@@ -73,7 +71,6 @@ public sealed record GatewaySettings
             0,
             s.Text("space")
         );
-        StoresOnceAlone = s.Flag("one-replica-alone");
         MaxFileSize = (ulong)s.Bytes("max-file-size");
     }
 
@@ -150,31 +147,38 @@ public sealed record GatewaySettings
     /// <summary>The assumed location of the gateway's clients; nearby replicas are read first.</summary>
     public string Geotag { get; }
 
-    /// <summary>The default layout of new files: plain for one replica, otherwise replicated.</summary>
+    /// <summary>The node's defaults for new files. <see cref="UsualIn"/> has the number of replicas.</summary>
     public LayoutChoice Usual { get; }
-
-    /// <summary>Whether new files get one replica while the instance has only one node.</summary>
-    public bool StoresOnceAlone { get; }
 
     /// <summary>Returns <see cref="Usual"/> with the number of replicas that currently applies.</summary>
     public LayoutChoice UsualIn(ViewState view)
     {
-        var isRedundant = HasAutomaticReplicas && view.Configuration.IsOn(Usual.Space, RedundantKey);
-        if (!StoresOnceAlone && !isRedundant)
-            return Usual;
-        var isAlone = view.Filesystems.Values.Select(h => h.Report.Identity.Node).Distinct().Take(2).Count() < 2;
-        if (isAlone)
-            return Usual with { Type = LayoutType.Plain, Stripes = 1 };
-        return isRedundant ? Usual with { Type = LayoutType.Replica, Stripes = 2 } : Usual;
+        var (count, isInherited) = ReplicasIn(view.Configuration);
+        if (isInherited && count > 1 && !HasSeveralNodes(view))
+            count = 1;
+        return Usual with { Type = count == 1 ? LayoutType.Plain : LayoutType.Replica, Stripes = count };
     }
 
-    /// <summary>Whether the number of replicas follows the choice made when the instance was created.</summary>
-    internal bool HasAutomaticReplicas { get; }
+    /// <summary>Returns the stored number of replicas, or else the one that an earlier release would use.</summary>
+    internal DefaultReplicas ReplicasIn(ViewConfiguration configuration)
+    {
+        var isRedundant = HasAutomaticReplicas && configuration.IsOn(Usual.Space, DefaultReplicas.RedundantKey);
+        return configuration.Replicas ?? new(isRedundant ? 2 : Usual.Stripes, IsInherited: true);
+    }
+
+    /// <summary>The number of replicas that this node stores if it creates the instance.</summary>
+    internal DefaultReplicas ReplicasOfNewInstance =>
+        new(HasAutomaticReplicas ? DefaultReplicas.OfNewInstance : Usual.Stripes, IsInherited: false);
+
+    private bool HasAutomaticReplicas { get; }
 
     /// <summary>Whether other machines can reach this node.</summary>
     internal bool IsReachable { get; }
 
     public ulong MaxFileSize { get; }
+
+    private static bool HasSeveralNodes(ViewState view) =>
+        view.Filesystems.Values.DistinctBy(fs => fs.Report.Identity.Node).Skip(1).Any();
 
     private static int Between(Settings s, string key, int min, int max) =>
         SettingRange.Check(s.FullName(key), s.Int(key), min, max);

@@ -32,9 +32,8 @@ internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, Oper
         if (found is Status stored)
         {
             // An empty change reads the configuration, which this gateway may not have received yet.
-            var read = await Context.AskInstanceAsync(new InstanceProtocol.Change(Op, _ => Revision.None));
-            var instance = (read as InstanceProtocol.Changed)?.State ?? Facts.Instance();
-            return new Done(Op) { Warning = string.Join("; ", RisksOf(stored.Entry, instance)) };
+            await Context.AskInstanceAsync(new InstanceProtocol.Change(Op, _ => Revision.None));
+            return new Done(Op) { Warning = string.Join("; ", RisksOf(stored.Entry)) };
         }
         if (found is not Refused { Why: Errno.NoEntry })
             return found;
@@ -56,9 +55,9 @@ internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, Oper
             first = first.And(ViewConfiguration.Section, lifecycle, now[ViewConfiguration.Section, lifecycle] ?? "on");
         var allowance = now[RecycleBin.Section, RecyclePolicy.AllowanceKey] ?? $"{RecyclePolicy.DefaultAllowance}";
         first = first.And(RecycleBin.Section, RecyclePolicy.AllowanceKey, allowance);
-        return settings.IsReachable
-            ? first.And(ViewConfiguration.Section, KeyOf(settings.Usual.Space, GatewaySettings.RedundantKey), "on")
-            : first;
+        if (Facts.Format >= Levels.SafeDefaultsFormat)
+            first = (DefaultReplicas.Read(now) ?? settings.ReplicasOfNewInstance).AddTo(first);
+        return first;
 
         string KeyOf(string space, string key) =>
             ViewConfiguration.KeyOf(settings.Instance, ViewConfiguration.Space, space, key);
@@ -79,13 +78,9 @@ internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, Oper
     private Task<IFinal> MakeAsync(uint mode) =>
         new MakeDirectoryOperation(new MakeDirectory(_head, Top, Parents: true, mode), Who, Facts).RunAsync(Context);
 
-    private IEnumerable<string> RisksOf(Entry top, InstanceState instance)
+    private IEnumerable<string> RisksOf(Entry top)
     {
         if ((top.Attributes.Mode & Modes.OthersWrite) != 0)
             yield return $"unauthenticated callers can change {Top}: restrict it with 'eos chmod 755 {Top}'";
-        var space = ViewConfiguration.Parse(instance).SpaceKeys(Facts.Settings.Usual.Space);
-        var isChosen = space.ContainsKey(GatewaySettings.RedundantKey) || space.ContainsKey("policy.layout");
-        if (Facts.Settings.HasAutomaticReplicas && !isChosen)
-            yield return "new files have one replica by default: with several nodes, set eos.gateway.replicas = 2";
     }
 }

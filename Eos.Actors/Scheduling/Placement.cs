@@ -4,6 +4,17 @@ using Eos.Kernel;
 
 namespace Eos.Scheduling;
 
+/// <summary>The hardware of a space, online or not, which decides how far apart two replicas can be.</summary>
+internal enum SpaceExtent
+{
+    SeveralNodes,
+
+    /// <summary>One node has all the disks, so two replicas go to different disks of that node.</summary>
+    OneNode,
+
+    OneDisk,
+}
+
 /// <summary>A filesystem that placement may choose for new data. Sizes are in bytes.</summary>
 /// <param name="Node">The address of the data port of the filesystem's node.</param>
 /// <param name="Geotag">The node's location, such as <c>geneva::building513</c>.</param>
@@ -48,6 +59,9 @@ public sealed record Candidate(
 
     /// <summary>The placement strategy of the filesystem's space.</summary>
     internal Strategy Strategy { get; init; }
+
+    /// <summary>The extent of the filesystem's space.</summary>
+    internal SpaceExtent Extent { get; init; }
 }
 
 /// <summary>A request for a number of filesystems in one group, each on a different node.</summary>
@@ -85,6 +99,15 @@ public sealed record PlacementRequest(string Space, int Replicas, ulong Size, ul
     /// <summary>The number of completed rotations through all groups.</summary>
     internal ulong Round { get; init; }
 
+    /// <summary>
+    /// Checks whether the file's replicas need only different disks. A layout of more than two always needs nodes.
+    /// </summary>
+    internal bool FitsOneNode(Candidate c) =>
+        c.Extent != SpaceExtent.SeveralNodes && Parities == 0 && Replicas + Beside.Length <= 2;
+
+    /// <summary>Returns the node, or on a single server the disk, that no two replicas may share.</summary>
+    internal (string Node, FsId Fs) FailureDomainOf(Candidate c) => (c.Node, FitsOneNode(c) ? c.Fs : default);
+
     /// <summary>Creates the request for a new file with the given layout and size.</summary>
     public static PlacementRequest For(string space, LayoutId layout, ulong size, ulong turn) =>
         new(space, layout.Stripes, layout.IsCoded ? size / (ulong)layout.Needed : size, turn)
@@ -95,8 +118,8 @@ public sealed record PlacementRequest(string Space, int Replicas, ulong Size, ul
 
 /// <summary>
 /// Chooses the filesystems for new data. All replicas of a file go to one group, each to a different node, and to
-/// different geotags where possible. Groups are used in rotation; within a group, emptier and less busy filesystems
-/// are more likely to be chosen.
+/// different geotags where possible. A single server stores two replicas on two disks, or one on its only disk. Groups
+/// are used in rotation; within a group, emptier and less busy filesystems are more likely to be chosen.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Placement
@@ -128,6 +151,8 @@ public static class Placement
             return Fail(Errno.NoSpace, $"space '{request.Space}' has no filesystem");
         if (!space.Any(c => c.Writable))
             return Fail(Errno.NoNetwork, $"no filesystem of space '{request.Space}' is online and writable");
+        if (space[0].Extent == SpaceExtent.OneDisk && request.FitsOneNode(space[0]))
+            request = request with { Replicas = 1 };
 
         var there = space.Where(c => request.Beside.Contains(c.Fs)).ToList();
         var groups = space
@@ -161,11 +186,8 @@ public static class Placement
             return StripePlacement.Choose(request, groups, there);
         foreach (var group in groups)
         {
-            var fitting = group
-                .Where(c => Fits(c, request) && there.All(t => t.Node != c.Node))
-                .OrderBy(c => c.Fs)
-                .ToList();
-            if (fitting.Select(c => c.Node).Distinct().Count() >= request.Replicas)
+            var fitting = group.Where(c => Fits(c, request) && IsApart(c, there, request)).OrderBy(c => c.Fs).ToList();
+            if (fitting.Select(request.FailureDomainOf).Distinct().Count() >= request.Replicas)
                 return ([.. Spread(fitting, there, request)], null);
         }
         return Fail(
@@ -177,8 +199,13 @@ public static class Placement
     /// <summary>Returns a message if there are currently too few nodes for new files, otherwise null.</summary>
     public static string? Shortage(PlacementRequest request, IEnumerable<Candidate> candidates)
     {
-        var groups = candidates
+        var fitting = candidates
             .Where(c => c.Space == request.Space && IsWanted(c.Group, request) && Fits(c, request))
+            .ToList();
+        if (fitting.Exists(request.FitsOneNode))
+            return null;
+
+        var groups = fitting
             .GroupBy(
                 c => c.Group,
                 (_, group) => (Filesystems: group.Count(), Nodes: group.Select(c => c.Node).Distinct().Count())
@@ -206,15 +233,18 @@ public static class Placement
     internal static bool Fits(Candidate c, PlacementRequest request) =>
         c.Writable && c.Usable > request.Size && !request.Excluded.Contains(c.Fs) && !request.Beside.Contains(c.Fs);
 
+    private static bool IsApart(Candidate c, List<Candidate> others, PlacementRequest request) =>
+        others.TrueForAll(other => request.FailureDomainOf(other) != request.FailureDomainOf(c));
+
     /// <summary>
-    /// Picks filesystems one by one, on distinct nodes, by placement policy and then by the space's strategy.
+    /// Picks filesystems one by one, in distinct failure domains, by placement policy and then by the space's strategy.
     /// </summary>
     private static IEnumerable<FsId> Spread(List<Candidate> fitting, List<Candidate> there, PlacementRequest request)
     {
         var taken = new List<Candidate>(there);
         for (var n = 0; n < request.Replicas; n++)
         {
-            var fresh = fitting.Where(c => taken.All(t => t.Node != c.Node)).ToList();
+            var fresh = fitting.FindAll(c => IsApart(c, taken, request));
             if (fresh.Exists(c => !c.IsSuspect))
                 fresh.RemoveAll(c => c.IsSuspect);
             var best = fresh.Max(c => Score(c, taken, request, n));

@@ -41,7 +41,7 @@ internal abstract record RepairStep
 }
 
 /// <summary>
-/// Plans the next repair step for a file. No step reduces the good copies below the layout's count, and a file that
+/// Plans the next repair step for a file. No step reduces the good copies below the wanted count, and a file that
 /// can't be repaired keeps all its copies.
 /// </summary>
 internal static class RepairPlan
@@ -74,7 +74,7 @@ internal static class RepairPlan
             return PlanForUnreadable(q);
 
         // A duplicate stripe is dropped first, because it occupies the slot of a missing one.
-        var isWhole = health.Good.Length >= health.Layout.Stripes;
+        var isWhole = health.Good.Length >= health.Wanted;
         if ((isWhole ? health.All.Except(health.Good) : health.Surplus).FirstOrDefault() is { } surplus)
             return new RepairStep.Drop(surplus.Fs);
 
@@ -135,7 +135,7 @@ internal static class RepairPlan
     private static IEnumerable<RepairStep> RequiredSteps(RepairContext q)
     {
         var health = q.Health;
-        if (health.Good.Length + health.Bad.Length + health.Offline.Length < health.Layout.Stripes)
+        if (health.Good.Length + health.Bad.Length + health.Offline.Length < health.Wanted)
             yield return CopyFor(q, health.Dead.OrderBy(place => place.Fs != q.MoveOff).FirstOrDefault());
         foreach (var bad in health.Bad)
             yield return CanRepair(q, bad) ? RepairOrRelieve(q, bad) : CopyFor(q, bad);

@@ -53,7 +53,7 @@ internal enum FileState
     /// <summary>The file is unreadable until offline filesystems return.</summary>
     Offline = 2,
 
-    /// <summary>The file is readable, but has fewer good copies online than its layout requires.</summary>
+    /// <summary>The file is readable, but has fewer good copies online than it should have.</summary>
     Degraded = 3,
 
     /// <summary>The file has all copies, but too many on one node although the group has other nodes.</summary>
@@ -77,6 +77,9 @@ internal sealed record FileHealth(
     ImmutableArray<CopyLocation> Dead
 )
 {
+    /// <summary>The number of copies to keep: that of the layout, unless a single server lacks the disks.</summary>
+    public int Wanted { get; init; } = Layout.Stripes;
+
     /// <summary>Whether the file needs no location, because it is empty or stored on tape.</summary>
     public bool IsEmpty { get; init; }
 
@@ -99,7 +102,7 @@ internal sealed record FileHealth(
                 return FileState.Healthy;
             if (Spare < 0)
                 return Spare + Offline.Length < 0 && !HasStaleCopies ? FileState.Lost : FileState.Offline;
-            if (Good.Length < Layout.Stripes)
+            if (Good.Length < Wanted)
                 return FileState.Degraded;
             if (All.Count() > Good.Length)
                 return FileState.Surplus;
@@ -125,7 +128,9 @@ internal sealed record FileHealth(
 /// <summary>Classifies the copies of a file. This is the only rule for which copies count as good.</summary>
 internal static class ReplicaHealth
 {
-    public static FileHealth Classify(Content content, IReadOnlyCollection<CopyLocation> places)
+    /// <summary>Divides the locations into good, surplus, bad, offline and dead ones.</summary>
+    /// <param name="wanted">See <see cref="FileHealth.Wanted"/>. Null for the layout's count.</param>
+    public static FileHealth Classify(Content content, IReadOnlyCollection<CopyLocation> places, int? wanted = null)
     {
         var layout = content.Layout;
         var online = places
@@ -134,7 +139,7 @@ internal static class ReplicaHealth
         var sound = BestFirst(online[true]);
         ImmutableArray<CopyLocation> good = layout.IsCoded
             ? [.. sound.DistinctBy(place => (place.Stripe, place.Stripe is null ? place.Fs : default))]
-            : [.. sound.Take(layout.Stripes)];
+            : [.. sound.Take(wanted ?? layout.Stripes)];
         return new FileHealth(
             layout,
             good,
@@ -144,6 +149,7 @@ internal static class ReplicaHealth
             [.. places.Where(place => place.Presence == Presence.Dead)]
         )
         {
+            Wanted = wanted ?? layout.Stripes,
             IsEmpty = content.NeedsNoPlace,
             HasStaleCopies = content.StaleCopies.Any(),
         };

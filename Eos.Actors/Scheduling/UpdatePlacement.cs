@@ -10,6 +10,9 @@ namespace Eos.Scheduling;
 /// <param name="StartsFill">Whether that fill is a new one.</param>
 internal sealed record UpdateTargets(ImmutableArray<FsId> Locations, FsId? Logger = null, bool StartsFill = false)
 {
+    /// <inheritdoc cref="UpdatePlacement.OnLastDisk"/>
+    public bool IsOnLastDisk { get; init; }
+
     public ImmutableArray<FsId> All => Logger is { } fs ? Locations.Add(fs) : Locations;
 }
 
@@ -82,6 +85,10 @@ internal sealed record UpdatePlacement(FileRecord File, ImmutableArray<FsId> Onl
         Usable(excluded).Remove(target) is var locations && locations.Length >= Content.Layout.Needed
             ? new UpdateTargets(locations, target, StartsFill: true)
             : null;
+
+    /// <summary>Updates one replica alone, as a single server does if no other disk works.</summary>
+    public UpdateTargets? OnLastDisk(IReadOnlySet<FsId> excluded) =>
+        Usable(excluded) is [var last] ? new UpdateTargets([last]) { IsOnLastDisk = true } : null;
 
     private ImmutableArray<FsId> Usable(IReadOnlySet<FsId> excluded) =>
         Online.RemoveAll(fs => excluded.Contains(fs) || !Content.Locations.Contains(fs));

@@ -5,7 +5,7 @@ namespace Eos.Scheduling;
 
 /// <summary>
 /// Places an upload while nodes may be down. The upload proceeds with two replicas, or with one stripe more than is
-/// needed to read the file. The remaining copies are created later.
+/// needed to read the file. A single server proceeds with one replica. The remaining copies are created later.
 /// </summary>
 internal static class UploadPlacement
 {
@@ -40,6 +40,9 @@ internal static class UploadPlacement
         var whole = Placement.Choose(now, candidates);
         if (whole.Refusal is null)
             return whole;
+        if (candidates.Any(c => c.Space == request.Space && request.FitsOneNode(c)) && request.Replicas > 1)
+            return ChooseAmong(request with { Replicas = 1 }, candidates, unreachable);
+
         var allBack = candidates.Select(c => c.AsIfUp()).ToList();
         if (Placement.Choose(request, allBack).Refusal is not null)
             return whole;

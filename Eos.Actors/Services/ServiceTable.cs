@@ -129,10 +129,9 @@ public static class ServiceTable
     private static IEnumerable<IService> Jobs(ServiceParts parts, GatewaySettings settings)
     {
         yield return new RecycleService(settings.RecycleInterval, parts.OversizedBins, parts.Clock);
+        var interval = WakeSettings.From(parts.Section("eos.namespace")).Stripes;
         foreach (
-            var service in parts.Rows is null
-                ? []
-                : IndexedFileServices(WakeSettings.From(parts.Section("eos.namespace")).Stripes)
+            var service in parts.Rows is null ? [new WalkingRepairService(interval)] : IndexedFileServices(interval)
         )
             yield return service;
     }

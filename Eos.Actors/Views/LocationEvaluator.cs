@@ -21,6 +21,10 @@ internal sealed record LocationEvaluator(ViewState View, Instant Now, TimeSpan O
         }
     }
 
+    /// <summary>Whether the instance has only one filesystem that is not drained, so no file can get a copy.</summary>
+    public bool HasOneDisk =>
+        View.Filesystems.Values.Where(fs => fs.Report.Status != FstProtocol.ConfigStatus.Empty).Take(2).Count() == 1;
+
     public Presence PresenceOf(FsId fs)
     {
         var heard = View.Filesystems.GetValueOrDefault(fs);
@@ -64,12 +68,22 @@ internal sealed record LocationEvaluator(ViewState View, Instant Now, TimeSpan O
 
     /// <param name="findings">The known faults of the file's replicas or stripes.</param>
     public FileHealth Evaluate(Content content, params IReadOnlyCollection<Finding> findings) =>
-        WithBetterLocations(
-            ReplicaHealth.Classify(
-                content,
-                [.. content.Locations.Select(fs => Of(fs) with { Fault = FaultOf(fs, findings) })]
-            )
+        Classify(content, [.. content.Locations.Select(fs => Of(fs) with { Fault = FaultOf(fs, findings) })]);
+
+    /// <summary>Evaluates a file whose locations have the given states.</summary>
+    public FileHealth Classify(Content content, IReadOnlyCollection<CopyLocation> places) =>
+        WithBetterLocations(ReplicaHealth.Classify(content, places, CountWanted(content)));
+
+    /// <summary>Checks whether a file has replicas, all of them in a space whose disks are on one node.</summary>
+    public bool IsOnSingleServer(Content content) =>
+        content is { Layout.IsCoded: false, Locations.IsEmpty: false }
+        && content.Locations.All(fs =>
+            View.Filesystems.TryGetValue(fs, out var known)
+            && View.ExtentOf(known.Report.Identity.Space) != SpaceExtent.SeveralNodes
         );
+
+    /// <summary>Checks whether another filesystem of a filesystem's group is writable now.</summary>
+    public bool HasWritablePeer(FsId fs) => GroupOf(fs).Any(other => other != fs && IsWritable(other));
 
     /// <summary>Checks whether a misplaced copy can move to a better filesystem that is writable now.</summary>
     public bool CanSpread(FileHealth health) => health.BetterLocations.Any(IsWritable);
@@ -83,6 +97,32 @@ internal sealed record LocationEvaluator(ViewState View, Instant Now, TimeSpan O
     /// <summary>Checks whether one node holds too many copies of a file, whatever disks its group has.</summary>
     public bool IsMisplaced(Content content) => EvaluateAsOnline(content).Misplaced is not null;
 
+    /// <summary>
+    /// Returns the number of copies that a file should have. A single server keeps one replica if only one disk of the
+    /// group is to stay, so that its last but one disk can be replaced or retired.
+    /// </summary>
+    private int CountWanted(Content content)
+    {
+        if (content.Layout.Stripes == 1 || !IsOnSingleServer(content))
+            return content.Layout.Stripes;
+
+        var disks = GroupOf(content.Locations[0]).Union(content.Locations);
+        return !disks.Skip(1).Any() || disks.Where(IsStaying).Take(2).Count() == 1 ? 1 : content.Layout.Stripes;
+    }
+
+    private bool IsStaying(FsId fs) =>
+        View.Filesystems[fs].Report.Status
+            is not (
+                FstProtocol.ConfigStatus.Drain
+                or FstProtocol.ConfigStatus.DrainDead
+                or FstProtocol.ConfigStatus.Empty
+            );
+
+    private IEnumerable<FsId> GroupOf(FsId fs) =>
+        View.Filesystems.GetValueOrDefault(fs)?.Report.Identity is { } identity
+            ? View.Spaces[identity.Space].ByGroup[identity.Group].Entries.Select(entry => entry.Fs)
+            : [];
+
     private FileHealth EvaluateAsOnline(Content content) =>
         ReplicaHealth.Classify(
             content,
@@ -90,7 +130,7 @@ internal sealed record LocationEvaluator(ViewState View, Instant Now, TimeSpan O
         );
 
     /// <summary>Adds the filesystems that could take a misplaced copy, excluding those being retired.</summary>
-    public FileHealth WithBetterLocations(FileHealth health)
+    private FileHealth WithBetterLocations(FileHealth health)
     {
         if (health.Good.Length < 2 || health.Misplaced is not { } misplaced)
             return health;

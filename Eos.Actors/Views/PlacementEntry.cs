@@ -60,19 +60,24 @@ internal readonly record struct PlacementEntry(
         };
 }
 
-/// <summary>Creates placement candidates for one configuration and one point in time.</summary>
-internal sealed class CandidateRules(ViewConfiguration configuration, Instant now, TimeSpan offlineAfter)
+/// <summary>Creates placement candidates for one view and one point in time.</summary>
+internal sealed class CandidateRules(ViewState view, Instant now, TimeSpan offlineAfter)
 {
-    private readonly List<DisabledBranch> _disabled = DisabledBranch.All(configuration);
-    private (string? Space, Strategy Strategy) _last;
+    private readonly List<DisabledBranch> _disabled = DisabledBranch.All(view.Configuration);
+    private (string? Space, Strategy Strategy, SpaceExtent Extent) _last;
 
     public Candidate Of(PlacementEntry seat, string space, string group)
     {
+        var configuration = view.Configuration;
         var isWanted = seat.AllowsNewFiles && !IsDisabled(seat.Geotag, group);
         var isHeard = seat.IsReachable && now - (seat.Liveness?.Last.At ?? seat.ReportedAt) <= offlineAfter;
         var isWritable = isWanted && isHeard && seat.IsBooted;
         if (_last.Space != space)
-            _last = (space, Strategies.Parse(configuration.SpaceKeys(space).GetValueOrDefault("scheduler.type", "")));
+        {
+            var strategy = Strategies.Parse(configuration.SpaceKeys(space).GetValueOrDefault("scheduler.type", ""));
+            _last = (space, strategy, view.ExtentOf(space));
+        }
+
         return new Candidate(seat.Fs, seat.Node, seat.Geotag, space, group, isWritable, seat.Free, seat.Headroom)
         {
             IsDown = isWanted && (!isHeard || seat.IsBooting),
@@ -82,6 +87,7 @@ internal sealed class CandidateRules(ViewConfiguration configuration, Instant no
             PendingCalls = seat.PendingCalls,
             IsHere = seat.IsHere,
             Strategy = _last.Strategy,
+            Extent = _last.Extent,
         };
     }
 

@@ -39,7 +39,7 @@ public sealed class PlacementFacts(TimeSpan offlineAfter)
             request.Group.Length == 0
                 ? space.Groups
                 : [.. space.Groups.Intersect([request.Group, $"{request.Space}.{request.Group}"])];
-        var rules = new CandidateRules(view.Configuration, now, offlineAfter);
+        var rules = new CandidateRules(view, now, offlineAfter);
         var whole = Placement.ChooseInTurn(
             request with
             {

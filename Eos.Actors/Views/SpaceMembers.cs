@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Eos.Fst;
 using Eos.Kernel;
 using Eos.Scheduling;
 
@@ -21,6 +22,13 @@ internal sealed record SpaceMembers(
         0,
         0
     );
+
+    public SpaceExtent Extent =>
+        DisksByNode.Count != 1 ? SpaceExtent.SeveralNodes
+        : DisksByNode.Values.First() == 1 ? SpaceExtent.OneDisk
+        : SpaceExtent.OneNode;
+
+    private ImmutableDictionary<string, int> DisksByNode { get; init; } = [];
 
     public IEnumerable<FsId> All => ByGroup.Values.SelectMany(group => group.Entries).Select(seat => seat.Fs);
 
@@ -57,6 +65,20 @@ internal sealed record SpaceMembers(
             group.Rows.IsEmpty ? ByGroup.Remove(name) : ByGroup.SetItem(name, group),
             Used - was.Used + group.Used,
             WritableCount - CountWritable(before) + CountWritable(after)
-        );
+        )
+        {
+            DisksByNode = CountDisks(before?.Report.Identity, after?.Report.Identity),
+        };
+    }
+
+    private ImmutableDictionary<string, int> CountDisks(FstProtocol.FsIdentity? from, FstProtocol.FsIdentity? to)
+    {
+        var counts = DisksByNode;
+        if ((from?.Host, from?.Port) == (to?.Host, to?.Port))
+            return counts;
+
+        if (from?.Node is { } left)
+            counts = counts[left] == 1 ? counts.Remove(left) : counts.SetItem(left, counts[left] - 1);
+        return to?.Node is { } joined ? counts.SetItem(joined, counts.GetValueOrDefault(joined) + 1) : counts;
     }
 }

@@ -71,6 +71,9 @@ public sealed record ViewConfiguration(
 
     internal TreeSnapshotTable Snapshots { get; init; } = TreeSnapshotTable.Empty;
 
+    /// <summary>The stored default number of replicas, or null if the node's settings still decide it.</summary>
+    internal DefaultReplicas? Replicas { get; init; }
+
     public static ViewConfiguration Parse(InstanceState instance)
     {
         var things = instance
@@ -101,6 +104,7 @@ public sealed record ViewConfiguration(
         {
             Drained = [.. NodeDrain.ParseAll(instance.Section(NodeDrain.Section)).Values.Select(d => d.DataAddress)],
             Snapshots = TreeSnapshotTable.Of(instance),
+            Replicas = DefaultReplicas.Read(instance),
             Trees = instance
                 .Section(TreeSettings.Section)
                 .ToImmutableDictionary(tree => TreeSettings.IdOf(tree.Key), tree => TreeSettings.Parse(tree.Value)),

@@ -128,7 +128,7 @@ public static class ViewRules
         TimeSpan offlineAfter
     )
     {
-        var rules = new CandidateRules(s.Configuration, now, offlineAfter);
+        var rules = new CandidateRules(s, now, offlineAfter);
         return Find(s, wanted)
             .Select(h => rules.Of(PlacementEntry.Of(h), h.Report.Identity.Space, h.Report.Identity.Group));
     }

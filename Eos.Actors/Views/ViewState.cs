@@ -3,6 +3,7 @@ using System.ComponentModel;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
+using Eos.Scheduling;
 
 namespace Eos.Views;
 
@@ -31,6 +32,8 @@ public sealed record ViewState(
 
     /// <summary>The spaces that have filesystems.</summary>
     internal ImmutableDictionary<string, SpaceMembers> Spaces => Index.Spaces;
+
+    internal SpaceExtent ExtentOf(string space) => Spaces.GetValueOrDefault(space, SpaceMembers.None).Extent;
 
     internal ViewIndex Index =>
         CachedIndex is { } kept && ReferenceEquals(kept.Of, Filesystems)

@@ -24,6 +24,9 @@ internal sealed class Preview(Session session, string verb, string description)
     public static Preview OfLimits(Session session, string verb) =>
         new(session, verb, "Only show whom the change would lock out, or cost entries of the recycle bin.");
 
+    public static Preview OfReplicas(Session session) =>
+        new(session, "replicas", "Only show the quotas and disks that the new replicas would fill.");
+
     public void AddTo(Command command)
     {
         command.Options.Add(_only);

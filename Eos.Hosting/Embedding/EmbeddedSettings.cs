@@ -103,8 +103,7 @@ internal static class EmbeddedSettings
             }
             eos.namespace.role = {{SettingsFile.Quote(options.Role)}}
             eos.gateway {
-              replicas = {{(isShared ? "2" : "auto")}}
-              one-replica-alone = {{(isShared ? "on" : "off")}}
+              replicas = {{(isShared ? "2" : "1")}}
               reachable = {{(PortsOf(options).Any(port => port.Number is not null) ? "on" : "off")}}
             }
             """

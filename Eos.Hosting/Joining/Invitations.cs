@@ -25,7 +25,6 @@ internal sealed class Invitations(
     [
         "eos.instance",
         "eos.gateway.replicas",
-        "eos.gateway.one-replica-alone",
         "eos.qdb.cluster",
         "eos.qdb.group",
         "eos.qdb.voters",

@@ -26,13 +26,6 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
     /// <summary>The keys of the settings that identify a node to other nodes.</summary>
     private static readonly string[] IdentityKeys = [NodeConfig.HostKey, PortKey, ClusterKey, InstanceKey];
 
-    /// <summary>The defaults for an instance that other nodes can join: two replicas once it has two nodes.</summary>
-    private static readonly Dictionary<string, string> RedundancyDefaults = new()
-    {
-        ["eos.gateway.replicas"] = "2",
-        ["eos.gateway.one-replica-alone"] = "on",
-    };
-
     private readonly Config _explicitConfig = NodeConfig.Given(options);
 
     /// <summary>Checks whether a node has ever run in the data folder.</summary>
@@ -100,13 +93,6 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
             await JoinAsync(options.Token!, disks, cancel);
         else if (isNew && options.Host is { } host && !record.HasJoined)
             SaveIdentity(host, CreateFounderSettings(record));
-        else if (isNew && IsFirstOnOneMachine(record))
-            NodeRecord.Change(folder.Path, now =>
-                now with
-                {
-                    Settings = now.Settings.SetItems(RedundancyDefaults).SetItems(now.Settings),
-                }
-            );
         else if (options.Host is { } other && !record.Settings.ContainsKey(NodeConfig.HostKey))
             CheckFormerHost(other);
         record = NodeRecord.Change(folder.Path, now =>
@@ -133,11 +119,6 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
             select KeyValuePair.Create(key, pair[1]);
         return record with { Settings = record.Settings.SetItems(settings) };
     }
-
-    private bool IsFirstOnOneMachine(NodeRecord record) =>
-        options is { PrintsToken: true, Members.Count: 0 }
-        && !record.HasJoined
-        && !NodeConfig.GivenOrSaved(options).HasPath(NodeConfig.HostKey);
 
     private string FstFolder => Path.Combine(folder.Path, "fst");
 

@@ -6,7 +6,7 @@ using Eos.Kernel;
 
 namespace Eos.Program;
 
-/// <summary>Completes the expansion of a local instance by adding new nodes as members and replicating files.</summary>
+/// <summary>Completes the expansion of a local instance by adding new nodes as members.</summary>
 /// <param name="progress">Receives progress messages.</param>
 /// <param name="errors">Receives messages about work that remains for the next <c>eos up</c>.</param>
 internal sealed class InstanceExpansion(LocalInstance instance, TextWriter progress, TextWriter errors)
@@ -17,12 +17,10 @@ internal sealed class InstanceExpansion(LocalInstance instance, TextWriter progr
     public async Task FinishAsync()
     {
         var later = instance.Nodes.Where(node => File.Exists(node.PathOf(LocalInstance.AddedNodeMarker))).ToList();
-        if (later.Count == 0 && !File.Exists(instance.PendingReplicasMarker))
+        if (later.Count == 0)
             return;
         await using var client = Connection.Open(instance.AsRoot, _ => { });
         await AddMembersAsync(client, later);
-        if (File.Exists(instance.PendingReplicasMarker))
-            await AddReplicasAsync(client);
     }
 
     private async Task AddMembersAsync(EosClient client, List<LocalNode> later)
@@ -50,41 +48,6 @@ internal sealed class InstanceExpansion(LocalInstance instance, TextWriter progr
                 : wanted >= MaxVoters ? $"{node.Name} is not a voter: {wanted} voters are enough"
                 : $"{node.Name} is not a voter: {wanted + 1} voters tolerate no more failures than {wanted}. Add another node to make both voters"
             );
-    }
-
-    /// <summary>Adds a second replica to the files that were written while the instance had one node.</summary>
-    private async Task AddReplicasAsync(EosClient client)
-    {
-        await RunAsync(client, "find", "--layoutstripes", "2", "/eos");
-        await RunAsync(client, "file", "adjustreplica", "-r", "/eos");
-        for (var watch = Stopwatch.StartNew(); ; await Task.Delay(PollInterval))
-        {
-            var (code, lines) = await RunAsync(client, "find", "-f", "--stripediff", "--nrep", "/eos");
-            var left = lines.Count(line => line.EndsWith(" nrep=1", StringComparison.Ordinal));
-            if (code == 0 && left == 0)
-                break;
-            if (watch.Elapsed > instance.WaitTimeout)
-            {
-                errors.WriteLine($"{left} files still have one replica; run eos up again");
-                return;
-            }
-        }
-        File.Delete(instance.PendingReplicasMarker);
-        progress.WriteLine("each file has a second replica on another node");
-    }
-
-    private async Task<(int Code, string[] Lines)> RunAsync(EosClient client, params string[] args)
-    {
-        await using var output = new StringWriter();
-        var code = await CommandService.RunAsync(
-            client,
-            args,
-            instance.Node(1).RemotingAddress,
-            output,
-            errors,
-            CancellationToken.None
-        );
-        return (code, output.ToString().Split('\n'));
     }
 
     private async Task<Dictionary<string, string>> RolesAsync(EosClient client) =>

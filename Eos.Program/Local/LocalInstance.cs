@@ -54,9 +54,6 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
     /// <summary>Additional settings for every node, each as `key=value`.</summary>
     public IReadOnlyList<string> ExtraSettings { get; set; } = [];
 
-    /// <summary>The marker file that exists while files from the single-node phase lack a second replica.</summary>
-    public string PendingReplicasMarker => PathOf("replicas.later");
-
     /// <summary>The addresses of the nodes that formed the metadata store at the first start.</summary>
     private string[] Founders => TextFile.Read(PathOf("qdb.members"))?.Split('\n') ?? [];
 
@@ -77,8 +74,6 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
     {
         if (filesystems is not null)
             TextFile.Write(PathOf("filesystems"), $"{filesystems}");
-        if (count > 1 && Nodes.Count == 1)
-            File.WriteAllText(PendingReplicasMarker, "");
         var nodes = Enumerable.Range(1, count).Select(Node).ToList();
         nodes.ForEach(Create);
         if (Founders.Length == 0)
@@ -218,11 +213,9 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
             .. Ports.Select(port => $"{port.Key}={PortFor(node, port.Argument, port.Default)}"),
             "eos.http.port-fallback=on",
             "eos.resp.port-fallback=on",
-            "eos.gateway.replicas=2",
+            "eos.gateway.replicas=2", // An instance of format 9 has not stored its number.
             .. ExtraSettings,
         ];
-        if (Nodes.Count == 1)
-            settings.Add("eos.gateway.one-replica-alone=on");
         if (TextFile.Read(PathOf("filesystems")) is { } filesystems)
             settings.Add($"eos.fst.filesystems={filesystems}");
         if (TextFile.Read(PathOf("qdb.cluster")) is { } cluster)

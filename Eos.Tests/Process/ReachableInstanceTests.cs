@@ -22,7 +22,7 @@ public sealed class ReachableInstanceTests
             set -ex; trap './eos down' EXIT
             ./eos up
             ./eos -r 99 99 touch /eos/dev/f && exit 1
-            ./eos config dump | grep 'default#redundant.*on'
+            ./eos config replicas | grep '2 replicas'
             ./eos chmod 777 /eos/dev
             ./eos down; ./eos up
             ./eos -r 99 99 touch /eos/dev/f

@@ -62,7 +62,7 @@ public sealed class ViewIndexProperties
 
     private void CompareGroups(LocationEvaluator places)
     {
-        var rules = new CandidateRules(_view.Configuration, _now, Silence);
+        var rules = new CandidateRules(_view, _now, Silence);
         var groups = _view.Spaces.Values.SelectMany(space => space.ByGroup).OrderBy(group => group.Key).ToList();
         Assert.Equal(
             ViewRules.Groups(_view, _now, Silence).Select(group => (group.Name, group.Sums.Used, group.Sums.Capacity)),

@@ -49,15 +49,11 @@ internal sealed class LimitPreviewOperation(
         if (_error is not null)
             return;
 
-        var space = LayoutPolicy.FindSpace(Facts.QuestionOf(place.Record.Attributes)).Choice.Space;
-        var wasEnforced =
-            node.Self.Attributes.ContainsKey(QuotaRules.EnforceKey) || Facts.View().Configuration.IsOn(space, "quota");
+        var wasEnforced = IsEnforced(node, place.Record);
         if (!wasEnforced && !admin.Has("enforce"))
             return;
 
-        var holder = Quota.HolderOf($"{place.Path}");
-        var state = (holder is null ? null : await ReadAsync(holder))
-            ?? new($"{place.Path}", default, node.Book, node.Usage);
+        var state = await ReadAsync($"{place.Path}", node);
         var old = node.Book.Limits.GetValueOrDefault(subject);
         var changed = state with
         {
@@ -77,6 +73,39 @@ internal sealed class LimitPreviewOperation(
             files += BinMeter.Sum(await Facts.BucketUsage.ReadAsync(former.Owner.Uid, Facts, Context));
         var bin = (await Meter.MeasureAsync(former))?.Physical ?? 0;
         Compare(state, state with { Usage = state.Usage.Add(new(state.Owner, files)), Bin = state.Bin + bin });
+    }
+
+    /// <summary>Adds the replicas that files would get. Full disks come first, since they concern everybody.</summary>
+    public async Task AddReplicasAsync(int replicas)
+    {
+        if (replicas == 1)
+            return;
+
+        var nodes = (await new QuotaNodeFinder(Facts, Context).FindAllAsync() ?? []).FindAll(node =>
+            node is { Path: not null, Quota: not null }
+        );
+        var outside = await AskAsync(new QuotaProtocol.ReadQuota(DirectoryId.Root, Facts.NewOp()));
+        var added = nodes
+            .Where(node => node.Id != DirectoryId.Root)
+            .SelectMany(node => node.Quota!.Usage)
+            .Concat((outside as QuotaProtocol.QuotaRead)?.Usage ?? [])
+            .Aggregate(0ul, (sum, one) =>
+                sum + ReplicaForecast.Raise(one, replicas).Usage.Physical - one.Usage.Physical
+            );
+        _lines.AddRange(ReplicaForecast.FullDisks(Facts.View(), Facts.Candidates, added));
+
+        var binFactor = Facts.Settings.UsualIn(Facts.View()).Stripes == 1 ? (ulong)replicas : 1;
+        foreach (
+            var some in nodes.Where(node => IsEnforced(node.Quota!, node.Quota!.Self)).Chunk(Facts.Settings.WalkWidth)
+        )
+        {
+            Context.NoteProgress();
+            foreach (var state in await Task.WhenAll(some.Select(node => ReadAsync(node.Path!, node.Quota!))))
+            {
+                var usage = state.Usage.Select(one => ReplicaForecast.Raise(one, replicas));
+                Compare(state, state with { Usage = [.. usage], Bin = state.Bin * binFactor });
+            }
+        }
     }
 
     protected override async Task<IFinal> RunAsync()
@@ -111,6 +140,17 @@ internal sealed class LimitPreviewOperation(
             return Refuse(Errno.NotPermitted, $"{path}: you may not set its quota");
         return (place, node);
     }
+
+    private bool IsEnforced(QuotaProtocol.QuotaRead node, DirectoryRecord directory)
+    {
+        var space = LayoutPolicy.FindSpace(Facts.QuestionOf(directory.Attributes)).Choice.Space;
+        return node.Self.Attributes.ContainsKey(QuotaRules.EnforceKey)
+            || Facts.View().Configuration.IsOn(space, "quota");
+    }
+
+    private async Task<State> ReadAsync(string path, QuotaProtocol.QuotaRead node) =>
+        (Quota.HolderOf(path) is { } holder ? await ReadAsync(holder) : null)
+        ?? new(path, default, node.Book, node.Usage);
 
     private async Task<State?> ReadAsync(HistoryHolder holder) =>
         await Meter.ReadNodeAsync(holder) is { } node

@@ -71,6 +71,8 @@ internal sealed class StopCheckOperation(NodeInfo node, Head head, OperationFact
     {
         if (item.Entry is not { File.Content: { NeedsNoPlace: false, Layout: var layout } content })
             return false;
+        if (Facts.Places.IsOnSingleServer(content))
+            return false; // No wait would give the file a replica on another node.
 
         var health = Facts.Places.Evaluate(content, item.Findings);
         var left = health.Good.Concat(health.Surplus).Count(copy => copy.Node != node.DataAddress);

@@ -1,6 +1,7 @@
 using Eos.Instance;
 using Eos.Kernel;
 using Eos.Roster;
+using Eos.Views;
 using static Eos.Admin.AdminVerdict;
 using static Eos.Admin.RosterResponses;
 using static Eos.Gateway.GatewayProtocol;
@@ -15,7 +16,7 @@ internal static class UpgradeVerbs
     public static readonly AdminVerb[] All =
     [
         new("upgrade", "status", AdminRight.Administrator, _ => new Consult(Status)),
-        new("upgrade", "finish", AdminRight.Root, _ => new Consult(Finish)),
+        new("upgrade", "finish", AdminRight.Root, f => new Consult(roster => Finish(roster, f))),
     ];
 
     private static AdminVerdict Status(RosterState roster)
@@ -55,7 +56,7 @@ internal static class UpgradeVerbs
             : ("finished", "all nodes have the same version");
     }
 
-    private static AdminVerdict Finish(RosterState roster)
+    private static AdminVerdict Finish(RosterState roster, AdminFacts f)
     {
         var format = NewestFormat(roster);
         if (format <= roster.Format)
@@ -71,8 +72,9 @@ internal static class UpgradeVerbs
                 $"format {format} is not supported by {NamesOf(earlier)}; upgrade all nodes first"
             );
 
+        var replicas = f.Settings.ReplicasIn(ViewConfiguration.Parse(f.Instance));
         var begin = Begin(
-            RevisionOf(RosterState.WriteFormat(format), $"begin format {format}"),
+            replicas.AddTo(RevisionOf(RosterState.WriteFormat(format), $"begin format {format}")),
             $"waiting for the nodes to switch to format {format}"
         );
         return WaitForNodes(roster, _ => true, "start") ?? begin with { MoreRows = OlderDefaults.RowsToStore };

@@ -48,7 +48,7 @@ internal sealed class DegradedFileHealth(HealthReport report, Head head, Operati
 
     protected override async Task<IFinal> RunAsync()
     {
-        if (!report.HasRepair || report.CountFiles(FileState.Degraded) == 0)
+        if (!report.HasIndexes || report.CountFiles(FileState.Degraded) == 0)
             return report;
 
         var problems = report.Problems;

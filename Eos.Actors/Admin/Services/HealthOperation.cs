@@ -63,7 +63,8 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
 
         // A large bin can be named for months, which must not prevent the confirmation.
         var quotas = await QuotaHealth.ReadAsync(Context, Facts);
-        report = report with { Problems = [.. report.Problems.Concat(quotas).OrderByDescending(one => one.Level)] };
+        var notices = quotas.Concat(await ReplicaCountHealth.ReadAsync(Context, Facts));
+        report = report with { Problems = [.. report.Problems.Concat(notices).OrderByDescending(one => one.Level)] };
         return report with { Tolerance = await ReadToleranceAsync(report) };
     }
 
@@ -74,7 +75,7 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
     private async Task<HealthReport> CountByWalkAsync(HealthReport report, LocationEvaluator places)
     {
         var unheard = places.View.Configuration.Filesystems.Keys.Where(fs => places.PresenceOf(fs) == Presence.Away);
-        report = report with { HasRepair = false, Absent = [.. report.Absent.Union(unheard).Order()] };
+        report = report with { HasIndexes = false, Absent = [.. report.Absent.Union(unheard).Order()] };
         if (report.Absent.IsEmpty)
             return report;
         var (counts, isComplete) = await Facts.Census.StepAsync(Context, Facts, report.Absent);

@@ -73,8 +73,8 @@ internal sealed record HealthReport(
     /// <summary>Filesystems with bad copies that the master has not examined yet.</summary>
     public ImmutableArray<FsId> Unexamined { get; init; } = [];
 
-    /// <summary>Whether the instance has a Raft group, which the indexes and the repair service need.</summary>
-    public bool HasRepair { get; init; } = true;
+    /// <summary>Whether the instance has a Raft group, without which files are found only by walks.</summary>
+    public bool HasIndexes { get; init; } = true;
 
     /// <summary>Whether the counts come from a namespace walk that is still in progress.</summary>
     public bool IsCounting { get; init; }

@@ -12,7 +12,7 @@ internal static class HealthRules
 {
     private const int MaxNamed = 5;
 
-    private const string NoRepairAdvice = "Bring the disks back: without a Raft group, files are not repaired.";
+    private const string NoIndexesAdvice = "Bring the disks back; otherwise the repair begins after the grace time.";
 
     /// <summary>The used fraction of a group's capacity at which it counts as nearly full.</summary>
     private const double NearlyFull = 0.95;
@@ -36,7 +36,7 @@ internal static class HealthRules
         [
             .. FileProblems(report),
             .. UncheckedProblems(report),
-            .. FilesystemProblems(places, absent, report.HasRepair),
+            .. FilesystemProblems(places, absent),
             .. SuspectDiskHealth.Problems(places),
             .. DrainProblems(places),
             .. GroupProblems(places),
@@ -49,16 +49,16 @@ internal static class HealthRules
                 HealthLevel.Fail,
                 "files",
                 $"{Files(lost)} lost",
-                report.HasRepair
+                report.HasIndexes
                     ? "List them with 'eos health files lost'. Bring their disks back, or upload them again."
-                    : NoRepairAdvice
+                    : "Bring their disks back, or upload them again."
             );
         if (report.CountFiles(FileState.Offline) is > 0 and var offline)
             yield return new(
                 HealthLevel.Fail,
                 "files",
                 $"{Files(offline)} unreadable until filesystems return",
-                report.HasRepair ? "List them with 'eos health files offline'." : NoRepairAdvice
+                report.HasIndexes ? "List them with 'eos health files offline'." : "Bring the disks back."
             );
 
         if (report.IsCounting)
@@ -75,7 +75,7 @@ internal static class HealthRules
             {
                 { State: "running" } => "The repair is running; see 'eos service ls'.",
                 { State: "idle", Failures: [.., var last] } => $"The last repair failed: {last.Text}.",
-                _ => report.HasRepair ? "List them with 'eos health files'." : NoRepairAdvice,
+                _ => report.HasIndexes ? "List them with 'eos health files'." : NoIndexesAdvice,
             };
             yield return new(HealthLevel.Warning, "files", $"{Files(degraded)} degraded", advice);
         }
@@ -110,11 +110,7 @@ internal static class HealthRules
             };
     }
 
-    private static IEnumerable<HealthProblem> FilesystemProblems(
-        LocationEvaluator places,
-        ImmutableArray<FsId> absent,
-        bool hasRepair
-    )
+    private static IEnumerable<HealthProblem> FilesystemProblems(LocationEvaluator places, ImmutableArray<FsId> absent)
     {
         var away = absent
             .Where(fs => places.PresenceOf(fs) == Presence.Away)
@@ -166,9 +162,7 @@ internal static class HealthRules
                 HealthLevel.Warning,
                 "nodes",
                 $"{FormatSubject("filesystem", away[false])} offline",
-                hasRepair
-                    ? "Start the node or check the disk; otherwise the repair begins after the grace time."
-                    : NoRepairAdvice
+                "Start the node or check the disk; otherwise the repair begins after the grace time."
             );
     }
 

@@ -32,7 +32,9 @@ internal static class SpaceHealth
             else if (LacksFreeSpace(space, choice.Layout, places, NearlyFull))
                 yield return Full(HealthLevel.Warning, $"space {name} is nearly full");
 
-            var stuck = space.ByGroup.Values.SelectMany(group => FindIrreplaceable(group, choice.Layout, places));
+            var stuck = space.ByGroup.Values.SelectMany(group =>
+                FindIrreplaceable(group, space.Extent, choice.Layout, places)
+            );
             if (stuck.Order().ToList() is { Count: > 0 } filesystems)
                 yield return new(
                     HealthLevel.Warning,
@@ -106,13 +108,19 @@ internal static class SpaceHealth
     }
 
     /// <summary>Returns a group's disks that are unfit for updates, if too few others could store one.</summary>
-    private static List<FsId> FindIrreplaceable(GroupMembers group, LayoutId layout, LocationEvaluator places)
+    private static List<FsId> FindIrreplaceable(
+        GroupMembers group,
+        SpaceExtent extent,
+        LayoutId layout,
+        LocationEvaluator places
+    )
     {
         var byFitness = group.Entries.ToLookup(seat => !UpdateHealth.IsUnfit(places.View, seat.Fs));
         var targets = byFitness[true]
             .Where(seat => places.IsWritable(seat.Fs))
             .DistinctBy(seat => (seat.Node, layout.IsCoded ? seat.Fs : default));
-        return targets.Count() >= FillPolicy.MinCopies(layout, layout.Stripes)
+        var replicas = extent == SpaceExtent.SeveralNodes ? layout.Stripes : 1;
+        return targets.Count() >= FillPolicy.MinCopies(layout, replicas)
             ? []
             : [.. byFitness[false].Select(seat => seat.Fs).Where(fs => places.PresenceOf(fs) == Presence.Online)];
     }

@@ -116,7 +116,7 @@ internal static class FillRules
         if (
             c.Locations.Except(updated).Any(fs => fs != logged?.Target)
             || updated.Length < content.Layout.Needed
-            || copies < FillPolicy.MinCopies(file.Content)
+            || (copies < FillPolicy.MinCopies(file.Content) && !plan.IsOnLastDisk)
         )
             return (content, new Refusal(Errno.Invalid, "the replicas are not on the planned filesystems"));
 

@@ -128,9 +128,11 @@ public static class ReplicaRules
     {
         if (!c.Call.Caller.IsRoot)
             return c.Refuse(Errno.NotPermitted, "only root can change layouts");
-        return s.Entries.Find(c.Name) is FileEntry { File.IsLink: false } entry && entry.File.Id == c.File
-            ? Decision.Accept(new LayoutChanged(c.StampAt(facts), c.Name, c.File, c.Layout), c.Done())
-            : c.Refuse(Errno.NoEntry, $"no such file '{c.Name}'");
+        if (s.Entries.Find(c.Name) is not FileEntry { File.IsLink: false } entry || entry.File.Id != c.File)
+            return c.Refuse(Errno.NoEntry, $"no such file '{c.Name}'");
+        return entry.File.Content.Layout.IsCoded && !c.Layout.IsCoded
+            ? c.Refuse(Errno.TryAgain, $"'{c.Name}' has been converted to stripes")
+            : Decision.Accept(new LayoutChanged(c.StampAt(facts), c.Name, c.File, c.Layout), c.Done());
     }
 
     /// <summary>Returns EBUSY if the file has no spare replica or stripe, counting damaged ones too.</summary>

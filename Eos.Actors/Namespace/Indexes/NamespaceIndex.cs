@@ -72,6 +72,9 @@ public static class NamespaceIndex
         return [(byte)Math.Min(redundancy, byte.MaxValue), .. Key(file.Id)];
     }
 
+    /// <summary>The prefix of the <see cref="DegradedKey"/> of a file with too few locations to be read.</summary>
+    internal static byte[] UnreadablePrefix => [0];
+
     /// <summary>Returns the spare locations in a <see cref="DegradedKey"/>, or -1 for an unreadable file.</summary>
     internal static int SpareLocationsOf(ReadOnlySpan<byte> degradedKey) => degradedKey[0] - 1;
 

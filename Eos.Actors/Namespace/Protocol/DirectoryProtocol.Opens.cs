@@ -187,6 +187,10 @@ public static partial class DirectoryProtocol
         [Field(300)]
         internal BinPlan? Bin { get; init; }
 
+        /// <summary>Whether one replica is enough for the update, because a single server has no other disk.</summary>
+        [Field(380)]
+        internal bool IsOnLastDisk { get; init; }
+
         /// <summary>Returns the content of the new file that this plan stores.</summary>
         internal Content ContentOf(FileCommitted commit) =>
             new(commit.Size, commit.Checksum, Layout, commit.Locations) { Lineage = Lineage, FirstEpoch = FirstEpoch };

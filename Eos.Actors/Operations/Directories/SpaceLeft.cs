@@ -42,13 +42,21 @@ internal sealed record SpaceLeft(QuotaUse? Bytes, QuotaUse? Files, ulong OnDisks
 
     /// <summary>Returns the total size of the files of a layout that fit on the filesystems.</summary>
     public static ulong Fitting(IEnumerable<Candidate> filesystems, LayoutId layout) =>
-        layout.LogicalOf(
+        Sum(
             filesystems
                 .Where(one => one.Writable)
-                .GroupBy(one => one.Group)
-                .Select(group => group.GroupBy(one => one.Node).Select(node => Sum(node.Select(one => one.Usable))))
-                .Aggregate(0ul, (all, nodes) => all + Fillable([.. nodes], layout.Stripes))
+                .GroupBy(one => one.Group, (_, group) => FittingIn([.. group], layout))
         );
+
+    private static ulong FittingIn(List<Candidate> group, LayoutId layout)
+    {
+        // A single server stores one replica on its only working disk.
+        if (group is [var only] && PlacementRequest.For(only.Space, layout, 0, 0).FitsOneNode(only))
+            return only.Usable;
+
+        var nodes = group.GroupBy(one => one.Node, (_, node) => Sum(node.Select(one => one.Usable)));
+        return layout.LogicalOf(Fillable([.. nodes], layout.Stripes));
+    }
 
     /// <summary>
     /// Returns the physical bytes that can be filled if each stripe of a file needs its own node. A node with more free

@@ -44,6 +44,23 @@ public abstract class OpenOperation(Head head, VirtualIdentity who, OperationFac
                 fs.Value.Report.Health.Boot is >= FstProtocol.BootStatus.Down and < FstProtocol.BootStatus.Booted
             );
 
+    /// <summary>
+    /// Checks whether a space looks like a single server, or gives a file too few replicas, only because the gateway
+    /// has just started and has not heard from all disks.
+    /// </summary>
+    private protected bool MayBePlacedBetterSoon(LayoutChoice choice, ImmutableArray<FsId> chosen) =>
+        Facts.IsLearning
+        && Facts.View().ExtentOf(choice.Space) != SpaceExtent.SeveralNodes
+        && choice.Stripes > 1
+        && ((chosen.Length < choice.Stripes && AreFilesystemsStarting) || HasUnheardNode);
+
+    private bool HasUnheardNode =>
+        Facts.Roster() is { } roster
+        && roster
+            .Running.Select(info => info.DataAddress)
+            .Except(Facts.View().Filesystems.Values.Select(fs => fs.Report.Identity.Node).Append(""))
+            .Any();
+
     /// <summary>Checks whether suitable filesystems may only be unknown to this node or briefly offline.</summary>
     private protected bool MayBePlacedSoon(Refusal refusal, LayoutChoice choice) =>
         refusal.Why is Errno.NoSpace or Errno.NoNetwork or Errno.TryAgain

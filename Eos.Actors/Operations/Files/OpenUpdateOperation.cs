@@ -202,6 +202,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             Lineage = lineage,
             Fill = fill is null ? null : fill with { Stale = [] },
             StartsFill = targets.StartsFill,
+            IsOnLastDisk = targets.IsOnLastDisk,
         };
         var ((_, reply), gone) = await AskAtAsync(real.Parent, parent => new DirectoryProtocol.OpenFile(
             parent,
@@ -224,7 +225,11 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         if (reply is not DirectoryProtocol.FileOpened { Open: var open } opened)
             return Refuse(reply, path);
         // A retry gets the open of the first attempt, which cannot commit to a replica created since.
-        if (targets.Locations.Except(open.Plan.Locations).Any() || open.Plan.Fill != plan.Fill)
+        if (
+            targets.Locations.Except(open.Plan.Locations).Any()
+            || open.Plan.Fill != plan.Fill
+            || (plan.IsOnLastDisk && !open.Plan.IsOnLastDisk)
+        )
             return Refuse(ReplicasMovedError, path);
         if (targets.StartsFill)
             await Context.OrderAsync(

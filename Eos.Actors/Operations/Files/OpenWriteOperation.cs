@@ -101,6 +101,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         refusal ??= ValidateChecksumType(options, choice);
         if (refusal is null)
             (chosen, refusal) = locations.Choose(choice, Lost);
+        if (refusal is null && MayBePlacedBetterSoon(choice, chosen))
+            return new(new Unknown(Op, $"{path}: cannot be placed yet: not all disks have reported"));
         var plan = refusal is null ? await ChooseWayAsync(directory, path, choice, chosen, options) : default;
         while (refusal is null && NeedsProbe(plan, choice) && await HasLostAsync(chosen))
             (chosen, refusal) = locations.Choose(choice, Lost);

@@ -14,7 +14,7 @@ internal sealed record UpdateShortage(Refusal Error, bool MayPass);
 
 /// <summary>
 /// Finds the filesystems for one update. It goes on without locations that are offline, failing or about to restart. If
-/// too few remain, another disk takes over by a <see cref="Fill"/>.
+/// too few remain, another disk takes over by a <see cref="Fill"/>. A single server goes on with its last working disk.
 /// </summary>
 /// <param name="online">See <see cref="UpdatePlacement.Online"/>.</param>
 /// <param name="lost">The filesystems that have just refused a connection.</param>
@@ -65,10 +65,10 @@ internal sealed class UpdatePlanner(
         var unwanted = avoided.Union(
             online.Where(fs => _drained.Contains(fs) || UpdateHealth.IsUnfit(facts.View(), fs, entry.File.Id))
         );
-        if ((Choose(unwanted, entry.File.Id) ?? ChooseInPlace(unwanted)) is { } targets)
+        if ((Choose(unwanted, entry.File.Id) ?? ChooseInPlace(unwanted) ?? ChooseLastDisk(unwanted)) is { } targets)
             return (targets, null);
 
-        if (Choose(avoided, failed: default) is { } lastResort)
+        if ((Choose(avoided, failed: default) ?? ChooseLastDisk(avoided)) is { } lastResort)
             return (lastResort, null);
         if (_placement.Existing(None) is not null)
             return (
@@ -128,6 +128,11 @@ internal sealed class UpdatePlanner(
             )
             .Select(fs => _placement.WithFillInPlace(excluded, fs))
             .FirstOrDefault();
+
+    private UpdateTargets? ChooseLastDisk(ImmutableHashSet<FsId> excluded) =>
+        facts.Format >= Levels.SafeDefaultsFormat && facts.Places.IsOnSingleServer(Content)
+            ? _placement.OnLastDisk(excluded)
+            : null;
 
     private UpdateShortage Shortage(int min, bool mayPass)
     {

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Eos.Kernel;
-using Eos.Namespace;
+using Eos.Scheduling;
 using Counts = System.Collections.Immutable.ImmutableSortedDictionary<string, long>;
 
 namespace Eos.Operations;
@@ -28,10 +28,14 @@ internal sealed class FileCensus
     {
         var before = Volatile.Read(ref _walk);
         var walk = before is not null && before.Absent.SequenceEqual(absent) ? before : new Walk(absent);
-        if (walk.Pending.IsEmpty && facts.Now < walk.NextAt)
+        if (walk.Position.IsFinished && facts.Now < walk.NextAt)
             return (walk.Last!, true);
-        walk = await AdvanceAsync(walk.Pending.IsEmpty ? new Walk(absent) { Last = walk.Last } : walk, context, facts);
-        if (walk.Pending.IsEmpty)
+        walk = await AdvanceAsync(
+            walk.Position.IsFinished ? new Walk(absent) { Last = walk.Last } : walk,
+            context,
+            facts
+        );
+        if (walk.Position.IsFinished)
             walk = walk with { Last = walk.Seen, NextAt = facts.Now + (PausePerStep * (walk.Steps - 1)) };
         Interlocked.CompareExchange(ref _walk, walk, before);
         return (walk.Last ?? walk.Seen, walk.Last is not null);
@@ -39,36 +43,27 @@ internal sealed class FileCensus
 
     private static async Task<Walk> AdvanceAsync(Walk walk, IOperationContext context, OperationFacts facts)
     {
-        var (pending, counts, places) = (walk.Pending, walk.Seen.ToBuilder(), facts.Places);
-        for (
-            var (pages, entries) = (0, 0);
-            !pending.IsEmpty && pages < PagesPerStep && entries < EntriesPerStep;
-            pages++
-        )
+        var (files, next) = await walk.Position.ReadAsync(context, facts, PagesPerStep, EntriesPerStep);
+        var counts = walk.Seen.ToBuilder();
+        var places = facts.Places;
+        foreach (var health in files.Select(file => DegradedFiles.HealthOf(null, file, places)).OfType<FileHealth>())
         {
-            pending = pending.Pop(out var at);
-            var peek = new DirectoryProtocol.Peek(at.Directory, facts.NewOp(), at.Name, EntryPages.MaxEntries);
-            if (await context.AskDirectoryAsync(peek) is not DirectoryProtocol.Page page)
-                continue;
-            entries += page.Entries.Length;
-            if (page.NextCursor() is { } after)
-                pending = pending.Push(at with { Name = after });
-            foreach (var child in page.Entries.OfType<ChildEntry>())
-                pending = pending.Push(new(child.Id, ""));
-            foreach (var file in page.Entries.OfType<FileEntry>())
-                if (
-                    DegradedFiles.HealthOf(null, new SourceItem(file.File.Id, at.Directory, file), places) is { } health
-                )
-                    counts[DegradedFiles.StateName(health.State)] =
-                        counts.GetValueOrDefault(DegradedFiles.StateName(health.State)) + 1;
+            var state = DegradedFiles.StateName(health.State);
+            counts[state] = counts.GetValueOrDefault(state) + 1;
         }
-        return walk with { Pending = pending, Seen = counts.ToImmutable(), Steps = walk.Steps + 1 };
+
+        return walk with
+        {
+            Position = next,
+            Seen = counts.ToImmutable(),
+            Steps = walk.Steps + 1,
+        };
     }
 
     /// <param name="Absent">The filesystems that were unavailable when the walk began.</param>
     private sealed record Walk(ImmutableArray<FsId> Absent)
     {
-        public ImmutableStack<NamespaceIndex.Spot> Pending { get; init; } = [new(DirectoryId.Root, "")];
+        public TreeScan Position { get; init; } = TreeScan.Start;
         public Counts Seen { get; init; } = Counts.Empty;
         public int Steps { get; init; }
 

@@ -35,6 +35,9 @@ internal abstract record FileSource
     /// <summary>What a walk finds in all directories, without loading them; see <see cref="WalkReader"/>.</summary>
     public sealed record Walk(WalkTarget Target = WalkTarget.Files) : FileSource;
 
+    /// <summary>All files of an instance without indexes; see <see cref="TreeScan"/>.</summary>
+    public sealed record Tree : FileSource;
+
     /// <summary>The files and directories of unfinished uploads, by their index.</summary>
     public sealed record Unfinished : FileSource;
 

@@ -125,9 +125,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
     private FileHealth AssessHealth(Content content)
     {
         var places = Places;
-        return places.WithBetterLocations(
-            ReplicaHealth.Classify(content, [.. content.Locations.Select(fs => WithVerdict(places.ForJob(fs)))])
-        );
+        return places.Classify(content, [.. content.Locations.Select(fs => WithVerdict(places.ForJob(fs)))]);
 
         CopyLocation WithVerdict(CopyLocation place) =>
             _checkResults.TryGetValue(place.Fs, out var verdict)

@@ -15,6 +15,8 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
 {
     private const int PageSize = 256;
 
+    private const int TreePagesPerRead = 64;
+
     /// <summary>The number of replica records that fit into one message.</summary>
     private const int DiskPageSize = 128;
 
@@ -26,6 +28,7 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
             FileSource.Unindexed disk => await ListDiskAsync(disk.Fs),
             FileSource.Strays => await ReadStraysAsync(),
             FileSource.Queue queue => await ReadQueueAsync(queue.Service),
+            FileSource.Tree => await ReadTreeAsync(),
             FileSource.Unfinished => await ReadUnfinishedAsync(),
             FileSource.Lifecycles => await ReadLifecyclesAsync(),
             FileSource.Once => new SourcePage(Op, [new SourceItem(default, default, null)], null),
@@ -40,7 +43,7 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
 
     private async Task<SourcePage> ReadRowsAsync(FileSource.Rows index)
     {
-        var page = await ScanAsync(index.Index, index.Fs is { } fs ? NamespaceIndex.Key(fs) : [], after);
+        var page = await ScanAsync(index.Index, PrefixOf(index), after);
         var rows = page
             .Rows.Select(row =>
                 (
@@ -63,6 +66,20 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
             }),
             page
         );
+    }
+
+    /// <summary>With one disk, no file can get its second replica, so only unreadable ones are read.</summary>
+    private byte[] PrefixOf(FileSource.Rows index)
+    {
+        if (index.Fs is { } fs)
+            return NamespaceIndex.Key(fs);
+        return index == FileSource.Degraded && Facts.Places.HasOneDisk ? NamespaceIndex.UnreadablePrefix : [];
+    }
+
+    private async Task<SourcePage> ReadTreeAsync()
+    {
+        var (files, next) = await TreeScan.Parse(after).ReadAsync(Context, Facts, TreePagesPerRead, PageSize);
+        return new SourcePage(Op, [.. files], next.ToCursor());
     }
 
     private async Task<SourcePage> ReadFindingsAsync()

@@ -210,7 +210,10 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
         ];
         _offlineFilesystems = new OfflineFilesystems(rows[ServiceRows.Absences], (key, value) =>
             Store(ServiceRows.Absences, key, value)
-        );
+        )
+        {
+            TracksConfigured = _dependencies.Node.Rows is null,
+        };
         Refresh();
     }
 

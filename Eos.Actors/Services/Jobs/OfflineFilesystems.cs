@@ -23,14 +23,18 @@ internal sealed class OfflineFilesystems(IEnumerable<KvRow> rows, Action<byte[],
     private ImmutableDictionary<FsId, Instant> _offline = [];
     private (ViewConfiguration, int)? _roll;
 
+    /// <summary>Whether no rows are stored, so that only the configuration names a lost node's disks.</summary>
+    public bool TracksConfigured { get; init; }
+
     /// <summary>Updates the times from a view. Checks all filesystems only after one was added or removed.</summary>
     /// <returns>The offline filesystems, and since when each has been offline.</returns>
     public ImmutableDictionary<FsId, Instant> Update(LocationEvaluator places)
     {
+        var configured = TracksConfigured ? places.View.Configuration.Filesystems.Keys : [];
         var suspects =
             _roll == places.View.MembershipToken
                 ? places.PossiblyUnavailable.Union(_offline.Keys).ToList()
-                : [.. places.View.Filesystems.Keys.Union(_since.Keys)];
+                : [.. places.View.Filesystems.Keys.Union(_since.Keys).Union(configured)];
         _roll = places.View.MembershipToken;
         foreach (var fs in suspects)
         {

@@ -17,6 +17,7 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
     public static readonly TimeSpan QuietInterval = TimeSpan.FromMinutes(5);
 
     private readonly EmptiedDisks _emptied = new();
+    private readonly RaisedReplicas _raised = new(new FileSource.Walk(), incompleteInterval);
 
     public string Name => RunnerProtocol.Repair;
 
@@ -27,6 +28,8 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
     public bool IsOn(ServiceContext facts) => facts.IsOn("repair.status");
 
     public int MaxConcurrency(ServiceContext facts) => facts.Limit("repair.ntx") ?? CopyLimits.Total(facts);
+
+    public Revision Revise(ServiceContext facts) => _raised.Revise(facts);
 
     public IEnumerable<Source> Sources(ServiceContext facts)
     {
@@ -47,6 +50,7 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
             .. dead.Select(fs => OnDead(fs, isUrgent: true)),
             .. _emptied.Sources(facts),
             new("incomplete", FileSource.Incomplete, incompleteInterval, (item, now, _) => Plan(item, now)),
+            .. SingleCopies(facts),
             .. dead.Select(fs => OnDead(fs, isUrgent: false)),
             new("crowded", FileSource.Crowded, interval, (item, now, _) => Spread(item, now)),
             // Copies that a command dropped or added are left for a while, as the administrator may not be done.
@@ -56,6 +60,7 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
                 IsPersistent = true,
             },
             .. AfterNewDisk(facts),
+            .. _raised.Sources(facts),
             new("review", new FileSource.Walk(), facts.Settings.ReviewInterval, (item, now, _) => Plan(item, now))
             {
                 StartsLate = true,
@@ -72,6 +77,35 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
                 QuietInterval = QuietInterval,
             };
     }
+
+    /// <summary>
+    /// Finds the files that were stored, or were raised, with one replica. A file that has dropped a replica waits for
+    /// the source <c>degraded</c>, unless a disk is added.
+    /// </summary>
+    private IEnumerable<Source> SingleCopies(ServiceContext facts)
+    {
+        if (facts.View.Filesystems.Count < 2)
+            yield break;
+
+        yield return new("single", FileSource.Degraded, incompleteInterval, (item, now, _) =>
+            item.Entry?.File.Content.Drops == 0 ? AddReplica(item, now) : null
+        );
+
+        var newest = facts.View.Filesystems.Keys.Last();
+        if (facts.Places.IsWritable(newest))
+            yield return new($"single:{newest}", FileSource.Degraded, TimeSpan.MaxValue, (item, now, _) =>
+                AddReplica(item, now)
+            )
+            {
+                LetsJobsFinish = true,
+            };
+    }
+
+    /// <summary>Plans a job for a file with one replica, once another disk of its group is writable.</summary>
+    private static Job? AddReplica(SourceItem item, ServiceContext facts) =>
+        item.Entry?.File.Content.Locations is [var only] && facts.Places.HasWritablePeer(only)
+            ? Plan(item, facts)
+            : null;
 
     /// <summary>
     /// Schedules one walk after a disk is added, since some files may now have a better placement. The source name
@@ -138,9 +172,8 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
     private static bool NeedsWork(FileHealth health) =>
         health.State switch
         {
-            FileState.Lost or FileState.Offline => false,
-            FileState.Degraded => health.Good.Length + health.Offline.Length < health.Layout.Stripes,
-            FileState.Surplus => true,
-            _ => health.Misplaced is not null,
+            FileState.Degraded => health.Good.Length + health.Offline.Length < health.Wanted,
+            FileState.Surplus or FileState.Crowded => true,
+            _ => false,
         };
 }

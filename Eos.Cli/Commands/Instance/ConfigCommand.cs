@@ -42,6 +42,20 @@ internal static class ConfigCommand
             Reports.Verb(
                 session,
                 "config",
+                "replicas",
+                "Show or set the default number of replicas. Files that have one replica get that number too.",
+                [
+                    new Argument<string?>("count")
+                    {
+                        Arity = ArgumentArity.ZeroOrOne,
+                        Description = "The number of replicas, from 1 to 16.",
+                    },
+                ],
+                preview: Preview.OfReplicas(session)
+            ),
+            Reports.Verb(
+                session,
+                "config",
                 "changelog",
                 "Print recent configuration changes.",
                 [

@@ -26,6 +26,7 @@ internal static class ClientOnly
             [
                 "accounting",
                 "accounting report",
+                "config replicas",
                 "convert",
                 "convert clear",
                 "convert config",

@@ -108,26 +108,33 @@ public sealed class HostingTests : IDisposable
         var taken = await Assert.ThrowsAsync<EosException>(() => third.Files.StatAsync("/eos/dev"));
         Assert.Contains("that id is taken", taken.Message);
 
-        // The first file was stored when there was only one node, so it has a single replica.
+        // The first file was stored when there was only one node, so the repair has to add its second replica.
+        await Eventually.Is(() => two.Files.StatAsync(File), file => file.Replicas == 2, "the first file is repaired");
         await one.DisposeAsync();
         var health = await Eventually.Is(
             () => two.Files.AdministerAsync("health", "", []),
-            report => report.Lines[0] == "health: FAIL",
+            report => report.Lines.Any(line => line.Contains("2 files are degraded")),
             "the absence is seen"
         );
         var counts = health.Records[0].Pairs.ToDictionary(pair => pair.Key, pair => pair.Value);
-        Assert.Equal(("1", "1", "0"), (counts["files.offline"], counts["files.degraded"], counts["files.lost"]));
-        Assert.Contains(health.Lines, line =>
-            line.Contains("1 file is unreadable") && line.Contains("files are not repaired")
-        );
-        Assert.DoesNotContain(health.Lines, line => line.Contains("repair begins"));
+        Assert.Equal(("0", "0"), (counts["files.offline"], counts["files.lost"]));
 
         // After a restart, the offline disk is recorded only in the configuration.
         await two.DisposeAsync();
-        await using var again = await StartAsync(akka => Share(akka, "host-b/data"));
-        Assert.Equal("\u0001", await ReadTextAsync(again.Files, "/eos/dev/letters/second"));
+        await using var again = await StartAsync(akka =>
+            Share(akka, "host-b/data")
+                .AddHocon("eos.services.grace = 1s, eos.gateway.learning = 1s", HoconAddMode.Prepend)
+        );
+        Assert.Equal("hello", await ReadAsync(again.Files));
         Assert.Contains((await again.Files.AdministerAsync("health", "", [])).Lines, line =>
-            line.Contains("1 file is unreadable")
+            line.Contains("2 files are degraded")
+        );
+
+        await using var replacement = await StartAsync(akka => Share(Join(akka, again), "host-d/data"));
+        await Eventually.Is(
+            () => again.Files.AdministerAsync("health", "", []),
+            report => report.Records[0]["files.degraded"] == "0",
+            "the replicas of the lost node are rebuilt"
         );
 
         AkkaConfigurationBuilder Share(AkkaConfigurationBuilder akka, string node) =>

@@ -36,7 +36,11 @@ public sealed class GrowingTests : IAsyncLifetime
         var grown = await FollowAsync(Guide.Install, "Three nodes on one machine");
         foreach (var node in (string[])["node2", "node3"])
             Assert.Contains($"{node} is up to date and votes in the metadata store\n", grown, StringComparison.Ordinal);
-        Assert.Contains("each file has a second replica on another node\n", grown, StringComparison.Ordinal);
+        await Eventually.Is(
+            () => SucceedsAsync("./eos find -f --nrep /eos/dev/me"),
+            files => files.Contains(" nrep=2") && !files.Contains(" nrep=1"),
+            "each file has a second replica"
+        );
         Assert.DoesNotContain("votes", await SucceedsAsync("./eos up"), StringComparison.Ordinal);
         await SucceedsAsync("echo later | ./eos cp - /eos/dev/me/later");
         await SucceedsAsync("eos file check /eos/dev/me/hello");

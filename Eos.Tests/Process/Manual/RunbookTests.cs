@@ -220,7 +220,7 @@ public sealed class RunbookTests : IAsyncLifetime
         Assert.Matches("host4", await _site.FollowAsync(Guide.Grow, "Add a node"));
         await UntilAsync("fs ls -m", text => text.Contains(" id=10 "));
         await _site.EosAsync($"cp {_user.Of("results")} /eos/dev/single?eos.layout.nstripes=1");
-        await _site.FollowAsync(Guide.Grow, "After growing from one node");
+        await _site.EosAsync("config replicas 2");
         await UntilAsync("fileinfo -m /eos/dev/single", text => text.Contains(" nrep=2 "));
 
         _site.Placeholders["FSID"] = "10";

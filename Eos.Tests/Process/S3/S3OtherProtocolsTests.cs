@@ -140,7 +140,7 @@ public sealed class S3OtherProtocolsTests(OneNode one) : S3Test(one)
 
         var report = JsonNode.Parse(await Http.GetStringAsync(url))!["storageservice"]!;
         var share = report["storageshares"]!.AsArray().Single(one => $"{one!["path"]![0]}" == $"{Folder}/");
-        Assert.Equal(5_000_000, (long)share!["totalsize"]!);
+        Assert.Equal(2_500_000, (long)share!["totalsize"]!);
         await MustAsync("quota", "rmnode", "--really-want", "-p", Folder);
     }
 

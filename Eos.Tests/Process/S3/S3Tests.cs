@@ -170,7 +170,7 @@ public sealed class S3Tests(OneNode one) : S3Test(one)
     [Fact]
     public async Task An_unfinished_upload_uses_quota_until_it_is_aborted()
     {
-        await MustAsync("quota", "set", "-u", "2001", "-v", "3M", "-p", Folder);
+        await MustAsync("quota", "set", "-u", "2001", "-v", "6M", "-p", Folder);
         await MustAsync("space", "quota", "default", "on");
         try
         {
@@ -185,7 +185,7 @@ public sealed class S3Tests(OneNode one) : S3Test(one)
             await RefusedAsync("EntityTooSmall", Ann.CompleteMultipartUploadAsync(parts));
             await Eventually.Is(
                 () => MustAsync("quota", "ls", "-m", Folder),
-                text => text.Contains("usedbytes=2000000"),
+                text => text.Contains("usedbytes=4000000"),
                 "the parts count"
             );
             await RefusedAsync("QuotaExceeded", Ann.PutAsync(B, "more", new string('x', 2_000_000)));

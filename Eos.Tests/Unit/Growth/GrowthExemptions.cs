@@ -8,7 +8,7 @@ internal static class GrowthExemptions
         access allow, ban, rm, set, stallhosts, unallow, unban
         backup
         backup verify
-        config export, load, reset
+        config export, load, replicas, reset
         console link, login, logout
         convert config, file
         debug set

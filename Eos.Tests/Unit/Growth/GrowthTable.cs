@@ -39,6 +39,7 @@ internal static class GrowthTable
             Command(Linear, Root, "permissions", "preview", Homes),
             Command(Linear, Root, "preview", "allowance", "--allowance=7%"),
             Command(Flat, Ann, "preview", "purge"),
+            Command(Linear, Root, "preview", "replicas", "2"),
             Command(Flat, Ann, "quota", ""),
             Command(Flat, Ann, "quota", "left", "--teams"),
             Command(Flat, Ann, "quota", "ls"),
@@ -136,6 +137,7 @@ internal static class GrowthTable
             Pass(Linear, new InspectorService()),
             Pass(Linear, new LruService()),
             Pass(Linear, new RepairService(TimeSpan.FromMinutes(1))),
+            Pass(Linear, new WalkingRepairService(TimeSpan.FromMinutes(1))),
             Pass(Flat, new LifecycleService()),
             Pass(Flat, new TrackerService()),
             Command(Linear, Root, "recycle", "clean", "--count") with

@@ -1,10 +1,6 @@
 using System.Collections.Immutable;
-using Akka.Configuration;
-using Eos.Kernel;
-using Eos.Operations;
 using Eos.Tests.Support;
 using static Eos.Gateway.GatewayProtocol;
-using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Tests.Unit;
 
@@ -14,8 +10,8 @@ namespace Eos.Tests.Unit;
 public sealed class LayoutWarningTests
 {
     private const string OneNode =
-        "no file can currently be stored with these settings: 2 replicas on different nodes: "
-        + "2 nodes with a filesystem are needed, and space 'default' has 1 filesystem on 1 node";
+        "no file can currently be stored with these settings: 3 replicas on different nodes: "
+        + "3 nodes with a filesystem are needed, and space 'default' has 1 filesystem on 1 node";
 
     private readonly NamespaceInMemory _eos = new();
 
@@ -26,7 +22,7 @@ public sealed class LayoutWarningTests
     {
         Assert.Equal(
             OneNode,
-            Set("/eos/dev/d", ("sys.forced.layout", "replica"), ("sys.forced.nstripes", "2")).Warning
+            Set("/eos/dev/d", ("sys.forced.layout", "replica"), ("sys.forced.nstripes", "3")).Warning
         );
         Assert.Equal("", Set("/eos/dev/d", ("user.tag", "x")).Warning);
         Assert.Contains(
@@ -35,7 +31,7 @@ public sealed class LayoutWarningTests
         );
 
         _eos.AddFilesystem(2);
-        Assert.Equal("", Set("/eos/dev/d", ("sys.forced.space", "default")).Warning);
+        Assert.Equal("", Set("/eos/dev/d", ("sys.forced.space", "default"), ("sys.forced.nstripes", "2")).Warning);
         Assert.Contains(
             "3 nodes with a filesystem are needed, and space 'default' has 2 filesystems on 2 nodes",
             Set("/eos/dev/d", ("user.forced.nstripes", "3")).Warning
@@ -46,7 +42,7 @@ public sealed class LayoutWarningTests
     public void Recursive_and_linked_attributes_return_the_layout_warning()
     {
         var ofTree = _eos.Do(h =>
-            Attributes(h, "/eos/dev/d", ("sys.forced.layout", "replica")) with
+            Attributes(h, "/eos/dev/d", ("sys.forced.layout", "replica"), ("sys.forced.nstripes", "3")) with
             {
                 Recursive = true,
             }
@@ -59,6 +55,7 @@ public sealed class LayoutWarningTests
     [Fact]
     public void Space_policies_and_file_layout_changes_return_the_layout_warning()
     {
+        Configure("space.policy.nstripes=3");
         Assert.Equal(
             $"success: defining space default as policy.layout='replica'\nwarning: {OneNode}",
             string.Join('\n', Configure("space.policy.layout=replica"))
@@ -72,22 +69,14 @@ public sealed class LayoutWarningTests
         Configure("space.policy.layout=plain");
         _eos.Put("/eos/dev/f");
         Assert.Contains(
-            "2 nodes with a filesystem are needed",
-            Assert.IsType<Done>(_eos.Do(h => new ChangeLayout(h, "/eos/dev/f", 2, null, null))).Warning
+            "3 nodes with a filesystem are needed",
+            Assert.IsType<Done>(_eos.Do(h => new ChangeLayout(h, "/eos/dev/f", 3, null, null))).Warning
         );
     }
 
     [Fact]
-    public void The_default_layout_has_one_copy_until_a_second_node_joins()
-    {
-        var config = ConfigurationFactory
-            .ParseString("eos.gateway { replicas = 2, one-replica-alone = on }")
-            .WithFallback(Settings.Reference);
-        var settings = GatewaySettings.From(new Settings(config, "eos.gateway"), "dev", TimeSpan.FromSeconds(60));
-        Assert.Equal((LayoutType.Plain, 1), (settings.UsualIn(_eos.View).Type, settings.UsualIn(_eos.View).Stripes));
-        _eos.AddFilesystem(2);
-        Assert.Equal((LayoutType.Replica, 2), (settings.UsualIn(_eos.View).Type, settings.UsualIn(_eos.View).Stripes));
-    }
+    public void Two_replicas_on_a_single_server_need_no_warning() =>
+        Assert.Equal("", Set("/eos/dev/d", ("sys.forced.layout", "replica"), ("sys.forced.nstripes", "2")).Warning);
 
     private Done Set(string path, params (string Key, string Value)[] attributes) =>
         Assert.IsType<Done>(_eos.Do(h => Attributes(h, path, attributes)));
