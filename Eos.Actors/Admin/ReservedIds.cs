@@ -35,7 +35,8 @@ public sealed class ReservedIds(
             )
                 return Revision.Refuse(
                     Kernel.Errno.Invalid,
-                    $"with snapshots, ids must stay below {Api.TreeSnapshotIds.ReservationLimit}"
+                    $"with snapshots, ids must stay below {Api.TreeSnapshotIds.ReservationLimit}; "
+                        + "'eos tree rm --snapshots' removes them"
                 );
             var revision = Raise(Revision.None, now, IdProtocol.Counter.File, file);
             return Raise(revision, now, IdProtocol.Counter.Directory, directory);

@@ -12,14 +12,13 @@ internal static class TreeSnapshotChanges
         GraceHours = 24;
 
     /// <param name="snapshot">The new snapshot, whose epoch and slot are assigned here.</param>
-    /// <param name="heldBytes">The size of the tree's preserved files.</param>
-    public static Revision Create(InstanceState now, DirectoryId mark, TreeSnapshot snapshot, ulong heldBytes)
+    public static Revision Create(InstanceState now, DirectoryId mark, TreeSnapshot snapshot, HeldSpace held)
     {
         if (TreeSnapshotTable.Of(now)[mark] is not { State: TreeSnapshotState.Ready } tree || !IsTree(now, tree))
             return Revision.Refuse(Errno.TryAgain, "the tree is not ready for snapshots; see 'eos snapshot ls'");
         if (tree.Find(snapshot.Name) is not null)
             return Revision.Refuse(Errno.Exists, $"the snapshot '{snapshot.Name}' exists");
-        if (FindLimit(tree, snapshot.IsScheduled, heldBytes) is { } limit)
+        if (FindLimit(tree, snapshot.IsScheduled, held) is { } limit)
             return Revision.Refuse(Errno.NoSpace, $"the tree {limit}");
 
         var added = tree.With(snapshot with { Epoch = now.Changes + 1 });
@@ -36,7 +35,7 @@ internal static class TreeSnapshotChanges
         DirectoryId mark,
         Instant time,
         long syncedAt,
-        ulong heldBytes
+        HeldSpace held
     ) =>
         TreeSnapshotTable.Of(now)[mark] is { } tree && tree.IsDue(time.Seconds)
             ? Create(
@@ -48,7 +47,7 @@ internal static class TreeSnapshotChanges
                     LockedUntil = tree.Schedule.LockSeconds > 0 ? time.Seconds + tree.Schedule.LockSeconds : 0,
                     SyncedAt = syncedAt,
                 },
-                heldBytes
+                held
             )
             : Revision.None;
 
@@ -56,9 +55,9 @@ internal static class TreeSnapshotChanges
     /// Records a period whose snapshot the size limit prevents, so that old snapshots expire as they would without the
     /// limit. The snapshot stays due.
     /// </summary>
-    public static Revision SkipIfFull(InstanceState now, DirectoryId mark, Instant time, ulong heldBytes)
+    public static Revision SkipIfFull(InstanceState now, DirectoryId mark, Instant time, HeldSpace held)
     {
-        if (TreeSnapshotTable.Of(now)[mark] is not { } tree || !tree.IsDue(time.Seconds) || !tree.IsFull(heldBytes))
+        if (TreeSnapshotTable.Of(now)[mark] is not { } tree || !tree.IsDue(time.Seconds) || !tree.IsFull(held))
             return Revision.None;
         if (tree.SkippedAt is [.., var last] && !tree.Schedule.IsDue(last, time.Seconds))
             return Revision.None;
@@ -90,7 +89,7 @@ internal static class TreeSnapshotChanges
         var changed = tree with
         {
             Schedule = schedule,
-            ScheduledAt = tree.Schedule.Capacity == 0 ? 0 : tree.ScheduledAt,
+            ScheduledAt = tree.HasSchedule && tree.Snapshots.Any(one => one.IsScheduled) ? tree.ScheduledAt : 0,
             Snapshots = [.. tree.Snapshots.Select(WithGrace)],
         };
         return (changed, [.. changed.Snapshots.Where(one => dropped.Contains(one.Epoch))]);
@@ -101,6 +100,21 @@ internal static class TreeSnapshotChanges
                 return snapshot with { KeptUntil = 0 };
             return snapshot.KeptUntil > 0 ? snapshot : snapshot with { KeptUntil = until };
         }
+    }
+
+    /// <summary>Ends the schedule and the snapshots of a tree, unless one is locked.</summary>
+    public static Revision RemoveAll(InstanceState now, DirectoryId mark, Instant expiryTime)
+    {
+        if (TreeSnapshotTable.Of(now)[mark] is not { } tree)
+            return Revision.None;
+        if (tree.Snapshots.FirstOrDefault(one => one.LockedUntil > expiryTime.Seconds) is { } locked)
+            return Revision.Refuse(
+                Errno.NotPermitted,
+                $"the snapshot '{locked.Name}' is locked; see 'eos snapshot ls'"
+            );
+
+        var ended = tree.Without(tree.Snapshots) with { State = TreeSnapshotState.Ending };
+        return TreeSnapshotTable.Set(mark, ended, "");
     }
 
     /// <summary>Removes the scheduled snapshots that are neither kept nor locked.</summary>
@@ -121,12 +135,16 @@ internal static class TreeSnapshotChanges
     /// <summary>
     /// Describes the limit that prevents a new snapshot, or returns null. The schedule's share is reserved.
     /// </summary>
-    public static string? FindLimit(TreeSnapshotSettings tree, bool isScheduled, ulong heldBytes)
+    public static string? FindLimit(TreeSnapshotSettings tree, bool isScheduled, HeldSpace held)
     {
         const int max = TreeSnapshotSettings.MaxSnapshots;
-        if (tree.IsFull(heldBytes))
-            return $"has reached its limit for preserved files: "
-                + $"{ByteCount.Format(heldBytes)} of {ByteCount.Format(tree.MaxBytes)}";
+        if (tree.IsFull(held))
+            return "has reached its limit for preserved files: "
+                + (
+                    tree.MaxBytes > 0
+                        ? $"{ByteCount.Format(held.Bytes)} of {ByteCount.Format(tree.MaxBytes)}"
+                        : $"{ByteCount.Format(held.Physical)}, which is at least {tree.MaxPercent}% of the disks"
+                );
         var manual = tree.Snapshots.Count(snapshot => !snapshot.IsScheduled);
         return tree.Snapshots.Length >= max || (!isScheduled && manual + tree.Schedule.Capacity >= max)
             ? $"has reached the limit of {max} snapshots, which includes those that its schedule keeps"

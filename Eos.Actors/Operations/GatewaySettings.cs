@@ -72,6 +72,7 @@ public sealed record GatewaySettings
             s.Text("space")
         );
         MaxFileSize = (ulong)s.Bytes("max-file-size");
+        SchedulesSnapshots = s.Flag("snapshots");
     }
 
     /// <param name="geotag">The node's location, which is assumed for its clients too.</param>
@@ -176,6 +177,9 @@ public sealed record GatewaySettings
     internal bool IsReachable { get; }
 
     public ulong MaxFileSize { get; }
+
+    /// <summary>Whether a new instance gets the default schedule of snapshots.</summary>
+    internal bool SchedulesSnapshots { get; }
 
     private static bool HasSeveralNodes(ViewState view) =>
         view.Filesystems.Values.DistinctBy(fs => fs.Report.Identity.Node).Skip(1).Any();

@@ -25,6 +25,15 @@ internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, Oper
 
     protected override async Task<IFinal> RunAsync()
     {
+        var made = await CreateAsync();
+        if (made is not Done)
+            return made;
+        var error = await new DefaultSnapshots(Facts, Context).FinishAsync(EosPath.ParseUnchecked(Top));
+        return error is null ? made : Refuse(error);
+    }
+
+    private async Task<IFinal> CreateAsync()
+    {
         var settings = Facts.Settings;
         var found = await new StatOperation(new Stat(_head, Top), Who, Facts).RunAsync(Context);
         if (found is Status && !settings.IsReachable)
@@ -53,6 +62,7 @@ internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, Oper
         var lifecycle = KeyOf(LayoutPolicy.DefaultSpace, SpaceKeys.Lifecycle);
         if (Facts.Roster() is not null)
             first = first.And(ViewConfiguration.Section, lifecycle, now[ViewConfiguration.Section, lifecycle] ?? "on");
+        first = DefaultSnapshots.Request(first, now, Facts);
         var allowance = now[RecycleBin.Section, RecyclePolicy.AllowanceKey] ?? $"{RecyclePolicy.DefaultAllowance}";
         first = first.And(RecycleBin.Section, RecyclePolicy.AllowanceKey, allowance);
         if (Facts.Format >= Levels.SafeDefaultsFormat)

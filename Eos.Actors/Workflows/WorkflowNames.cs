@@ -58,6 +58,10 @@ internal static class WorkflowNames
     public static bool Has(ImmutableSortedDictionary<string, string> attributes, string name, string workflow) =>
         attributes.ContainsKey(KeyOf(name, workflow)) || attributes.ContainsKey(KeyOf(Sync + name, workflow));
 
+    /// <summary>Checks whether any event of a directory goes to the tape system.</summary>
+    public static bool HasTape(ImmutableSortedDictionary<string, string> attributes) =>
+        attributes.Any(one => one.Key.StartsWith(Prefix, StringComparison.Ordinal) && WorkflowAction.IsTape(one.Value));
+
     /// <summary>Validates an event or workflow name, which becomes part of paths and keys.</summary>
     public static bool IsName(string text) =>
         text.Length is > 0 and <= MaxNameLength && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-');

@@ -34,6 +34,13 @@ public sealed class SnapshotBench : IBenchmark
         {
             await using var server = await SmallServer.StartEosAsync(folder, 1);
             await using var client = ((HostNodes)server.Processes[0]).Connect();
+
+            // Trees do not nest, and one directory must be in none.
+            await client.AdministerAsync("tree", "rm", ["/eos/dev"], [new("snapshots", "")]);
+            await ServerProcess.UntilAsync(
+                async () => (await client.AdministerAsync("tree", "ls", [])).Records.IsEmpty,
+                "tree rm"
+            );
             await GrowLogAsync(client, Path.Combine(folder, "node1", "fst"));
             if (args is ["log", ..])
                 return;

@@ -83,6 +83,7 @@ internal static class EmbeddedSettings
               node.host = {{SettingsFile.Quote(host)}}
               http { bind = "{{bind}}", fst-port = 0 }
               root.fst-port = 0
+              gateway.snapshots = off
               socket.path = {{(options.Voters is null ? "off" : "data")}}
             }
             """

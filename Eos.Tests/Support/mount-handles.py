@@ -104,8 +104,7 @@ def in_snapshot() -> None:
     create("kept/f", "gone/e/g", "gone/linked")
     (A / "gone/empty").touch()
     os.link(A / "gone/linked", A / "second")
-    eos("snapshot", "enable", E)
-    eos("snapshot", "create", E, "s")
+    eos("snapshot", "create", "/eos/dev", "s")
     expected = {"kept/f": "kept/f", "kept": ["f"], "gone/e/g": "gone/e/g", "gone/e": ["g"], "gone/empty": ""}
     with checking({f".snap/s/{name}": text for name, text in {**expected, "second": "gone/linked"}.items()}):
         subprocess.run(["rm", "-r", A / "gone"], check=True)

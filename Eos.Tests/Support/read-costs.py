@@ -231,8 +231,7 @@ def own_writes() -> None:
 
 def snapshot_reader() -> None:
     Path(f"{B}/f").write_bytes(DATA[: 4 * MIB])
-    run("eos", "snapshot", "enable", E)
-    run("eos", "snapshot", "create", E, "one")
+    run("eos", "snapshot", "create", "/eos/dev", "one")
     file = os.open(f"{A}/.snap/one/f", os.O_RDONLY)
     assert os.pread(file, 5, MIB) == DATA[MIB : MIB + 5]
     curl = ("curl", "-s", "--noproxy", "*", "-o", os.devnull, "-w")

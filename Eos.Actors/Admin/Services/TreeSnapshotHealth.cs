@@ -21,29 +21,33 @@ internal static class TreeSnapshotHealth
         var problems = new List<HealthProblem>();
         foreach (var (mark, tree) in facts.Snapshots.Trees.Where(one => one.Value.State != TreeSnapshotState.Ending))
         {
-            var store =
-                tree.MaxBytes == 0
-                    ? null
-                    : await context.AskDirectoryAsync(
-                        new DirectoryProtocol.Peek(mark, facts.NewOp(), "", 1),
-                        QueryTimeout
-                    );
-            var warnings = Check(tree, (store as DirectoryProtocol.Page)?.Tree.Bytes ?? 0, facts.Now);
+            var held = tree is { HasLimit: true, Snapshots.IsEmpty: false }
+                ? await new TreeSnapshotStore(mark, facts, context).MeasureSpaceAsync(QueryTimeout)
+                : default;
+            var warnings = Check(tree, held, facts.Now);
             if (tree.Allowance is not null)
                 warnings = warnings.Concat(await CheckAllowanceAsync(mark, context, facts));
             foreach (var (text, advice) in warnings)
             {
                 var path = await DirectorySession.OfRoot(facts, context).AscendAsync(new DirectoryId(tree.Top), []);
-                problems.Add(new(HealthLevel.Warning, "snapshots", $"the tree {path} {text}", advice));
+                // A node that has just started may not know its disks, nor have made the snapshot that is due.
+                problems.Add(
+                    new(HealthLevel.Warning, "snapshots", $"the tree {path} {text}", advice)
+                    {
+                        IsTransient = facts.IsLearning,
+                    }
+                );
             }
         }
 
+        if (facts.Roster() is not null && !facts.Snapshots.Trees.Values.Any(tree => tree.HasSchedule))
+            problems.Add(await DescribeMissingScheduleAsync(context, facts));
         return problems;
     }
 
     public static IEnumerable<(string Text, string Advice)> Check(
         TreeSnapshotSettings tree,
-        ulong heldBytes,
+        HeldSpace held,
         Instant now
     )
     {
@@ -52,11 +56,11 @@ internal static class TreeSnapshotHealth
                 $"cannot have snapshots: {tree.Error}",
                 "Remove the cause, and run 'eos snapshot enable' again."
             );
-        if (TreeSnapshotChanges.FindLimit(tree, isScheduled: true, heldBytes) is { } limit)
+        if (TreeSnapshotChanges.FindLimit(tree, isScheduled: true, held) is { } limit)
             yield return (
                 $"gets no new snapshots, because it {limit}",
                 "Wait for scheduled snapshots to expire, remove some with 'eos snapshot rm', "
-                    + "or raise the size with 'eos snapshot enable --limit'."
+                    + "or raise the limit with 'eos snapshot enable --limit'."
             );
         if (tree.PausedAt > 0)
             yield return (
@@ -65,7 +69,7 @@ internal static class TreeSnapshotHealth
             );
         if (HasMissed(tree, now))
             yield return (
-                $"has missed a scheduled snapshot; the last one is from {TreeSnapshotVerbs.TimeOf(tree.ScheduledAt)}",
+                $"has missed a scheduled snapshot, and has got none since {TreeSnapshotVerbs.TimeOf(tree.ScheduledAt)}",
                 "Check the other warnings and the master's log."
             );
     }
@@ -74,6 +78,28 @@ internal static class TreeSnapshotHealth
         tree is { ScheduledAt: > 0, State: not TreeSnapshotState.Ending }
         && tree.IsDue(now.Seconds)
         && tree.IsDue(now.Seconds - MaxDelay);
+
+    /// <summary>Trees do not nest, so the advice names an existing tree if there is one.</summary>
+    private static async Task<HealthProblem> DescribeMissingScheduleAsync(
+        IOperationContext context,
+        OperationFacts facts
+    )
+    {
+        var tree = facts
+            .View()
+            .Configuration.Trees.Where(one => one.Value.IsClosed)
+            .Select(one => one.Key)
+            .Order()
+            .FirstOrDefault();
+        var path = tree == default ? null : await DirectorySession.OfRoot(facts, context).AscendAsync(tree, []);
+        var top = path?.ToString() ?? $"/eos/{facts.Settings.Instance}";
+        return new(
+            HealthLevel.Ok,
+            "settings",
+            "no snapshots are scheduled, so overwritten files cannot be restored",
+            $"Run 'eos snapshot schedule {top} {TreeSnapshotSchedule.Default}'."
+        );
+    }
 
     /// <summary>Reads the quota nodes again, because a larger quota may have raised the allowance.</summary>
     private static async Task<IEnumerable<(string Text, string Advice)>> CheckAllowanceAsync(

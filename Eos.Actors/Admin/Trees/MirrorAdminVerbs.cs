@@ -25,7 +25,7 @@ internal static class MirrorAdminVerbs
         ChangeVerb("resume", (_, root, config) => WithMirror(root, config, mirror => mirror with { IsPaused = false })),
         ChangeVerb("verify", (_, root, config) => RequestVerification(root, config)),
         ChangeVerb("demote", (_, root, config) => Demote(root, config)),
-        ChangeVerb("rm", (_, root, config) => Remove(root, config)),
+        ChangeVerb("rm", Remove),
         new("mirror", "check", AdminRight.Root, BeginCheck),
         TreeOperation.Verb("mirror", "promote", PromoteAsync),
         TreeOperation.Verb("mirror", "status", StatusAsync, AdminRight.Administrator),
@@ -67,15 +67,18 @@ internal static class MirrorAdminVerbs
             : root.Set(tree with { State = TreeState.Demoted });
     }
 
-    /// <summary>Forgets the other site. A tree that followed it stays read-only until it is promoted.</summary>
-    private static Revision Remove(TreeTop root, InstanceState config)
+    /// <summary>
+    /// Forgets the other site. A tree that followed it stays read-only until it is promoted, unless a failed
+    /// <c>mirror add</c> is being undone.
+    /// </summary>
+    private static Revision Remove(AdminFacts context, TreeTop root, InstanceState config)
     {
         if (config[MirrorSettings.Section, root.Key] is null)
             return NoMirror(root);
 
         var tree = root.SettingsIn(config)!;
         if (tree.State == TreeState.Following)
-            tree = tree with { State = TreeState.Demoted };
+            tree = tree with { State = context.Has("undo") ? TreeState.Writable : TreeState.Demoted };
         return root.Set(tree)
             .And(MirrorSettings.Section, root.Key, null)
             .And(MirrorSettings.TokenSection, root.Key, null);

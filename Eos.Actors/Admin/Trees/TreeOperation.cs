@@ -11,6 +11,9 @@ namespace Eos.Admin;
 /// <param name="EnclosingTree">The id of the tree that contains the directory, or 0 if none does.</param>
 internal sealed record TreeTop(DirectoryId Id, string Path, DirectoryId EnclosingTree, bool HasProc)
 {
+    /// <summary>The path of the enclosing tree, if the command has looked it up.</summary>
+    public string EnclosingPath { get; init; } = "";
+
     public string Key => TreeSettings.KeyOf(Id);
 
     public Revision NoTree => Revision.Refuse(Errno.NoEntry, $"{Path}: is not the top of a tree; see 'eos tree ls'");
@@ -56,6 +59,9 @@ internal sealed class TreeOperation(AdminFacts admin, Func<TreeOperation, Task<I
 
     public Task<Api.TreeCounts> MeasurePreservedAsync(DirectoryId mark) =>
         new TreeSnapshotStore(mark, Facts, Context).MeasureAsync();
+
+    public Task<HeldSpace> MeasureSpaceAsync(DirectoryId mark) =>
+        new TreeSnapshotStore(mark, Facts, Context).MeasureSpaceAsync();
 
     public Task<DirectoryId> AllocateMarkAsync() => TreeSnapshotStore.AllocateMarkAsync(Context);
 

@@ -54,7 +54,8 @@ internal static class TreeSnapshotListing
             .Add("error", tree.Error)
             .Add("paused", TimeOf(tree.PausedAt))
             .Add("allowance", tree.Allowance?.ToString() ?? "off")
-            .Add("measured", TimeOf(report.MeasuredAt));
+            .Add("measured", TimeOf(report.MeasuredAt))
+            .Add("limit.percent", (ulong)tree.MaxPercent);
 
     private static AdminRecord Describe(AdminRecord row, TreeSnapshot snapshot, HistoryReport report) =>
         row.Add("name", snapshot.Name)

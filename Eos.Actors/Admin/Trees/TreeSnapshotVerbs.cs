@@ -73,8 +73,14 @@ internal static class TreeSnapshotVerbs
 
     private static AdminVerdict? Validate(AdminFacts f)
     {
-        if (f.Has("limit") && ByteCount.Parse(f.Option("limit")) is null)
-            return Invalid("limit", "a size such as 500G");
+        var limit = HistoryAllowance.Parse(f.Option("limit"));
+        if (f.Has("limit") && limit is not { Percent: <= 100 })
+            return Invalid("limit", "a size such as 500G, or a share of the disks such as 25%");
+        if (
+            limit?.Percent > 0
+            && Levels.Require(Levels.SafeDefaultsFormat, f.Format, "a limit in percent") is { } early
+        )
+            return AdminVerdict.Refuse(early);
         if (f.Has("lock") && ParseLock(f.Option("lock")) is null)
             return Invalid("lock", LockSyntax);
         return ReservedIdLimits.ReachVirtualIds(f.Instance)
@@ -130,13 +136,16 @@ internal static class TreeSnapshotVerbs
 
     private static async Task<IFinal> EnableAsync(TreeOperation operation)
     {
-        var (f, fresh) = (operation.AdminContext, await operation.AllocateMarkAsync());
+        var f = operation.AdminContext;
+        var fresh = await operation.AllocateMarkAsync();
+        var limit = HistoryAllowance.Parse(f.Option("limit"));
+        var defaultPercent = f.Format >= Levels.SafeDefaultsFormat ? TreeSnapshotSettings.DefaultMaxPercent : 0;
         return await operation.ChangeAsync(
             (top, now) =>
             {
                 var trees = TreeSnapshotTable.Of(now);
                 var mark = trees.MarkOf(top.Id) is { Value: > 0 } known ? known : fresh;
-                var tree = trees.Trees.GetValueOrDefault(mark) ?? new(top.Id.Value);
+                var tree = trees.Trees.GetValueOrDefault(mark) ?? new(top.Id.Value) { MaxPercent = defaultPercent };
                 if (top.SettingsIn(now) is not { IsClosed: true })
                     return top.NoTree;
                 if (tree.State == TreeSnapshotState.Ending)
@@ -151,7 +160,8 @@ internal static class TreeSnapshotVerbs
                         tree with
                         {
                             Error = "",
-                            MaxBytes = ByteCount.Parse(f.Option("limit")) ?? tree.MaxBytes,
+                            MaxBytes = limit?.Bytes ?? tree.MaxBytes,
+                            MaxPercent = limit?.Percent ?? tree.MaxPercent,
                         },
                         ""
                     );
@@ -197,8 +207,8 @@ internal static class TreeSnapshotVerbs
 
         var top = operation.Top?.Id ?? default;
         var trees = TreeSnapshotTable.Of(f.Instance);
-        var held = trees[trees.MarkOf(top)] is { MaxBytes: > 0 }
-            ? await operation.MeasurePreservedAsync(trees.MarkOf(top))
+        var held = trees[trees.MarkOf(top)] is { HasLimit: true }
+            ? await operation.MeasureSpaceAsync(trees.MarkOf(top))
             : default;
         var mirror = MirrorSettings.Of(f.Instance, top) is null
             ? null
@@ -210,7 +220,7 @@ internal static class TreeSnapshotVerbs
         };
         return await ChangeAsync(
             operation,
-            (now, mark, _) => TreeSnapshotChanges.Create(now, mark, snapshot, held.Bytes),
+            (now, mark, _) => TreeSnapshotChanges.Create(now, mark, snapshot, held),
             $"success: created {operation.Top?.Path}/{TreeSnapshotSettings.DirectoryName}/{name}"
         );
     }

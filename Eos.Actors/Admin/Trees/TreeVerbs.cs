@@ -19,8 +19,8 @@ internal static class TreeVerbs
 
     public static readonly AdminVerb[] All =
     [
-        TreeOperation.Verb("tree", "add", operation => operation.ChangeAsync(Add)),
-        TreeOperation.Verb("tree", "rm", operation => operation.ChangeAsync(Remove)),
+        TreeOperation.Verb("tree", "add", AddAsync),
+        TreeOperation.Verb("tree", "rm", RemoveAsync),
         TreeOperation.Verb("tree", "notify", NotifyAsync),
         TreeOperation.Verb("tree", "watch", WatchAsync),
         TreeOperation.Verb("tree", "ls", ListAsync, AdminRight.Administrator),
@@ -59,10 +59,7 @@ internal static class TreeVerbs
             ),
             { IsOpen: true } open => top.Set(open with { IsOpen = false, IsReady = false, WatchedUntil = 0 }),
             { } => Revision.None,
-            _ when now[TreeSettings.Section, TreeSettings.KeyOf(top.EnclosingTree)] is not null => Revision.Refuse(
-                Errno.Invalid,
-                $"{top.Path}: is inside a tree or a bucket with notifications; see 'eos tree ls'"
-            ),
+            _ when (top with { Id = top.EnclosingTree }).SettingsIn(now) is { } outer => RejectNesting(top, outer),
             _ when top.HasProc => Revision.Refuse(
                 Errno.Invalid,
                 $"{top.Path}: a tree cannot be inside the instance's proc directory, or above the instance's own"
@@ -108,20 +105,47 @@ internal static class TreeVerbs
     private static Task<IFinal> WatchAsync(TreeOperation operation) =>
         operation.ChangeAsync((top, now) => Watch(top, now, operation.AdminContext.Now));
 
-    private static Revision Remove(TreeTop top, InstanceState now) =>
-        top.SettingsIn(now) switch
-        {
-            null => top.NoTree,
-            _ when now[MirrorSettings.Section, top.Key] is not null => Revision.Refuse(
-                Errno.Busy,
-                $"{top.Path}: is mirrored; run 'eos mirror rm' first"
-            ),
-            _ when TreeSnapshotTable.Of(now).CheckRemoval(top.Id) is { } busy => Revision.Refuse(
-                busy.Why,
-                $"{top.Path}: {busy.Text}"
-            ),
-            var tree => top.Set(End(top, tree, now)),
-        };
+    private static async Task<IFinal> AddAsync(TreeOperation operation)
+    {
+        var outer = operation.Top is { EnclosingTree: { Value: > 0 } id } ? await operation.PathOfAsync(id) : "";
+        return await operation.ChangeAsync((top, now) => Add(top with { EnclosingPath = outer }, now));
+    }
+
+    private static Revision RejectNesting(TreeTop top, TreeSettings outer) =>
+        Revision.Refuse(
+            Errno.Invalid,
+            outer.IsOpen
+                ? $"{top.Path}: is inside a tree or a bucket with notifications; see 'eos tree ls'"
+                : $"{top.Path}: is inside a tree, and trees do not nest; use the feed and the snapshots of "
+                    + $"{top.EnclosingPath}, or remove them with 'eos tree rm --snapshots {top.EnclosingPath}'"
+        );
+
+    private static Task<IFinal> RemoveAsync(TreeOperation operation) =>
+        operation.ChangeAsync(
+            (top, now) =>
+            {
+                if (top.SettingsIn(now) is not { } tree)
+                    return top.NoTree;
+                if (now[MirrorSettings.Section, top.Key] is not null)
+                    return Revision.Refuse(Errno.Busy, $"{top.Path}: is mirrored; run 'eos mirror rm' first");
+
+                var trees = TreeSnapshotTable.Of(now);
+                var mark = trees.MarkOf(top.Id);
+                if (
+                    trees[mark] is { HasSchedule: true } or { Snapshots.IsEmpty: false }
+                    && !operation.AdminContext.Has("snapshots")
+                )
+                    return Revision.Refuse(
+                        Errno.Busy,
+                        $"{top.Path}: has snapshots or a schedule; add --snapshots to remove them too"
+                    );
+
+                var removal = TreeSnapshotChanges.RemoveAll(now, mark, operation.ExpiryTime);
+                return removal.Refusal is { } locked
+                    ? Revision.Refuse(locked.At(top.Path))
+                    : removal.And(TreeSettings.Section, top.Key, $"{End(top, tree, now)}");
+            }
+        );
 
     /// <summary>Ends a tree. A bucket with notifications keeps its change feed.</summary>
     private static TreeSettings End(TreeTop top, TreeSettings tree, InstanceState now) =>

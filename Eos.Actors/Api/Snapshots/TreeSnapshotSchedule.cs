@@ -11,6 +11,9 @@ internal sealed record TreeSnapshotSchedule(int Hourly, int Daily, int Weekly, i
 {
     public static readonly TreeSnapshotSchedule None = new(0, 0, 0, 0);
 
+    /// <summary>The schedule of a new instance.</summary>
+    public static readonly TreeSnapshotSchedule Default = new(Hourly: 24, Daily: 30, 0, 0);
+
     private const long Hour = 3600,
         Day = 24 * Hour;
 

@@ -58,6 +58,8 @@ internal sealed record TreeSnapshotSettings(ulong Top)
     public const int MaxSnapshots = 256,
         MaxTrees = 100;
 
+    public const uint DefaultMaxPercent = 25;
+
     public TreeSnapshotState State { get; init; }
 
     /// <summary>The reason why the tree's directories cannot be marked, or empty.</summary>
@@ -85,7 +87,17 @@ internal sealed record TreeSnapshotSettings(ulong Top)
     /// <summary>The size of the preserved files at which no further snapshot is created, or 0 for no limit.</summary>
     public ulong MaxBytes { get; init; }
 
-    /// <summary>When <see cref="MaxBytes"/> prevented scheduled snapshots, or null if it has not.</summary>
+    /// <summary>The share of the disks at which no further snapshot is created, or 0 for no such limit.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public uint MaxPercent { get; init; }
+
+    [JsonIgnore]
+    public bool HasLimit => MaxBytes > 0 || MaxPercent > 0;
+
+    [JsonIgnore]
+    public bool HasSchedule => State != TreeSnapshotState.Ending && Schedule.Capacity > 0;
+
+    /// <summary>When the limit prevented scheduled snapshots, or null if it has not.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public IReadOnlyList<long>? SkippedAt { get; init; }
 
@@ -108,7 +120,8 @@ internal sealed record TreeSnapshotSettings(ulong Top)
 
     public bool IsDue(long now) => PausedAt == 0 && Schedule.IsDue(ScheduledAt, now);
 
-    public bool IsFull(ulong heldBytes) => MaxBytes > 0 && heldBytes >= MaxBytes;
+    public bool IsFull(HeldSpace held) =>
+        (MaxBytes > 0 && held.Bytes >= MaxBytes) || (MaxPercent > 0 && held.Reaches(MaxPercent));
 
     public TreeSnapshot? Find(string name) => Snapshots.FirstOrDefault(snapshot => snapshot.Name == name);
 

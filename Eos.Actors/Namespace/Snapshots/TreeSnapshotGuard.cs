@@ -72,6 +72,8 @@ internal static class TreeSnapshotGuard
             return new(Errno.Busy, "a snapshot was created meanwhile");
         if (c is ChangeTape tape && s.Self.Exclusion.ForFile(tape.Name).IsActive)
             return null; // The gateway has checked the earlier snapshots.
+        if (c is TakeVersion salvaged && s.Self.Exclusion.ForFile(salvaged.Name).IsActive)
+            return null; // A salvage only records that the copies on disk are gone.
         if (decision.Events.Any(e => e is Sealed))
             return trees.CheckRemoval(s.Self.Id);
 
@@ -90,7 +92,10 @@ internal static class TreeSnapshotGuard
             names.Exists(name => s.Entries.Find(name) is FileEntry entry && entry.File.IsOnTape())
             && ChangesOf(s, decision)
                 .Any(one => one is (FileEntry old, FileEntry now) && !old.File.IsOffline() && now.File.IsOffline())
-            ? new(Errno.NotPermitted, "a file in a tree with snapshots cannot be evicted")
+            ? new(
+                Errno.NotPermitted,
+                "a file in a tree with snapshots cannot be evicted; run 'eos snapshot exclude' on its directory"
+            )
             : null;
     }
 

@@ -3,6 +3,7 @@ using System.ComponentModel;
 using System.Globalization;
 using Eos.Api;
 using Eos.Identity;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Scheduling;
@@ -16,6 +17,8 @@ namespace Eos.Operations;
 public sealed class OwnershipOperation(IOwnershipRequest request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {
+    private Exclusions Exclusions => new(request.Head, ExcludedDirectories.Of(Facts.Instance()), Facts, Context);
+
     protected override async Task<IFinal> RunAsync()
     {
         var (command, refusal) = OwnershipCommands.Of(request, Who, Facts.Users());
@@ -56,7 +59,7 @@ public sealed class OwnershipOperation(IOwnershipRequest request, VirtualIdentit
             var done = file is not null
                 ? await tree.ChangeAsync(file.Parent, file.Entry)
                 : await tree.ChangeAsync(path.ToString(), directory!.Id);
-            return done with { Warning = await WarnAsync(directory) };
+            return await FinishAsync(found, warning => done with { Warning = warning });
         }
 
         var reply = await AskAsync(
@@ -67,8 +70,33 @@ public sealed class OwnershipOperation(IOwnershipRequest request, VirtualIdentit
         else if (reply is DirectoryProtocol.Done && found.Path.Role == EntryRole.HardLinkTarget)
             await LockHardLinkAsync(path, command);
         return reply is DirectoryProtocol.Done
-            ? new Done(Op) { Warning = await WarnAsync(directory) }
+            ? await FinishAsync(found, warning => new Done(Op) { Warning = warning })
             : Refuse(reply, path);
+    }
+
+    /// <summary>Excludes a new tape directory from snapshots, and responds with all warnings.</summary>
+    private async Task<IFinal> FinishAsync(FoundEntry found, Func<string, IFinal> respond)
+    {
+        var directory = (found as FoundDirectory)?.Record;
+        var isForTape = directory is not null && await HasSetTapeWorkflowAsync(directory.Id);
+        var (ofTape, failure) = isForTape ? await Exclusions.ExcludeForTapeAsync(found.Path, directory!.Id) : "";
+        if (failure is not null)
+            return failure;
+
+        var ofKeys = Views.IneffectiveSettings.WarnOfAttributes((request as ChangeAttributes)?.Set ?? NoOptions);
+        string[] all = [ofKeys, await WarnOfLayoutAsync(directory), ofTape];
+        return respond(string.Join("; ", all.Where(text => text.Length > 0)));
+    }
+
+    /// <summary>Reads the directory again, because a recursive change succeeds even if it has failed there.</summary>
+    private async Task<bool> HasSetTapeWorkflowAsync(DirectoryId directory)
+    {
+        var set = (request as ChangeAttributes)?.Set ?? NoOptions;
+        if (!Caller.IsPrivileged || !(WorkflowNames.HasTape(set) || set.ContainsKey(AttributeRules.LinkKey)))
+            return false;
+        if (await AskAsync(Lookup(directory, "")) is not DirectoryProtocol.Found { Self: var changed })
+            return false;
+        return WorkflowNames.HasTape(await EffectiveAsync(changed));
     }
 
     /// <summary>Repeats the change of a WebDAV lock on the hard link, whose directory guards the locked name.</summary>
@@ -108,14 +136,6 @@ public sealed class OwnershipOperation(IOwnershipRequest request, VirtualIdentit
         request is ChangeAttributes change && !(change.IsImport && Who.IsRoot)
             ? change.Set.Keys.Append(change.Removed).FirstOrDefault(ObjectAttributes.IsBucketSetting)
             : null;
-
-    /// <summary>Returns a warning if the change will not take effect, or an empty string.</summary>
-    private async Task<string> WarnAsync(DirectoryRecord? directory)
-    {
-        var ofKeys = Views.IneffectiveSettings.WarnOfAttributes((request as ChangeAttributes)?.Set ?? NoOptions);
-        string[] all = [ofKeys, await WarnOfLayoutAsync(directory)];
-        return string.Join("; ", all.Where(text => text.Length > 0));
-    }
 
     /// <summary>Returns a warning if the directory can no longer place new files, or an empty string.</summary>
     private async Task<string> WarnOfLayoutAsync(DirectoryRecord? directory)

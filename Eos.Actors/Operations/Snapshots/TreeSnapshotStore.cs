@@ -1,5 +1,6 @@
 using System.Globalization;
 using Eos.Api;
+using Eos.Fst;
 using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
@@ -88,6 +89,23 @@ internal sealed class TreeSnapshotStore(DirectoryId mark, OperationFacts facts, 
     /// <summary>Returns the totals of the preserved files, which lag by a few seconds.</summary>
     public async Task<TreeCounts> MeasureAsync() =>
         (await AskAsync(Lookup(mark, "")) as DirectoryProtocol.Found)?.Tree ?? default;
+
+    /// <summary>Returns the space that counts against the tree's limit, which lags like the totals.</summary>
+    /// <param name="timeout">The time after which the store counts as empty, or null to wait for it.</param>
+    public async Task<HeldSpace> MeasureSpaceAsync(TimeSpan? timeout = null)
+    {
+        var reply = await AskAsync(new QuotaProtocol.ReadQuota(mark, Facts.NewOp()), timeout);
+        var usage = BinMeter.Sum((reply as QuotaProtocol.QuotaRead)?.Usage ?? []);
+        var disks = Facts
+            .View()
+            .Filesystems.Values.Select(fs => fs.Report)
+            .Where(report => report.Status >= FstProtocol.ConfigStatus.ReadOnly)
+            .ToList();
+        var capacity = disks.Aggregate(0ul, (sum, report) => sum + report.Usage.Capacity);
+
+        // A single disk has one copy of a file, however many the file wants.
+        return new(usage.Logical, disks.Count == 1 ? usage.Logical : usage.Physical, capacity);
+    }
 
     /// <summary>Removes the directories, which must be empty. Returns false if one is not.</summary>
     public async Task<bool> RemoveAsync()

@@ -124,7 +124,7 @@ internal sealed class TreeSnapshotWorker(TreeDependencies dependencies, Director
         if (!tree.IsDue(time.Seconds) || pause.Check(DeletionKind.Expiry) == PauseCause.Clock)
             return;
 
-        var held = tree.MaxBytes > 0 ? (await InStoreAsync(store => store.MeasureAsync(), cancel)).Bytes : 0;
+        var held = tree.HasLimit ? await InStoreAsync(store => store.MeasureSpaceAsync(), cancel) : default;
         var mirror = MirrorSettings.Of(dependencies.Instance, new(tree.Top)) is null
             ? null
             : await dependencies.ReadAsync<MirrorStatus>(TreeRows.Key(new(tree.Top), TreeRows.Mirror));

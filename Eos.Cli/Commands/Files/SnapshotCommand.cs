@@ -142,8 +142,8 @@ internal static class SnapshotCommand
         var directory = TreeCommand.Directory();
         var limit = Value(
             "--limit",
-            "Create no snapshot while the preserved files have this size (default: 0, no limit).",
-            "bytes"
+            "Create no snapshot while the preserved files have this size or share of the disks; 0 means no limit (default: 25%).",
+            "size"
         );
         var command = new Command(
             "enable",

@@ -158,18 +158,10 @@ internal static class MirrorCommand
                     .Concat(Reports.OptionsOf(parsed, flags))
                     .ToList();
                 string[] paths = [path, parsed.GetValue(source) ?? ""];
-                if (verb == "add")
-                {
-                    await session.Client.AdministerAsync("mirror", "check", paths, options, cancel);
-                    await session.Client.MakeDirectoryAsync(path, parents: true, cancel: cancel);
-                    await foreach (var entry in session.Client.ListAsync(path, cancel: cancel))
-                        if (entry.Name != "proc" || path.TrimEnd('/').Split('/') is not ["", "eos", _])
-                            throw new EosException(Errno.NotEmpty, $"{path}: a new mirror needs an empty directory");
-                    await TreeCommand.AddAsync(session, path, cancel);
-                }
-                var report = await session.Client.AdministerAsync("mirror", verb, paths, options, cancel);
-                if (verb == "add")
-                    await RequireSourceAsync(session, path, cancel);
+                var report =
+                    verb == "add"
+                        ? await AddAsync(session, paths, options, cancel)
+                        : await session.Client.AdministerAsync("mirror", verb, paths, options, cancel);
                 Reports.WriteLines(session.Out, report.Lines);
                 return 0;
             }
@@ -177,22 +169,46 @@ internal static class MirrorCommand
         return command;
     }
 
-    /// <summary>Waits for the master's first contact with the source, and removes the mirror if that fails.</summary>
-    private static async Task RequireSourceAsync(Session session, string path, CancellationToken cancel)
+    /// <param name="paths">The mirror's directory and that of its source.</param>
+    private static async Task<Report> AddAsync(
+        Session session,
+        string[] paths,
+        List<KeyValuePair<string, string>> options,
+        CancellationToken cancel
+    )
+    {
+        var client = session.Client;
+        var path = paths[0];
+        await client.AdministerAsync("mirror", "check", paths, options, cancel);
+        await client.MakeDirectoryAsync(path, parents: true, cancel: cancel);
+        await MirrorTarget.RequireUnusedAsync(client, path, cancel);
+
+        var trees = await client.AdministerAsync("tree", "ls", [path], null, cancel);
+        await TreeCommand.AddAsync(session, path, cancel);
+        var report = await client.AdministerAsync("mirror", "add", paths, options, cancel);
+        if (await AwaitContactAsync(session, path, cancel) is not { } error)
+            return report;
+
+        // A tree that was there before keeps its feed and its snapshots.
+        await client.AdministerAsync("mirror", "rm", [path], [new("undo", "")], cancel);
+        if (trees.Records is not [var old] || old.ValueOf("border") == "open")
+            await client.AdministerAsync("tree", "rm", [path], null, cancel);
+        throw new EosException(Errno.Invalid, $"the source cannot be followed: {error}");
+    }
+
+    /// <summary>Waits for the master's first contact with the source. Returns the error if that fails.</summary>
+    private static async Task<string?> AwaitContactAsync(Session session, string path, CancellationToken cancel)
     {
         for (var polls = 0; polls < MaxPolls; polls++)
         {
             var status = (await session.Client.AdministerAsync("mirror", "status", [path], null, cancel)).Records[0];
             if (status.ValueOf("error") is { Length: > 0 } error && status.ValueOf("failed") == "0")
-            {
-                await session.Client.AdministerAsync("mirror", "rm", [path], null, cancel);
-                await session.Client.AdministerAsync("tree", "rm", [path], null, cancel);
-                throw new EosException(Errno.Invalid, $"the source cannot be followed: {error}");
-            }
+                return error;
             if (status.ValueOf("contact") != "0")
-                return;
+                break;
             await Task.Delay(PollInterval, cancel);
         }
+        return null;
     }
 
     private static Command Verify(Session session)

@@ -42,7 +42,7 @@ internal static class TreeCommand
         {
             add,
             Verb(session, "tree", "ls", "List the trees.", OptionalDirectory()),
-            Verb(session, "tree", "rm", "Stop recording changes and delete the feed. The files are kept.", Directory()),
+            Remove(session),
         };
     }
 
@@ -134,11 +134,7 @@ internal static class TreeCommand
     public static async Task<string> AddAsync(Session session, string directory, CancellationToken cancel)
     {
         var path = session.Path(directory);
-        while (
-            (await session.Client.AdministerAsync("tree", "ls", [path], null, cancel)).Records is [var old]
-            && old.ValueOf("state") == "ending"
-        )
-            await Task.Delay(PollInterval, cancel);
+        await WaitWhileEndingAsync(session, path, cancel);
         await session.Client.AdministerAsync("tree", "add", [path], null, cancel);
         using var progress = new ProgressLine(session);
         while (
@@ -157,6 +153,43 @@ internal static class TreeCommand
         }
 
         return path;
+    }
+
+    private static Command Remove(Session session)
+    {
+        var directory = Directory();
+        var snapshots = Flag("--snapshots", "Also remove the tree's schedule and all its snapshots, for good.");
+        var command = new Command("rm", "Stop recording changes and delete the feed. The files are kept.")
+        {
+            directory,
+            snapshots,
+        };
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            var path = session.Path(parsed.GetValue(directory)!);
+            var options = Reports.OptionsOf(parsed, [snapshots]);
+            var report = await session.Client.AdministerAsync("tree", "rm", [path], options, cancel);
+
+            // The next command usually adds a tree below this one.
+            if (parsed.GetValue(snapshots))
+                await WaitWhileEndingAsync(session, path, cancel);
+            Reports.Print(session, form, report);
+            return 0;
+        });
+        return command;
+    }
+
+    private static async Task WaitWhileEndingAsync(Session session, string path, CancellationToken cancel)
+    {
+        using var progress = new ProgressLine(session);
+        while (
+            (await session.Client.AdministerAsync("tree", "ls", [path], null, cancel)).Records is [var tree]
+            && tree.ValueOf("state") == "ending"
+        )
+        {
+            progress.ShowWaiting($"removing the tree {path}");
+            await Task.Delay(PollInterval, cancel);
+        }
     }
 
     private static Command AddWebhook(Session session)

@@ -18,7 +18,7 @@ public sealed class SnapshotDataTests(ServiceInstance instance) : IClassFixture<
 
     private string Live => _space.PathOf("f");
 
-    private string Old => _space.PathOf(".snap/s/f");
+    private string Old => _space.PathOf($".snap/{_space.Name}/f");
 
     public void Dispose() => _http.Dispose();
 
@@ -51,7 +51,7 @@ public sealed class SnapshotDataTests(ServiceInstance instance) : IClassFixture<
             var got = new MemoryStream();
             await instance.Client.GetAsync(Old, got);
             Assert.Equal(_old, got.ToArray());
-            Assert.Equal(file.Content.Checksum, (await _space.RecordAsync(".snap/s/f")).Content.Checksum);
+            Assert.Equal(file.Content.Checksum, (await _space.RecordAsync($".snap/{_space.Name}/f")).Content.Checksum);
             var url = (await instance.Client.OpenReadAsync(Old, [])).Url;
             foreach (var one in (Uri[])[before.Url, url, new($"{url}&{FstProtocol.ChainQuery}=0")])
             {
@@ -144,8 +144,9 @@ public sealed class SnapshotDataTests(ServiceInstance instance) : IClassFixture<
         if (holeBytes > 0)
             await WriteAsync(size + holeBytes);
         _old = await ReadAsync(Live);
-        await instance.MustAsync($"snapshot enable {_space.Directory}");
-        await instance.MustAsync($"snapshot create {_space.Directory} s");
+        await instance.MustAsync("snapshot schedule /eos/dev off");
+        await instance.MustAsync($"snapshot include {_space.Directory}");
+        await instance.MustAsync($"snapshot create /eos/dev {_space.Name}");
         return await _space.RecordAsync("f");
     }
 

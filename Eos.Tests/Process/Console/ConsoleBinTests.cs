@@ -67,9 +67,11 @@ public sealed class ConsoleBinTests(ConsoleInstance eos)
         await eos.EosAsync("user", "add", "locked", "--quota", "2K");
         await eos.EosAsync("recycle", "config", "--allowance", "100%");
         await StoreAsync($"{home}/checkpoint", new string('x', 3000));
-        await eos.EosAsync("snapshot", "schedule", home, "daily=30", "--allowance", "100%");
+        // A schedule that is set anew creates a snapshot at once.
+        await eos.EosAsync("snapshot", "schedule", "/eos/dev", "off");
+        await eos.EosAsync("snapshot", "schedule", "/eos/dev", "daily=30", "--allowance", "100%");
         await Eventually.Is(
-            () => eos.EosAsync("snapshot", "ls", home),
+            () => eos.EosAsync("ls", $"{home}/.snap"),
             list => list.Contains("@GMT"),
             "a snapshot exists"
         );

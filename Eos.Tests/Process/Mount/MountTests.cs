@@ -285,7 +285,7 @@ public sealed class MountTests(MountedInstance eos)
             fails FILE_LOCK_CONFLICT by bin 'get g locked'; fails FILE_LOCK_CONFLICT by daemon 'get g locked'
             exec 3>&-; soon by bin 'get g free'; cmp second free
 
-            eos snapshot enable $E; stamp=$(eos snapshot create $E | grep -o '@GMT.*')
+            stamp=$(eos snapshot create /eos/dev | grep -o '@GMT.*')
             by daemon 'put second own/f'; has_stamp() { by daemon 'allinfo own/f' | grep -F $stamp; }; soon has_stamp
             by daemon "get $stamp/own/f earlier"; cmp first earlier; fails NT_STATUS by daemon "put second $stamp/own/f"
             by daemon 'rename own renamed; mkdir own; put second own/f'; has_stamp

@@ -163,17 +163,16 @@ public sealed class S3NarrowingTests(OneNode one) : S3Test(one)
     {
         await Ann.PutAsync(B, "open/f", "text");
         await Ann.PutAsync(B, "closed/f", "text");
-        await MustAsync("snapshot", "enable", Folder);
-        await MustAsync("snapshot", "create", Folder, "s");
+        await MustAsync("snapshot", "create", "/eos/dev", "narrowed");
         var policy = PolicyOf($"'Effect':'Allow','Action':'s3:GetObject','NotResource':'arn:aws:s3:::{B}/closed/*'");
         using var s3 = new S3User(
             Node.Status.S3,
             await AssumeAsync(Node.Status.S3, new BasicAWSCredentials(Ann.Id, Ann.Secret), policy)
         );
 
-        Assert.Equal("text", await Ann.ReadAsync(B, ".snap/s/closed/f"));
-        Assert.Equal("text", await s3.ReadAsync(B, ".snap/s/open/f"));
-        await S3User.RefusedAsync("AccessDenied", s3.ReadAsync(B, ".snap/s/closed/f"));
+        Assert.Equal("text", await Ann.ReadAsync(B, ".snap/narrowed/closed/f"));
+        Assert.Equal("text", await s3.ReadAsync(B, ".snap/narrowed/open/f"));
+        await S3User.RefusedAsync("AccessDenied", s3.ReadAsync(B, ".snap/narrowed/closed/f"));
     }
 
     private static List<Statement> RandomPolicy(Random random, List<Target> targets)
@@ -282,12 +281,7 @@ public sealed class S3NarrowingTests(OneNode one) : S3Test(one)
             targets.Add(new(bucket, folder, stored.VersionId ?? "null", upload.UploadId, key));
         }
 
-        foreach (var path in (string[])[Folder, $"/eos/dev/teams/{team}/{shared}"])
-        {
-            await MustAsync("snapshot", "enable", path);
-            await MustAsync("snapshot", "create", path, "s");
-        }
-
+        await MustAsync("snapshot", "create", "/eos/dev", "s");
         return (["--user=2001", $"--user={member}", $"--team={team}", "--user=0"], targets);
     }
 

@@ -8,6 +8,7 @@ public sealed class FeedTests(MountedInstance eos)
 {
     private const string Functions = """
         export NO_PROXY='*' no_proxy='*'; port() { eos status | grep -oPm1 " $1=\K\S+"; }
+        if [[ $(eos tree ls -m) = *'path=/eos/dev '* ]]; then eos tree rm --snapshots /eos/dev; fi # Trees do not nest.
         changes() { eos changes "$@" | grep -v ^cursor | cut -d' ' -f2- | sed "s,$E/t,,g" | paste -sd'|'; }
         now() { eos changes $E/t --since now | cut -d' ' -f2; }
         """;

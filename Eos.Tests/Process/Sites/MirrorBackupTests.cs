@@ -26,6 +26,13 @@ public sealed class MirrorBackupTests : IAsyncLifetime
             a -r ann ann mkdir $H/ann/d; put "a -r ann ann" $H/ann/d/thesis text; put "a -r ann ann" $H/ann/gone notes
             a -r ann ann attr set user.color=red $H/ann/d/thesis; a -r ann ann ln $H/ann/link d/thesis
             put "a -r bob bob" $H/bob/diary private; put "a -r bob bob" $H/bob/binned old; a -r bob bob rm $H/bob/binned
+
+            # The image's administrator makes the second site used only once the home has an entry.
+            b user add admin --admin --uid 69999; b mkdir /eos/b/home/admin/used
+            a token --path /eos/a/ --tree --owner root --expires 1d > early.token
+            fails 'home/admin/used exists' b mirror add /eos/b --from https://site-a:8443 /eos/a \
+                --token-file early.token --authority a.pem
+            b rmdir /eos/b/home/admin/used
             """
         );
         await _sites.FollowAsync(Guide.Mirror, "Set up the mirror");

@@ -43,6 +43,8 @@ public sealed class MirrorTests : IAsyncLifetime
         await _sites.RunAsync(
             """
             a vid anonymous off; b vid anonymous off
+            fails 'eos tree rm --snapshots /eos/a' a tree add $A
+            a tree rm --snapshots /eos/a; b tree rm --snapshots /eos/b
             a tree add $A --feed; a token --path $A/ --tree --owner root --expires 365d > a.token
             b mirror add $B --from https://site-a:8443 $A --token-file a.token --authority a.pem --accounts; same
             has u:4005:rx b attr ls $B/d; lacks lru b attr ls $B/d

@@ -237,7 +237,6 @@ public sealed class SyncServerTests(OneNode one) : S3Test(one)
             """
         );
         await Ann.PutBucketAsync(Old);
-        await MustAsync("snapshot", "schedule", Copy, "daily=1");
 
         var outcome = await ImportAsync(minio);
 

@@ -23,7 +23,7 @@ public sealed class TakeoverTests : IAsyncLifetime
         }
         END
         source functions; link 0
-        for site in a b; do start site-$site --set eos.instance=$site; done
+        for site in a b; do start site-$site --set eos.instance=$site --set eos.gateway.snapshots=off; done
         for site in a b; do $site network plain on; done
         """;
 

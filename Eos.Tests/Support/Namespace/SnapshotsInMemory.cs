@@ -68,10 +68,11 @@ internal sealed class SnapshotsInMemory
         }
     }
 
+    /// <summary>Enables snapshots without a limit, because the files of most tests exceed the tiny disks.</summary>
     public SnapshotsInMemory Enable()
     {
         AddTree();
-        Assert.IsType<Report>(Try($"enable {_top}"));
+        Assert.IsType<Report>(Try($"enable {_top} --limit=0"));
         Assert.Null(InStore(store => store.CreateAsync()));
         var (mark, top) = (Mark, Top);
         Assert.Null(Eos.Do(context => new TreeSnapshotMarker(mark, Eos.Facts, context).MarkAsync(_top, top)));
@@ -89,7 +90,7 @@ internal sealed class SnapshotsInMemory
     public void Create(string name)
     {
         Assert.IsType<InstanceProtocol.Changed>(
-            Change(now => TreeSnapshotChanges.Create(now, Mark, new(0, 0, name, Eos.Now.Seconds), 0))
+            Change(now => TreeSnapshotChanges.Create(now, Mark, new(0, 0, name, Eos.Now.Seconds), default))
         );
     }
 

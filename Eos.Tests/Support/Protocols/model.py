@@ -658,6 +658,7 @@ def main():
     node = Node(folder)
     try:
         node.start()
+        admin("tree rm --snapshots /eos/dev")  # Each seed chooses whether its directory is a tree.
         return search(node, int(sys.argv[1]), sys.argv[2], "--all" in sys.argv)
     finally:
         node.stop()

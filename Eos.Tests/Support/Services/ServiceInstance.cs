@@ -108,6 +108,8 @@ public class ServiceInstance : IAsyncLifetime
         var space = new TestSpace(this, $"s{++_spaces}", hasPacks);
         await space.AddAsync(0, nodes);
         await MustAsync($"mkdir {space.Directory}");
+        // The tests count replicas, which the snapshot of a full hour would keep after a deletion.
+        await MustAsync($"snapshot exclude {space.Directory}");
         await MustAsync(
             layout == "plain"
                 ? $"attr set sys.forced.layout=plain {space.Directory}"

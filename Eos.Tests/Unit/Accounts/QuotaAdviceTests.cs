@@ -193,7 +193,12 @@ public sealed class QuotaAdviceTests
 
     private void AddScheduled(string name) =>
         _tree.Change(now =>
-            TreeSnapshotChanges.Create(now, _tree.Mark, new(0, 0, name, Eos.Now.Seconds) { IsScheduled = true }, 0)
+            TreeSnapshotChanges.Create(
+                now,
+                _tree.Mark,
+                new(0, 0, name, Eos.Now.Seconds) { IsScheduled = true },
+                default
+            )
         );
 
     /// <summary>Stores a file as root, whom no quota stops, and deletes it as Dora.</summary>

@@ -192,5 +192,7 @@ public class HistoryAllowanceTests
     }
 
     private IEnumerable<string> Warnings() =>
-        Eos.Do(context => TreeSnapshotHealth.CheckAsync(context, Eos.Facts)).Select(problem => problem.Text);
+        Eos.Do(context => TreeSnapshotHealth.CheckAsync(context, Eos.Facts))
+            .Where(problem => problem.Level == HealthLevel.Warning)
+            .Select(problem => problem.Text);
 }

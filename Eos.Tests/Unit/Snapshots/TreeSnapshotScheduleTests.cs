@@ -41,10 +41,10 @@ public class TreeSnapshotScheduleTests
     {
         Schedule("hourly=3");
         Run(halfHours: 4);
-        Assert.Empty(TreeSnapshotHealth.Check(_tree.Settings, 0, _eos.Now));
+        Assert.Empty(TreeSnapshotHealth.Check(_tree.Settings, default, _eos.Now));
 
         _eos.Now += TimeSpan.FromDays(9);
-        Assert.Contains("missed", Assert.Single(TreeSnapshotHealth.Check(_tree.Settings, 0, _eos.Now)).Text);
+        Assert.Contains("missed", Assert.Single(TreeSnapshotHealth.Check(_tree.Settings, default, _eos.Now)).Text);
         Run(halfHours: 1);
         Assert.Equal(3, Names.Count());
     }
@@ -133,7 +133,7 @@ public class TreeSnapshotScheduleTests
         Run(halfHours: 10);
         _tree.Must($"pause {Top}");
         Run(halfHours: 10, heldBytes: 1);
-        Assert.Contains("paused", Assert.Single(TreeSnapshotHealth.Check(_tree.Settings, 0, _eos.Now)).Text);
+        Assert.Contains("paused", Assert.Single(TreeSnapshotHealth.Check(_tree.Settings, default, _eos.Now)).Text);
 
         _tree.Must($"resume {Top}");
         Assert.Equal(before.Serialize(), _tree.Settings.Serialize());
@@ -226,8 +226,8 @@ public class TreeSnapshotScheduleTests
             Assert.IsType<InstanceProtocol.Changed>(
                 _tree.Change(now =>
                     heldBytes > 0
-                        ? TreeSnapshotChanges.SkipIfFull(now, _tree.Mark, _eos.Now, heldBytes)
-                        : TreeSnapshotChanges.CreateIfDue(now, _tree.Mark, _eos.Now, 0, 0)
+                        ? TreeSnapshotChanges.SkipIfFull(now, _tree.Mark, _eos.Now, new(heldBytes, heldBytes, 0))
+                        : TreeSnapshotChanges.CreateIfDue(now, _tree.Mark, _eos.Now, 0, default)
                 )
             );
             _tree.Change(now => TreeSnapshotChanges.RemoveExpired(now, _tree.Mark, _eos.Now));

@@ -327,7 +327,11 @@ public class TreeSnapshotTests
         Assert.Equal(Errno.NoSpace, ErrorOf(_tree.Try($"create {Top} x")));
         Assert.Contains(
             "limit",
-            Assert.Single(_eos.Do(context => Eos.Admin.TreeSnapshotHealth.CheckAsync(context, _eos.Facts))).Text
+            Assert
+                .Single(_eos.Do(context => Eos.Admin.TreeSnapshotHealth.CheckAsync(context, _eos.Facts)), problem =>
+                    problem.Section == "snapshots"
+                )
+                .Text
         );
         Assert.Equal(10ul, _tree.Read($"{Old}/d/f"));
     }

@@ -53,7 +53,7 @@ internal sealed class SimulatedNode
             eos {
               persistence { journal-plugin = simulated-store, snapshot-plugin = simulated-snapshots }
               namespace { snapshot-every = 1000000, rest-after = 1h }
-              gateway.users-refresh = 1h
+              gateway { users-refresh = 1h, snapshots = off }
               views.offline-after = 1h
             }
             """
