@@ -92,7 +92,7 @@ public sealed class ConsoleBinTests(ConsoleInstance eos)
         await tab.CaptureAsync("bin-early");
 
         // The instance is shared, and other tests expect it to be healthy.
-        await eos.EosAsync("snapshot", "allowance", home, "off");
+        await eos.EosAsync("snapshot", "allowance", "/eos/dev", "off");
         await eos.EosAsync("user", "set", "locked", "--quota", "1M");
         Assert.Empty(tab.Faults);
     }
