@@ -67,7 +67,7 @@ internal sealed class FirstDayNodes(string folder) : IAsyncDisposable
 
     public async Task StartAsync()
     {
-        await AddNodeAsync("--tls", "--posix");
+        await AddNodeAsync("--tls");
         while (_nodes.Count < Count)
         {
             var token = await Admin.RunAsync(["node", "token"]);

@@ -24,20 +24,12 @@ internal static class ContainerDefaults
             return options;
 
         var given = NodeConfig.GivenOrSaved(options);
-        var isNew = !NodeSetup.HasRun(options.Data);
         var defaults = ForNetwork(options, given)
             .Concat(ForPublicUrl(variable(PublicUrlVariable) ?? ""))
             .Where(setting => !given.HasPath(setting.Key))
             .Select(setting => SettingsFile.ParseOverride($"{setting.Key}={setting.Value}"))
             .Aggregate(options.Embedded, (all, setting) => all.SafeWithFallback(setting));
-
-        // This default is saved like --posix, which a later start may then be given.
-        var isPosix = isNew && options.Token is null && !given.HasPath(NodeSetup.PermissionsKey);
-        return options with
-        {
-            Embedded = defaults,
-            Shorthands = isPosix ? options.Shorthands.SetItem(NodeSetup.PermissionsKey, "posix") : options.Shorthands,
-        };
+        return options with { Embedded = defaults };
     }
 
     private static IEnumerable<(string Key, string Value)> ForNetwork(HostOptions options, Config given)

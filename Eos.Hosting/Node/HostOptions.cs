@@ -42,7 +42,6 @@ public sealed record HostOptions(
           --host NAME       host name or address at which other machines reach the node; default: loopback only, or
                             with --join the address of this machine
           --bind ADDRESS    address to listen on, if it must be one only; default: all interfaces with --host
-          --posix           give a new instance POSIX permissions: a file's own mode counts
           --disk PATH       empty folder on a disk for file contents; can be repeated; default: the data folder
           --join TOKEN      join an instance, with a token printed by its newest node or by eos node token
           --rejoin TOKEN    join again with a node that has run before; moves its metadata aside and keeps its disks
@@ -65,7 +64,7 @@ public sealed record HostOptions(
         "--host=",
         "--bind=",
         "--tls",
-        "--posix",
+        "--posix", // This option is accepted and ignored, because every new instance has POSIX permissions.
         "--disk=",
         "--join=",
         "--rejoin=",
@@ -85,7 +84,7 @@ public sealed record HostOptions(
     /// <summary>Whether the node is a process of its own, and not embedded in an application.</summary>
     internal bool IsStandalone { get; init; }
 
-    /// <summary>The settings from --bind, --tls and --posix. They are saved in the data folder.</summary>
+    /// <summary>The settings from --bind and --tls. They are saved in the data folder.</summary>
     internal ImmutableDictionary<string, string> Shorthands { get; init; } = [];
 
     internal ImmutableArray<string> Disks { get; init; } = [];
@@ -167,7 +166,6 @@ public sealed record HostOptions(
         {
             (Key: NodeAddresses.BindKey, Value: given["--bind"]),
             (Key: NodeSetup.TlsKey, Value: given.Has("--tls") ? "on" : null),
-            (Key: NodeSetup.PermissionsKey, Value: given.Has("--posix") ? "posix" : null),
         }
             .Where(one => one.Value is not null)
             .ToImmutableDictionary(one => one.Key, one => one.Value!);

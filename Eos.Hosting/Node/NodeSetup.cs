@@ -17,8 +17,7 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
 {
     public const string PortKey = "akka.remote.dot-netty.tcp.port",
         ClusterKey = "eos.qdb.cluster",
-        TlsKey = "eos.http.ssl.automatic",
-        PermissionsKey = "eos.gateway.permissions";
+        TlsKey = "eos.http.ssl.automatic";
 
     private const string FilesystemsKey = "eos.fst.filesystems",
         InstanceKey = "eos.instance";
@@ -74,10 +73,6 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
             );
         if (!joins)
             CheckIdentity(_explicitConfig, record, folder.Path);
-        if (!isNew && options.Shorthands.ContainsKey(PermissionsKey) && !record.Settings.ContainsKey(PermissionsKey))
-            throw new ConfigurationException(
-                "--posix applies only to a new instance: switch an existing tree with 'eos permissions posix PATH'"
-            );
         NodeConfig.Listening(NodeConfig.GivenOrSaved(options));
 
         var disks = NewDisks(options, record);

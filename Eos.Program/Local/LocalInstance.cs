@@ -221,7 +221,7 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
         if (TextFile.Read(PathOf("qdb.cluster")) is { } cluster)
             settings.Add($"{NodeSetup.ClusterKey}={cluster}");
         if (Listens)
-            settings.AddRange(["eos.http.bind=0.0.0.0", "eos.resp.bind=0.0.0.0"]);
+            settings.AddRange(["eos.http.bind=0.0.0.0", "eos.resp.bind=0.0.0.0", .. CertificateSettings()]);
         var isMember = Founders.Contains(node.RemotingAddress) || File.Exists(node.PathOf(AddedNodeMarker));
         return
         [
@@ -232,6 +232,14 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
             .. Home.Variable("EOS_HOST_CONFIG") is { } file ? ["--config", file] : Array.Empty<string>(),
         ];
     }
+
+    /// <summary>Lets the certificates cover this machine's name, unless a configuration file may list names.</summary>
+    private static string[] CertificateSettings() =>
+        Dns.GetHostName() is var name
+        && Uri.CheckHostName(name) == UriHostNameType.Dns
+        && Home.Variable("EOS_HOST_CONFIG") is null
+            ? [$"eos.http.ssl.names={name}", $"eos.http.ssl.permitted-names={name}"]
+            : [];
 
     /// <summary>Returns a node's member list. An added node that listed itself would form its own store.</summary>
     private IEnumerable<string> MembersFor(LocalNode node) =>

@@ -34,7 +34,7 @@ public sealed class SignOnGuideTests : IAsyncLifetime
             """
             sed -i /^eos.oidc/d host1/eos.conf
             on host1 install -d -o eos /srv/eos
-            on host1 sudo -u eos eos server --init --host host1 --disk /srv/eos --tls --posix
+            on host1 sudo -u eos eos server --init --host host1 --disk /srv/eos
             on host1 systemctl start eos
             provide http://localhost:9400; ready
             """

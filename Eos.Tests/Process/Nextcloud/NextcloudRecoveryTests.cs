@@ -47,7 +47,7 @@ public sealed class NextcloudRecoveryTests(NextcloudSite site) : IClassFixture<N
             enroll bob; echo '10.9.0.1 storage' >>/etc/hosts; SERVER=https://storage:8444
             synced bob-1; save bob-1/home/d/old first; synced bob-1
             on box install -d -o eos /srv/eos
-            on box sudo -u eos eos server --init --host box --disk /srv/eos --tls --posix; on box systemctl start eos
+            on box sudo -u eos eos server --init --host box --disk /srv/eos; on box systemctl start eos
             admin token --path /eos/dev/ --tree --owner root --expires 1d >/mnt/source.token
             admin tree add /eos/dev --feed
             soon on box eos mirror add /eos/dev --from https://host1:8443 /eos/dev --accounts \

@@ -41,14 +41,13 @@ public sealed class ContainerDefaultsTests : IDisposable
     public void An_argument_adds_to_the_defaults(string arguments)
     {
         Assert.Equal("0.0.0.0", SettingsOf(arguments).GetString(NodeAddresses.BindKey));
-        Assert.Equal("posix", SettingsOf(arguments).GetString(NodeSetup.PermissionsKey));
         Assert.Equal(arguments == "--tls", HttpOf(arguments).EncryptsContents);
     }
 
     [Fact]
     public void A_configuration_file_and_saved_settings_override_the_defaults()
     {
-        File.WriteAllText(_folder.Of("eos.conf"), "eos.gateway.permissions = eos");
+        File.WriteAllText(_folder.Of("eos.conf"), "eos.http.relay-contents = off");
         NodeRecord.Change(_folder.Path, record =>
             record with
             {
@@ -57,18 +56,8 @@ public sealed class ContainerDefaultsTests : IDisposable
         );
         var arguments = $"--config {_folder.Of("eos.conf")}";
 
-        Assert.Equal("eos", SettingsOf(arguments).GetString(NodeSetup.PermissionsKey));
+        Assert.False(HttpOf(arguments).RelaysContents);
         Assert.Equal("127.0.0.1", SettingsOf(arguments).GetString(NodeAddresses.BindKey));
-    }
-
-    [Fact]
-    public async Task An_existing_instance_keeps_its_kind_of_permissions()
-    {
-        Directory.CreateDirectory(_folder.Of("qdb"));
-
-        await SetUpAsync("");
-
-        Assert.False(SettingsOf("").HasPath(NodeSetup.PermissionsKey));
     }
 
     [Fact]
@@ -79,7 +68,7 @@ public sealed class ContainerDefaultsTests : IDisposable
 
         await SetUpAsync("--bind 0.0.0.0 --posix");
 
-        Assert.Equal("posix", SettingsOf("").GetString(NodeSetup.PermissionsKey));
+        Assert.NotNull(HttpOf("").Tls);
     }
 
     [Fact]
