@@ -37,7 +37,10 @@ public sealed class GuideMoveTests(GuideNode node) : IClassFixture<GuideNode>
         SssClient.WriteKeytab(folder.Of("keytab"), new SssClient(1, new string('a', 64)).Line("eos", "root"));
         await old.StartAsync("--set", $"eos.root.authentication.sss-keytab={folder.Of("keytab")}");
         await File.WriteAllTextAsync(folder.Of("text"), "text\n");
-        await Child.RunAsync("sh", ["-ec", $"cd {folder.Path}; mkdir pair; cp text pair/a; ln pair/a pair/b"]);
+        await Child.RunAsync(
+            "sh",
+            ["-ec", $"cd {folder.Path}; chmod 755 .; mkdir pair; cp text pair/a; ln pair/a pair/b"]
+        );
         string[] commands =
         [
             "mkdir -p /eos/dev/old/closed",

@@ -152,7 +152,8 @@ public sealed class SyncServerTests(OneNode one) : S3Test(one)
             }
         );
         Assert.Equal((2, 1 << 20), (part.PartsCount, part.ContentLength));
-        (await ImportAsync(minio, Check)).MustBe(Errno.None, "equal: part boundaries: 1\n");
+        (await ImportAsync(minio, Check)).MustBe(Differs, "differs: headers: 1\n"); // Eos encodes what is not ASCII.
+        (await ImportAsync(minio, $"{Check} --accept headers")).MustBe(Errno.None, "equal: part boundaries: 1\n");
     }
 
     [MinioFact]
