@@ -29,7 +29,7 @@ internal sealed class HostNodes : IAsyncDisposable
     /// <summary>The addresses at which clients reach the nodes.</summary>
     public IEnumerable<string> Addresses => _remoting.Select(port => $"127.0.0.1:{port}");
 
-    /// <summary>Starts the nodes. The first one creates the keytab that they all share.</summary>
+    /// <summary>Starts the nodes. They share a keytab without a Redis password, as redis-server has none.</summary>
     /// <param name="settings">Returns the settings of each node, as key=value.</param>
     /// <param name="program">The Eos.Host.dll of another build, or null for this build.</param>
     /// <param name="ports">The remoting ports, or null for free ones. Nodes with data must keep theirs.</param>
@@ -51,7 +51,9 @@ internal sealed class HostNodes : IAsyncDisposable
             for (var i = 0; i < count; i++)
             {
                 var data = Directory.CreateDirectory(Path.Combine(folder, $"node{i + 1}")).FullName;
-                if (i > 0)
+                if (i == 0)
+                    Client.Keytab.OpenOrCreate(nodes.Keytab);
+                else
                     File.Copy(nodes.Keytab, Path.Combine(data, "keytab"));
                 List<string> arguments =
                 [
@@ -71,10 +73,6 @@ internal sealed class HostNodes : IAsyncDisposable
                     arguments.AddRange(["--member", place]);
                 nodes._starts.Add((data, arguments));
                 nodes.Start(i);
-                await ServerProcess.UntilAsync(
-                    () => Task.FromResult(File.Exists(nodes.Keytab) && new FileInfo(nodes.Keytab).Length > 0),
-                    "the keys of the first node"
-                );
             }
             return nodes;
         }

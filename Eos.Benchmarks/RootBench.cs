@@ -48,6 +48,7 @@ public sealed class RootBench : IBenchmark
                     "eos.gateway.replicas=1",
                 ]
             );
+            await OpenToEverybodyAsync(nodes);
             await using var rival = await StartXRootDAsync(folder, ports[1]);
             List<Target> targets = [new(ports[0], EosPath)];
             if (rival is not null)
@@ -60,6 +61,14 @@ public sealed class RootBench : IBenchmark
         {
             Directory.Delete(folder, recursive: true);
         }
+    }
+
+    /// <summary>Serves clients without credentials, as the XRootD server of the comparison does.</summary>
+    private static async Task OpenToEverybodyAsync(HostNodes nodes)
+    {
+        await using var client = nodes.Connect();
+        await client.ChangeModeAsync("/eos/dev", Kernel.Modes.Parse("777"));
+        await client.AdministerAsync("vid", "anonymous", ["on"]);
     }
 
     private static async Task CompareAsync(string folder, List<Target> targets)

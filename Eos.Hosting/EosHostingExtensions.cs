@@ -18,8 +18,8 @@ public static class EosHostingExtensions
 {
     /// <summary>
     /// Adds an Eos node, which starts and stops with the host. The application's remoting, clustering and persistence
-    /// settings apply whether they are made before or after this call. If remoting is not configured, the system
-    /// accepts only local connections, on any free port.
+    /// settings apply whether they are made before or after this call. If neither remoting nor seed nodes are
+    /// configured, no other process can connect to the actor system.
     /// </summary>
     /// <param name="builder">The application's actor system.</param>
     /// <param name="dataFolder">The folder that holds the node's data. It is created if it is missing.</param>

@@ -19,13 +19,14 @@ internal static class LocalCommands
                 + "\nWith - as TOKEN, the token is read from standard input. --init also saves each --set."
         ),
         (
-            "up [--nodes N] [--fs N] [--data DIR] [--listen]",
+            "up [--nodes N] [--fs N] [--data DIR] [--listen | --anonymous]",
             """
             Start a local instance, or restart its stopped nodes, and wait until it is ready.
               --nodes N    number of nodes; missing nodes are added (default: the current number, or 1)
               --fs N       number of filesystems per node
               --data DIR   data directory (default: EOS_DATA, else ~/.local/state/eos/data; .eos/data in a checkout)
               --listen     accept remote connections on the HTTP, data and Redis ports
+              --anonymous  serve local clients without credentials, and let them write in a new instance
             """
         ),
         ("status [--data DIR]", "Show the status and ports of each local node."),

@@ -106,11 +106,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
                 AdoptSettings(p.State);
             recalls.Tell(new RightsRecallActor.Adopted(p, _vid));
         });
-        Receive<IFinal>(made =>
-        {
-            if (made is Done { Warning: { Length: > 0 } warning })
-                Context.GetLogger().Warning("{0}", warning);
-        });
+        Receive<IFinal>(_ => { }); // A top directory is reported by Finished.
         Receive<HostNames.Resolved>(found =>
             _hostNames.Complete(found, parts.SteadyClock.Now).ForEach(w => StartRequest(w.Request, w.Client))
         );

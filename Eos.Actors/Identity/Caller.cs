@@ -13,11 +13,11 @@ namespace Eos.Identity;
 [Wire("caller")]
 public sealed partial record Caller([Field(1)] uint Uid, [Field(2)] uint Gid)
 {
-    /// <summary>The uid of the administrator. Members of <see cref="AdminGroup"/> are administrators too.</summary>
+    /// <summary>The uid that a mapping rule assigns to make an administrator, like <see cref="AdminGroup"/>.</summary>
     public const uint AdminUser = 3;
     public const uint AdminGroup = 4;
 
-    /// <summary>The uid that may read everything, which EOS's own services use.</summary>
+    /// <summary>The uid that a mapping rule assigns to let a service read everything.</summary>
     public const uint DaemonUser = 2;
 
     public static readonly Caller Root = new(0, 0);
@@ -105,13 +105,24 @@ public sealed partial record Caller([Field(1)] uint Uid, [Field(2)] uint Gid)
     [Field(29)]
     internal uint? PrincipalUid { get; init; }
 
+    /// <summary>
+    /// Whether a mapping rule has assigned <see cref="AdminUser"/> or <see cref="AdminGroup"/>. The ids alone give no
+    /// role, because operating systems use them for other purposes.
+    /// </summary>
+    [Field(330)]
+    internal bool IsAdminByRule { get; init; }
+
+    /// <summary>Whether a mapping rule has assigned <see cref="DaemonUser"/>.</summary>
+    [Field(331)]
+    internal bool IsDaemonByRule { get; init; }
+
     /// <summary>Whether the caller is root. Like all roles, it does not apply to a token bearer or grantee.</summary>
     public bool IsRoot => Uid == 0 && HasRoles;
 
-    public bool IsAdmin => HasRoles && (Uid == AdminUser || IsIn(AdminGroup));
+    public bool IsAdmin => HasRoles && IsAdminByRule && (Uid == AdminUser || IsIn(AdminGroup));
 
     /// <summary>Whether the caller is the daemon user, which may read everything.</summary>
-    public bool IsDaemon => Uid == DaemonUser && HasRoles;
+    public bool IsDaemon => HasRoles && IsDaemonByRule && Uid == DaemonUser;
 
     /// <summary>Whether the caller is root, a sudoer or an administrator.</summary>
     public bool IsPrivileged => IsRoot || IsSudoer || IsAdmin;
@@ -119,6 +130,19 @@ public sealed partial record Caller([Field(1)] uint Uid, [Field(2)] uint Gid)
     private bool HasRoles => Token is null && Grant is null;
 
     public bool IsIn(uint gid) => Gid == gid || Gids.Contains(gid);
+
+    /// <summary>Adds the roles of those of the caller's ids that a mapping rule assigns.</summary>
+    internal Caller WithRolesOf(ICollection<uint> uids, ICollection<uint> gids) =>
+        this with
+        {
+            IsAdminByRule =
+                IsAdminByRule
+                || (Uid == AdminUser && uids.Contains(Uid))
+                || (IsIn(AdminGroup) && gids.Contains(AdminGroup)),
+            IsDaemonByRule = IsDaemonByRule || (Uid == DaemonUser && uids.Contains(Uid)),
+        };
+
+    internal Caller WithoutRoles() => this with { IsAdminByRule = false, IsDaemonByRule = false };
 
     internal ShareScope? ShareIn(DirectoryId directory) =>
         Shares.IsEmpty ? null : Shares.FirstOrDefault(scope => scope.Directory == directory);

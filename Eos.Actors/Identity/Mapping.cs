@@ -126,7 +126,7 @@ public static class Mapping
             .Select(p => new MapRule(p, $"key:{c.Key}"))
             .FirstOrDefault(book.Maps.ContainsKey);
         return rule.Protocol is null ? who
-            : ToIdentity(Ids(book.Maps[rule], who), who, users) is var known
+            : Assign(book.Maps[rule], who, users) is var known
                 ? known with
                 {
                     Caller = known.Caller with { Key = c.Key },
@@ -145,13 +145,13 @@ public static class Mapping
         var rule = new MapRule(c.Protocol, c.Name);
         if (c.Proof == Proof.Proxy && !book.Maps.ContainsKey(rule))
             rule = new MapRule(Credentials.ProtocolOf(Proof.Certificate), c.Name);
-        return book.Maps.TryGetValue(rule, out var ids) ? ToIdentity(Ids(ids, who), who, users) : who;
+        return book.Maps.TryGetValue(rule, out var ids) ? Assign(ids, who, users) : who;
     }
 
     /// <summary>Applies the <c>-voms</c> and <c>-oauth2</c> rules of <c>vid set map</c>.</summary>
     private static VirtualIdentity ByEndorsement(Credentials c, VirtualIdentity who, VidBook book, UserBook users) =>
         c.Endorsement?.RulesFor(c.Name).FirstOrDefault(book.Maps.ContainsKey) is { Protocol: not null } rule
-            ? ToIdentity(Ids(book.Maps[rule], who), who, users)
+            ? Assign(book.Maps[rule], who, users)
             : who;
 
     private static Mapped ByToken(Credentials c, VirtualIdentity who, VidBook book, UserBook users, TokenCheck check)
@@ -201,16 +201,19 @@ public static class Mapping
         return new TokenIssuer(uid, gid, gids, [.. gids.Append(gid).Distinct().Select(users.Group)]);
     }
 
-    private static VirtualIdentity WithMemberships(VirtualIdentity who, VidBook book) =>
-        who with
+    private static VirtualIdentity WithMemberships(VirtualIdentity who, VidBook book)
+    {
+        var caller = who.Caller with
+        {
+            IsSudoer = who.Caller.Token is null ? IsSudoer(who, book) : who.Caller.IsSudoer,
+            Gids = [.. who.Caller.Gids.Union(book.Gids.GetValueOrDefault(who.Uid, []))],
+        };
+        return who with
         {
             Uids = [who.Uid, .. book.Uids.GetValueOrDefault(who.Uid, []).Where(u => u != who.Uid)],
-            Caller = who.Caller with
-            {
-                IsSudoer = who.Caller.Token is null ? IsSudoer(who, book) : who.Caller.IsSudoer,
-                Gids = [.. who.Caller.Gids.Union(book.Gids.GetValueOrDefault(who.Uid, []))],
-            },
+            Caller = WithRolesOfMemberships(caller, who.Uid, book),
         };
+    }
 
     private static bool IsSudoer(VirtualIdentity who, VidBook book) => who.Uid == 0 || book.Sudoers.Contains(who.Uid);
 
@@ -237,7 +240,7 @@ public static class Mapping
         return new Mapped(
             role with
             {
-                Caller = WithMemberships(role, book).Caller with
+                Caller = WithRolesOfMemberships(WithMemberships(role, book).Caller, who.Uid, book) with
                 {
                     IsSudoer = who.Caller.Token is null && IsSudoer(role, book),
                 },
@@ -248,8 +251,17 @@ public static class Mapping
         );
     }
 
-    private static (uint Uid, uint Gid) Ids(MappedIds ids, VirtualIdentity who) =>
-        (ids.Uid ?? who.Uid, ids.Gid ?? who.Gid);
+    /// <summary>Returns the caller with the ids of a mapping rule, and with the roles of those ids.</summary>
+    private static VirtualIdentity Assign(MappedIds ids, VirtualIdentity who, UserBook users)
+    {
+        var mapped = ToIdentity((ids.Uid ?? who.Uid, ids.Gid ?? who.Gid), who, users);
+        var caller = mapped.Caller.WithRolesOf(ids.Uid is { } uid ? [uid] : [], ids.Gid is { } gid ? [gid] : []);
+        return mapped with { Caller = caller };
+    }
+
+    /// <summary>Adds the roles of those of the caller's ids that a user's membership rules list.</summary>
+    private static Caller WithRolesOfMemberships(Caller caller, uint member, VidBook book) =>
+        caller.WithRolesOf(book.Uids.GetValueOrDefault(member, []), book.Gids.GetValueOrDefault(member, []));
 
     /// <summary>Returns the caller with the given uid and gid, and that user's supplementary groups.</summary>
     private static VirtualIdentity ToIdentity(
@@ -267,7 +279,7 @@ public static class Mapping
         {
             Name = name,
             Uids = [ids.Uid],
-            Caller = who.Caller with
+            Caller = who.Caller.WithoutRoles() with
             {
                 Uid = ids.Uid,
                 Gid = ids.Gid,

@@ -75,7 +75,7 @@ public sealed record VidBook
     public TokenSudo TokenSudo { get; init; }
 
     /// <summary>Whether callers that map to nobody and have no token are rejected.</summary>
-    internal bool RefusesAnonymous { get; init; }
+    internal bool RefusesAnonymous { get; init; } = true;
 
     /// <summary>Whether S3 serves public buckets despite <see cref="RefusesAnonymous"/>.</summary>
     internal bool AllowsPublicBuckets { get; init; }
@@ -119,7 +119,7 @@ public sealed record VidBook
         if (key == "publicaccesslevel")
             return Digits.TryParse(value, out int level) ? this with { PublicAccessLevel = level } : this;
         if (key == AnonymousKey)
-            return this with { RefusesAnonymous = value == "off" };
+            return this with { RefusesAnonymous = value != "on" };
         if (key == PublicBucketsKey)
             return this with { AllowsPublicBuckets = value == "on" };
         if (key == "tokensudo")

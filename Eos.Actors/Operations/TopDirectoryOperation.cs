@@ -9,15 +9,14 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Creates <c>/eos/INSTANCE</c> when a gateway starts. A new instance gets tokens, lifecycle rules, an allowance for
-/// recycle bins and, if remotely reachable, restricted permissions and redundancy. An existing one is unchanged, with a
-/// warning if it lacks those two.
+/// Creates <c>/eos/INSTANCE</c> when a gateway starts. A new instance gets a top directory that only root can write,
+/// tokens, lifecycle rules, an allowance for recycle bins, its number of replicas and scheduled snapshots. An existing
+/// one is unchanged.
 /// </summary>
 internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, OperationFacts facts)
     : Operation(head, who, facts)
 {
-    private static readonly uint Open = Modes.Parse("2777"),
-        Closed = Modes.Parse("755");
+    private static readonly uint TopMode = Modes.Parse("755");
 
     private readonly Head _head = head;
 
@@ -34,23 +33,18 @@ internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, Oper
 
     private async Task<IFinal> CreateAsync()
     {
-        var settings = Facts.Settings;
         var found = await new StatOperation(new Stat(_head, Top), Who, Facts).RunAsync(Context);
-        if (found is Status && !settings.IsReachable)
-            return new Done(Op);
-        if (found is Status stored)
+        if (found is Status)
         {
             // An empty change reads the configuration, which this gateway may not have received yet.
             await Context.AskInstanceAsync(new InstanceProtocol.Change(Op, _ => Revision.None));
-            return new Done(Op) { Warning = string.Join("; ", RisksOf(stored.Entry)) };
+            return new Done(Op);
         }
         if (found is not Refused { Why: Errno.NoEntry })
             return found;
 
         // Configure first, because the instance counts as initialized once its top directory exists.
-        return await ChangeInstanceAsync(FirstConfiguration)
-            ?? await SetPermissionsAsync()
-            ?? await MakeAsync(settings.IsReachable ? Closed : Open);
+        return await ChangeInstanceAsync(FirstConfiguration) ?? await SetPermissionsAsync() ?? await MakeAsync();
     }
 
     /// <summary>Builds the initial configuration. Another node or an administrator may have set it already.</summary>
@@ -85,12 +79,6 @@ internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, Oper
         return done is Done ? null : done;
     }
 
-    private Task<IFinal> MakeAsync(uint mode) =>
-        new MakeDirectoryOperation(new MakeDirectory(_head, Top, Parents: true, mode), Who, Facts).RunAsync(Context);
-
-    private IEnumerable<string> RisksOf(Entry top)
-    {
-        if ((top.Attributes.Mode & Modes.OthersWrite) != 0)
-            yield return $"unauthenticated callers can change {Top}: restrict it with 'eos chmod 755 {Top}'";
-    }
+    private Task<IFinal> MakeAsync() =>
+        new MakeDirectoryOperation(new MakeDirectory(_head, Top, Parents: true, TopMode), Who, Facts).RunAsync(Context);
 }

@@ -51,12 +51,15 @@ public sealed class TlsTransport : Transport
     /// <summary>Called by Akka, which finds this class through <c>transport-class</c>.</summary>
     /// <exception cref="ConfigurationException">A setting or the certificate file can't be used.</exception>
     public TlsTransport(ActorSystem system, Config config)
+        : this(system, config, Credentials.From(system.Settings.Config, KeyRing.Find(system))) { }
+
+    internal TlsTransport(ActorSystem system, Config config, Credentials credentials)
     {
         System = system;
         Config = config;
         SchemeIdentifier = Scheme;
         _settings = TransportSettings.From(config);
-        _credentials = Credentials.From(system.Settings.Config, KeyRing.Find(system));
+        _credentials = credentials;
         _log = Logging.GetLogger(system, typeof(TlsTransport));
         _lanes = DirectLanes.Find(system);
         _rejections = new RejectedConnectionLog(_log, BootClock.Instance);

@@ -53,6 +53,9 @@ internal sealed record NodeInfo(Incarnation Node, string Name, string Version, L
     /// <summary>Whether the instance is remotely reachable and this node's Redis port needs no password.</summary>
     public bool IsRedisOpen { get; init; }
 
+    /// <summary>Whether the Redis port listens only on loopback, and needs no password.</summary>
+    public bool IsRedisOpenOnLoopback { get; init; }
+
     /// <summary>Whether other users of the machine can enter the node's data folder.</summary>
     public bool IsFolderOpen { get; init; }
 
@@ -124,6 +127,7 @@ internal sealed record NodeInfo(Incarnation Node, string Name, string Version, L
             ("accepts", SecondKeyId),
             ("problem", Problem),
             ("redis", IsRedisOpen ? "open" : ""),
+            ("redis.loopback", IsRedisOpenOnLoopback ? "open" : ""),
             ("folder", IsFolderOpen ? "open" : ""),
             ("console", ConsoleUrl),
             ("root", RootAddresses),
@@ -169,6 +173,7 @@ internal sealed record NodeInfo(Incarnation Node, string Name, string Version, L
             SecondKeyId = Number("accepts"),
             Problem = Text("problem"),
             IsRedisOpen = Text("redis") == "open",
+            IsRedisOpenOnLoopback = Text("redis.loopback") == "open",
             IsFolderOpen = Text("folder") == "open",
             Authority = Text("authority"),
             CertificateExpires = Number("certificate"),

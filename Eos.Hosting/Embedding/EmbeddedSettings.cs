@@ -16,13 +16,13 @@ internal static class EmbeddedSettings
     public static Config ForApplication(EosOptions options)
     {
         options.Validate();
-        var remoting = Parse("""akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }""");
-        return remoting.WithFallback(
-            options.Voters is null
-                ? StopBetween("before-cluster-shutdown", "cluster-sharding-shutdown-region")
-                    .WithFallback(ForJournal(options))
-                : StopBetween("before-actor-system-terminate", "actor-system-terminate")
-        );
+        return ForRemoting(options)
+            .WithFallback(
+                options.Voters is null
+                    ? StopBetween("before-cluster-shutdown", "cluster-sharding-shutdown-region")
+                        .WithFallback(ForJournal(options))
+                    : StopBetween("before-actor-system-terminate", "actor-system-terminate")
+            );
     }
 
     /// <summary>Merges the options, then the application's <c>eos</c> section, then the embedded defaults.</summary>
@@ -89,6 +89,20 @@ internal static class EmbeddedSettings
             """
         );
     }
+
+    /// <summary>An application that joins its cluster by other means has peers, whatever its address is.</summary>
+    private static Config ForRemoting(EosOptions options) =>
+        Parse(
+            $$"""
+            akka.remote.dot-netty.tcp {
+              hostname = "{{DefaultTransport.Loopback}}"
+              port = "{{DefaultTransport.AnyPort}}"
+              {{(
+                options.FoundsCluster ? $"transport-class = \"{typeof(DefaultTransport).FullName}, Eos.Hosting\"" : ""
+            )}}
+            }
+            """
+        );
 
     private static Config ForJournal(EosOptions options)
     {

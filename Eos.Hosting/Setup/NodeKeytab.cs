@@ -11,8 +11,8 @@ internal static class NodeKeytab
     private const string AuthorityKey = "eos.authority-key";
 
     /// <summary>
-    /// Returns the settings in the keytab. The first node of an instance creates the keytab, with a Redis password if
-    /// other machines can reach the instance.
+    /// Returns the settings in the keytab. The first node of an instance creates the keytab, with a Redis password
+    /// unless <c>eos.resp.open</c> is on.
     /// </summary>
     /// <param name="settings">The node's settings that take precedence over the keytab.</param>
     public static Config OpenOrCreate(DataFolder folder, Config settings)
@@ -20,7 +20,7 @@ internal static class NodeKeytab
         if (!File.Exists(folder.Keytab))
             KeyFile.Create(
                 folder.Keytab,
-                (RequiresRedisPassword(settings) ? RedisLines() : "") + AuthorityLines(folder, settings)
+                (new Settings(settings, "eos.resp").Flag("open") ? "" : RedisLines()) + AuthorityLines(folder, settings)
             );
         var keytab = KeyFile.Read(folder.Keytab);
         if (settings.HasPath(KeyFile.ClientKey))
@@ -28,6 +28,9 @@ internal static class NodeKeytab
         var source = KeyFile.Line(KeyFile.PathKey, Path.GetFullPath(folder.Keytab));
         return ConfigurationFactory.ParseString(source).WithFallback(keytab);
     }
+
+    public static void Create(string path, bool hasRedisPassword) =>
+        KeyFile.Create(path, hasRedisPassword ? RedisLines() : "");
 
     /// <summary>Returns empty settings if the keytab is unusable. <see cref="OpenOrCreate"/> reports why.</summary>
     public static Config ReadIfUsable(string dataFolder)
@@ -52,20 +55,14 @@ internal static class NodeKeytab
                 + $"{KeyFile.Line(AuthorityKey, InstanceAuthority.Read(folder.Authority).ExportKey())}\n"
             : "";
 
-    /// <summary>Checks whether a remotely reachable node accepts any Redis client without a password.</summary>
-    public static bool LeavesRedisOpen(Config settings)
+    /// <summary>Checks whether any Redis client needs no password, although <c>eos.resp.open</c> is off.</summary>
+    /// <param name="onLoopback">Whether to check for a port that listens only on loopback, or for any other.</param>
+    public static bool LeavesRedisOpen(Config settings, bool onLoopback)
     {
         var resp = new Settings(settings, "eos.resp");
         var hasPassword = resp.Text("password").Length + resp.Text("password-file").Length > 0;
-        return RequiresRedisPassword(settings) && !(hasPassword && resp.Flag("require-password-for-localhost"));
-    }
-
-    private static bool RequiresRedisPassword(Config settings)
-    {
-        var resp = new Settings(settings, "eos.resp");
-        var isReachable =
-            new Settings(settings, "eos.gateway").Flag("reachable") || !HostSettings.IsLoopback(resp.Text("bind"));
-        return isReachable && !resp.Flag("open");
+        var isProtected = hasPassword && resp.Flag("require-password-for-localhost");
+        return !isProtected && !resp.Flag("open") && HostSettings.IsLoopback(resp.Text("bind")) == onLoopback;
     }
 
     private static string RedisLines() =>

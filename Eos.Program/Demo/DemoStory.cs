@@ -100,9 +100,10 @@ internal sealed class DemoStory(
     private async Task CompareByHttpAsync(LocalNode node, string file)
     {
         var url = new Uri($"http://{node.Status?["http"]}{First}{file}");
-        output.Print($"GET {url}");
+        output.Print($"GET {url}?authz=TOKEN");
+        var token = await QueryAsync("token", "--path", Root, "--tree", "--expires", "1h");
         using var http = DirectHttp.Client(Timeout);
-        using var redirect = await http.GetAsync(url, cancel);
+        using var redirect = await http.GetAsync($"{url}?authz={token.Trim()}", cancel);
         var location = redirect.Headers.Location
             ?? throw Failed($"expected an HTTP redirect, but the status is {redirect.StatusCode}");
         var bytes = await http.GetByteArrayAsync(location, cancel);

@@ -15,19 +15,29 @@ internal sealed class InstanceCommands(Home home, TextWriter output)
 
     public async Task<int> UpAsync(IReadOnlyList<string> args)
     {
-        var options = new LocalCommandOptions(home, "up", args, 0, "--nodes=", "--fs=", "--data=", "--listen");
+        var options = new LocalCommandOptions(
+            home,
+            "up",
+            args,
+            0,
+            "--nodes=",
+            "--fs=",
+            "--data=",
+            "--listen",
+            "--anonymous"
+        );
         var (nodes, filesystems) = (options.Count("--nodes"), options.Count("--fs"));
         var instance = ThisProgram.InstanceIn(CreateDataDirectory(options), listens: options["--listen"] is not null);
         if (DataFolder.IsOne(instance.Data))
             throw options.Invalid(
                 $"{instance.Data} is the data directory of a single node; use {home.Command} server --data"
             );
+        var trial = await PrepareAccessAsync(instance, options);
         await instance.UpAsync(nodes ?? Math.Max(1, instance.Nodes.Count), filesystems);
+        await trial.FinishAsync(isRequested: options["--anonymous"] is not null);
         await new InstanceExpansion(instance, _info, Console.Error).FinishAsync();
         if (instance.Listens)
-            output.WriteLine(
-                "other machines can reach the HTTP, data and Redis ports; unauthenticated clients act as nobody, and Redis needs a password"
-            );
+            output.WriteLine("other machines can reach the HTTP, data and Redis ports");
         if (_info == TextWriter.Null)
             return 0;
 
@@ -45,7 +55,8 @@ internal sealed class InstanceCommands(Home home, TextWriter output)
             Next:
                 {home.Command} cp {(home.Checkout is null ? "FILE" : "README.md")} /eos/dev/readme
                 {home.Command} ls -l /eos/dev
-                curl -L http://{http}/eos/dev/readme
+                TOKEN=$({home.Command} token --path /eos/dev/ --tree --expires 1d)
+                curl -L "http://{http}/eos/dev/readme?authz=$TOKEN"
                 curl http://{http}/health
                 export $({home.Command} s3 key add) && aws --endpoint-url http://{s3} s3 mb s3://first
                 {home.Command} --help
@@ -103,6 +114,25 @@ internal sealed class InstanceCommands(Home home, TextWriter output)
                 parent.RecordRestore(cluster);
             return 0;
         });
+    }
+
+    /// <summary>
+    /// Prepares an open trial, or checks an existing instance that is to listen. The variable applies only to a new
+    /// instance, so that a restart does not undo <c>eos vid anonymous off</c>.
+    /// </summary>
+    private async Task<AnonymousTrial> PrepareAccessAsync(LocalInstance instance, LocalCommandOptions options)
+    {
+        var isNew = instance.Nodes.Count == 0;
+        var opens = (AnonymousTrial.IsRequestedByVariable(options) && isNew) || options["--anonymous"] is not null;
+        if (opens && instance.Listens)
+            throw options.Invalid("--listen cannot be used with --anonymous or EOS_ANONYMOUS=on");
+
+        var trial = new AnonymousTrial(ThisProgram.InstanceIn(instance.Data), home);
+        if (opens && isNew)
+            trial.Prepare();
+        if (instance.Listens && !isNew && instance.Nodes.All(node => node.Pid is null))
+            await trial.CheckBeforeListeningAsync();
+        return trial;
     }
 
     /// <summary>Returns a console link, or an error text. It uses the socket, which needs no actor system.</summary>

@@ -78,7 +78,7 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
         nodes.ForEach(Create);
         if (Founders.Length == 0)
             TextFile.Write(PathOf("qdb.members"), string.Join('\n', nodes.Select(node => node.RemotingAddress)));
-        if (Listens && nodes.Find(node => node.Pid is not null) is { } running)
+        if (Listens && Nodes.FirstOrDefault(node => node.Pid is not null) is { } running)
             throw new EosException(Errno.Busy, $"{running.Name} is already running: stop the instance first");
 
         foreach (var node in nodes.Where(node => node.Pid is null))
@@ -179,7 +179,9 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
 
     private async Task ShareKeyAsync(LocalNode first, LocalNode other)
     {
-        for (var watch = Stopwatch.StartNew(); !File.Exists(first.PathOf("keytab")); await Task.Delay(PollInterval))
+        // The keytab of an open trial exists before the node has created its certificate authority.
+        bool IsSetUp() => File.Exists(first.PathOf("keytab")) && first.Status is not null;
+        for (var watch = Stopwatch.StartNew(); !IsSetUp(); await Task.Delay(PollInterval))
             if (watch.Elapsed > timeout || first.Pid is null)
                 throw StartFailure(first);
         if (File.Exists(first.PathOf(InstanceAuthority.FileName)))

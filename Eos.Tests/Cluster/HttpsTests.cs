@@ -52,6 +52,7 @@ public sealed class HttpsTests : IAsyncLifetime
             CancellationToken.None,
             () => SignedTicket.KeyOf(_eos.Parts.Keys())
         );
+        await _eos.Client.ChangeModeAsync("/eos/dev", Modes.Parse("777"));
         await _eos
             .Client.As(new Claim(1001, 100, "ann", "here", "test"))
             .MakeDirectoryAsync("/eos/dev/ann", mode: 0x1c0);

@@ -163,7 +163,7 @@ public sealed class SocketEndpointTests : IAsyncLifetime
         });
         await using var client = new EosClient(
             new GatewayLink(transport, ClientSettings.From(new Settings(Settings.Reference, "eos.client"))),
-            Claim.Nobody
+            _eos.Client.Claim
         );
         await client.VersionAsync();
         Assert.Equal(0, opened);

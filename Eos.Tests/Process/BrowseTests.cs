@@ -16,14 +16,15 @@ public sealed class BrowseTests(OneNode one) : S3Test(one)
         await MustAsync("chmod", "755", Folder);
         foreach (var key in keys)
             await Ann.PutAsync(B, key, key);
-        using var http = OwnHttp.Client(follows: false);
+        using var http = TestUser.LogIn(OwnHttp.Client(follows: false));
         http.DefaultRequestHeaders.Accept.ParseAdd("application/json, */*");
 
+        using var plain = TestUser.LogIn(OwnHttp.Client());
         var contents = new List<string>();
         await FetchAsync(new(Top));
 
         Assert.Equal(keys, contents);
-        Assert.DoesNotContain("href", await Http.GetStringAsync($"http://{Node.Status.Http}{Folder}/"));
+        Assert.DoesNotContain("href", await plain.GetStringAsync($"http://{Node.Status.Http}{Folder}/"));
 
         async Task FetchAsync(Uri url)
         {
@@ -40,7 +41,7 @@ public sealed class BrowseTests(OneNode one) : S3Test(one)
     {
         await MustAsync("chmod", "755", Folder);
         await Ann.PutAsync(B, "a b/c/k", "text");
-        using var http = OwnHttp.Client(follows: false);
+        using var http = TestUser.LogIn(OwnHttp.Client(follows: false));
 
         using var response = await http.GetAsync($"{Top}a%20b/c");
 
@@ -52,9 +53,10 @@ public sealed class BrowseTests(OneNode one) : S3Test(one)
     {
         await Ann.PutAsync(B, "k", "text");
 
+        using var http = TestUser.LogIn(OwnHttp.Client());
         foreach (var url in new[] { Top, $"{Top}k" })
         {
-            using var response = await Http.GetAsync(url);
+            using var response = await http.GetAsync(url);
             Assert.Equal(HttpStatusCode.Forbidden, response.StatusCode);
         }
     }

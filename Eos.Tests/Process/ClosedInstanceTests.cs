@@ -7,26 +7,17 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Tests how the data folder and the Redis port of a network-accessible instance are protected.</summary>
+/// <summary>Tests how the data folder and the Redis port of an instance are protected.</summary>
 [SupportedOSPlatform("linux")]
 public sealed class ClosedInstanceTests
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
-    private static readonly string[] Reachable =
-    [
-        "--set",
-        "eos.node.host=127.0.0.1",
-        "--set",
-        "eos.http.bind=127.0.0.1",
-        "--set",
-        "eos.resp.bind=127.0.0.1",
-    ];
-
     [Fact]
     public async Task A_new_instance_requires_the_Redis_password_from_its_keytab_even_locally()
     {
-        await using var node = await EosProcess.StartedAsync(Reachable);
+        await using var node = new EosProcess();
+        await node.StartAsync();
 
         Assert.Equal(OwnerOnly, File.GetUnixFileMode(node.Data));
         await AssertRequiresPasswordAsync(node, Keytab.Read(node.Keytab).GetString("eos.resp.password"));
@@ -38,7 +29,7 @@ public sealed class ClosedInstanceTests
         await using var node = new EosProcess();
         Directory.CreateDirectory(node.Data, (UnixFileMode)0x1ed);
         Keytab.OpenOrCreate(node.Keytab);
-        await node.StartAsync(Reachable);
+        await node.StartAsync();
 
         Assert.Equal(OwnerOnly, File.GetUnixFileMode(node.Data));
         using (var redis = await ConnectAsync(node))
@@ -53,7 +44,7 @@ public sealed class ClosedInstanceTests
         var line = Regex.Match(health.Output, "eos.resp {.*}").Value.Replace("32 CHARACTERS OR MORE", password);
         await File.AppendAllTextAsync(node.Keytab, line + "\n");
         await node.KillAsync();
-        await node.StartAsync(Reachable);
+        await node.StartAsync();
         await AssertRequiresPasswordAsync(node, password);
     }
 

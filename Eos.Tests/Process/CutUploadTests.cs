@@ -51,7 +51,9 @@ public sealed class CutUploadTests
         );
 
         await tls.WriteAsync(
-            Encoding.ASCII.GetBytes("PUT /eos/dev/cut HTTP/1.1\r\nHost: x\r\nContent-Length: 8000000\r\n\r\n")
+            Encoding.ASCII.GetBytes(
+                $"PUT /eos/dev/cut HTTP/1.1\r\nHost: x\r\n{TestUser.Header}\r\nContent-Length: 8000000\r\n\r\n"
+            )
         );
         await tls.WriteAsync(new byte[2_000_000]);
         await Eventually.True(HasPartialReplica, "the upload has begun");

@@ -20,7 +20,8 @@ public sealed class DavFactAttribute : FactAttribute
 }
 
 /// <summary>
-/// Runs litmus and real clients, with default settings, against three nodes, before and after one is killed.
+/// Runs litmus and real clients, with default settings, against three nodes, before and after one is killed. The
+/// instances are open, because most of these clients can only send a password, which needs TLS.
 /// </summary>
 public sealed class DavProgramsTests : IDisposable
 {
@@ -54,6 +55,7 @@ public sealed class DavProgramsTests : IDisposable
     public async Task All_of_litmus_passes_and_the_clients_work_before_and_after_a_node_is_killed()
     {
         await using var nodes = await EosNodes.StartedAsync(3);
+        await nodes[0].AllowAnonymousAsync();
         var (dav, http) = (nodes[0].Status.Dav, nodes[0].Status.Http);
         Directory.CreateSymbolicLink(_folder.Of("docs"), RepositoryFile.Path("hocon"));
         File.Copy(RepositoryFile.Path("README.md"), _folder.Of("README.md"));
@@ -82,6 +84,7 @@ public sealed class DavProgramsTests : IDisposable
     public async Task Appends_and_a_rename_on_a_davfs2_mount_reach_the_server()
     {
         await using var node = await EosProcess.StartedAsync();
+        await node.AllowAnonymousAsync();
 
         await RunAsync(Mount, node.Status.Dav, RepositoryFile.Path("Eos.Tests/Support/checks.sh"));
     }

@@ -21,13 +21,14 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
     {
         string[] forDaemon = ["X-Gateway-Authorization: front", "Remote-User: daemon@EXAMPLE.ORG"];
         await MustAsync("vid set map -https key:front vuid:48 vgid:48");
-        await _dav.MustAsync(201, "PUT", "of-nobody", "", forDaemon[1]);
+        await _dav.MustAsync(403, "PUT", "of-nobody", "", "X-Gateway-Authorization: ", forDaemon[1]);
+        await _dav.MustAsync(403, "PUT", "of-user", "", forDaemon[1]);
         await _dav.MustAsync(201, "PUT", "of-front", "", forDaemon[0]);
         await _dav.MustAsync(403, "PUT", "of-daemon", "", forDaemon);
         await MustAsync("vid set membership 48 +sudo");
         var held = await _dav.LockAsync(201, "of-daemon", forDaemon);
 
-        foreach (var (name, uid) in (ValueTuple<string, int>[])[("nobody", 99), ("front", 48), ("daemon", 1)])
+        foreach (var (name, uid) in (ValueTuple<string, int>[])[("front", 48), ("daemon", 1)])
             (await CliAsync($"fileinfo /eos/dev/of-{name} -m")).MustBe(Errno.None, $" uid={uid} ");
         await _dav.MustAsync(423, "PUT", "of-daemon", "stolen", held.If);
         await _dav.MustAsync(403, "UNLOCK", "of-daemon", null, $"Lock-Token: {held.Headers["Lock-Token"].Single()}");
@@ -109,7 +110,7 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
         foreach (var path in (string[])["late", "late/node", "late/plain", "late/old", "late/old/in"])
             await _dav.MustAsync(201, "MKCOL", path);
         await _dav.MustAsync(201, "PUT", "late/old/in/f", "old");
-        await MustAsync("quota set -u 99 -v 1G -p /eos/dev/late/node");
+        await MustAsync($"quota set -u {TestUser.Uid} -v 1G -p /eos/dev/late/node");
 
         await _dav.MustAsync(403, "MOVE", "late/node", null, To("late/old"));
         await MustAsync("chmod 555 /eos/dev/late/old/in");

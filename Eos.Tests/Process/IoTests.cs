@@ -35,7 +35,7 @@ public sealed class IoTests(OneNode one) : IClassFixture<OneNode>, IDisposable
             "both transfers have ended"
         );
         Assert.Contains(reports, line => line.Contains("&wb=1000000&") && line.Contains("&csize=1000000&"));
-        Assert.Contains(reports, line => line.Contains("&rb=1000000&") && line.Contains("&ruid=99&"));
+        Assert.Contains(reports, line => line.Contains("&rb=1000000&") && line.Contains($"&ruid={TestUser.Uid}&"));
         var day = Directory.GetFiles(Path.Combine(one.Node.Data, "io"), "*.eosreport", SearchOption.AllDirectories);
         Assert.Equal(reports, day.SelectMany(File.ReadLines).Where(line => line.StartsWith($"path={path}&")));
         Assert.StartsWith("path=", Encoding.UTF8.GetString((await listener.ReceiveAsync()).Buffer));
@@ -45,7 +45,7 @@ public sealed class IoTests(OneNode one) : IClassFixture<OneNode>, IDisposable
             "measurement=app_io_in application=survey 60s=1000000",
             await CliAsync("io", "stat", "-x", "-m")
         );
-        Assert.Contains("uid=99 measurement=bytes_read", await CliAsync("io", "stat", "-a", "-n", "-m"));
+        Assert.Contains($"uid={TestUser.Uid} measurement=bytes_read", await CliAsync("io", "stat", "-a", "-n", "-m"));
         Assert.Contains("nread=1 rb=1000000 path=/eos/dev/counted/", await CliAsync("io", "ns", "-b", "-100", "-m"));
         Assert.Contains("tfcount=", await CliAsync("io", "stat", "--ss", "-m"));
         await CliAsync("rm", path);

@@ -10,7 +10,7 @@ public sealed class NodeProcessTests(OneNode one) : IClassFixture<OneNode>
     private EosProcess Node => one.Node;
 
     private Task<Outcome> Curl(params string[] args) =>
-        Child.RunAsync("curl", ["-sS", "--noproxy", "*", "--max-time", "60", .. args]);
+        Child.RunAsync("curl", ["-sS", "--noproxy", "*", "--max-time", "60", "-H", TestUser.Header, .. args]);
 
     [CurlFact]
     public async Task A_node_with_16_cores_uses_the_server_garbage_collector()
@@ -93,7 +93,7 @@ public sealed class NodeProcessTests(OneNode one) : IClassFixture<OneNode>
         using var http = new HttpFiles();
         using var namespaceEndpoint = await RawHttp.ConnectAsync(PortOf(Node.Status.Http));
         await namespaceEndpoint.SendAsync(
-            "PUT /eos/dev/dying HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: 5000000\r\n\r\n"
+            $"PUT /eos/dev/dying HTTP/1.1\r\nHost: x\r\n{TestUser.Header}\r\nExpect: 100-continue\r\nContent-Length: 5000000\r\n\r\n"
         );
         var answer = await namespaceEndpoint.ReadAsync("\r\n\r\n");
         var target = new Uri(

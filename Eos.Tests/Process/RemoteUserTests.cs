@@ -49,6 +49,7 @@ public sealed class SecuredNode : IAsyncLifetime
             settings.Add($"eos.root.authentication.krb5-keytab={await Realm.AddServiceAsync("host/localhost")}");
         }
         await Node.StartAsync([.. settings.SelectMany(setting => new[] { "--set", setting })]);
+        await Node.AllowAnonymousAsync();
     }
 
     public async Task DisposeAsync()

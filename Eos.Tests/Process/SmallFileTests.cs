@@ -21,9 +21,9 @@ public sealed class SmallFileTests
     public async Task A_file_takes_one_commit_and_two_syncs_and_concurrent_files_share_syncs()
     {
         using var syncs = await SyncFaults.CreateAsync();
-        await using var node = new EosProcess { Environment = syncs.Environment };
+        await using var node = new EosProcess { HasTestUser = true, Environment = syncs.Environment };
         await node.StartAsync();
-        using var http = OwnHttp.Client($"http://{node.Status.Values["dav"]}", follows: false);
+        using var http = TestUser.LogIn(OwnHttp.Client($"http://{node.Status.Values["dav"]}", follows: false));
         await Eventually.Is(() => PutAsync(http, "first"), status => status == HttpStatusCode.Created, "it stores");
         await CountAsync("/", 64, 2000); // Warm up the JIT.
 
@@ -50,9 +50,9 @@ public sealed class SmallFileTests
     public async Task A_file_whose_sync_fails_is_not_acknowledged_and_all_others_survive_a_kill()
     {
         using var faults = await SyncFaults.CreateAsync();
-        await using var node = new EosProcess { Environment = faults.Environment };
+        await using var node = new EosProcess { HasTestUser = true, Environment = faults.Environment };
         await node.StartAsync();
-        using var http = OwnHttp.Client($"http://{node.Status.Values["dav"]}");
+        using var http = TestUser.LogIn(OwnHttp.Client($"http://{node.Status.Values["dav"]}"));
         await Eventually.Is(() => PutAsync(http, "before"), status => status == HttpStatusCode.Created, "it stores");
 
         faults.Fail(Errno.InputOutput, ".eospacks/");
@@ -79,7 +79,7 @@ public sealed class SmallFileTests
         await using var node = await EosProcess.StartedAsync();
         var port = int.Parse(node.Status.Values["root"].Split(':')[^1]);
         const string upload = "/eos/dev/f?oss.asize=5";
-        using var first = await RootClient.OpenedAsync(port, told: Xrdcp);
+        using var first = await RootClient.LoggedInAsync(port, told: Xrdcp);
         var handle = HandleOf(
             await Eventually.Is(
                 () => first.AskAsync(Open, "01a4 0468", upload),
@@ -92,7 +92,7 @@ public sealed class SmallFileTests
         Assert.Equal("bytes", (await first.AskAsync(Read, $"{handle}{0:x16}{9:x8}")).Text);
 
         // The connection breaks before the files are closed, so the client continues on the data port.
-        using var second = await RootClient.OpenedAsync(port, told: Xrdcp);
+        using var second = await RootClient.LoggedInAsync(port, told: Xrdcp);
         await second.AskAsync(EndSession, Convert.ToHexString(first.Id));
         Assert.Contains("mgm.version=", (await second.AskAsync(Open, "0000 0010", "/eos/dev/f")).WholeMessage);
         var redirect = await second.AskAsync(Open, "0000 0020", upload);
@@ -106,7 +106,7 @@ public sealed class SmallFileTests
         HandleOf(await second.AskAsync(Open, "0000 0020", "/eos/dev/e?oss.asize=5"));
 
         // A client that may reopen the file and write at any offset needs a capability, so it is redirected.
-        using var other = await RootClient.OpenedAsync(port, told: "xrd.appname=root&xrd.rn=v5.5.3");
+        using var other = await RootClient.LoggedInAsync(port, told: "xrd.appname=root&xrd.rn=v5.5.3");
         Assert.Equal(RootAnswer.Redirect, (await other.AskAsync(Open, "01a4 0468", "/eos/dev/g?oss.asize=5")).Status);
         Assert.Equal(RootAnswer.Redirect, (await other.AskAsync(Open, "0000 0450", "/eos/dev/f")).Status);
         Assert.Equal(

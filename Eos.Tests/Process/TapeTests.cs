@@ -11,7 +11,7 @@ public sealed class TapeTests(WorkflowNode one) : IClassFixture<WorkflowNode>, I
 {
     private static readonly byte[] Bytes = HttpFiles.Bytes(1, 300_000);
     private readonly HttpFiles _http = new();
-    private readonly HttpClient _rest = OwnHttp.Client();
+    private readonly HttpClient _rest = TestUser.LogIn(OwnHttp.Client());
 
     private string Http => one.Node.Status.Http;
 
@@ -192,7 +192,7 @@ public sealed class TapeTests(WorkflowNode one) : IClassFixture<WorkflowNode>, I
     {
         string[] events = ["closew", "sync::prepare", "sync::abort_prepare", "sync::offline", "sync::delete"];
         var folder = await one.FolderAsync(name, [.. events.Select(what => $"{what}.default=proto")]);
-        await one.CliAsync("attr", "set", "sys.acl=u:99:rwxp", folder);
+        await one.CliAsync("attr", "set", $"sys.acl=u:{TestUser.Uid}:rwxp", folder);
         await _http.PutAsync(Http, $"{folder}/f", Bytes);
         await CopiesAsync($"{folder}/f", "d1::t1");
         return $"{folder}/f";

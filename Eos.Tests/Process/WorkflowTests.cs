@@ -122,7 +122,10 @@ public sealed class WorkflowTests(WorkflowNode one) : IClassFixture<WorkflowNode
         await _http.ReadAsync(Http, $"{folder}/f?eos.app=viewer");
 
         await Eventually.True(() => WorkflowNode.LinesOf(log).Length == 2, "both have run");
-        Assert.Equal(["[open][99][viewer]", "[sync::closer][99][viewer]"], WorkflowNode.LinesOf(log).Order());
+        Assert.Equal(
+            [$"[open][{TestUser.Uid}][viewer]", $"[sync::closer][{TestUser.Uid}][viewer]"],
+            WorkflowNode.LinesOf(log).Order()
+        );
     }
 
     [Theory]
@@ -159,9 +162,9 @@ public sealed class WorkflowTests(WorkflowNode one) : IClassFixture<WorkflowNode
             [
                 "MKDIR  0",
                 "CHMOD  0",
-                "CREATE /a.pdf 99",
-                "WRITE /a.pdf 99",
-                "READ /a.pdf 99",
+                $"CREATE /a.pdf {TestUser.Uid}",
+                $"WRITE /a.pdf {TestUser.Uid}",
+                $"READ /a.pdf {TestUser.Uid}",
                 "RENAME /a.pdf 0",
                 "DELETE /b\n.bin 0",
             ],

@@ -20,6 +20,7 @@ public sealed class AccessHolderProperties
         {
             var lab = new LabInMemory();
             lab.Run(Root, "space config default space.token.generation=1");
+            lab.Eos.Instance.AllowAnonymous();
             lab.Mkdir(Root, Open, "777");
             var top = Choose(chance, Lab, $"{Homes}/ann", Open) + "/top";
             string[] paths = [top, $"{top}/sub", $"{top}/sub/file"];

@@ -57,6 +57,7 @@ internal static class Child
                 start.ArgumentList.Add(arg);
         foreach (var arg in args)
             start.ArgumentList.Add(arg);
+        start.Environment[TestUser.SssVariable] = TestUser.SssKeytab;
         foreach (var (name, value) in environment)
             start.Environment[name] = value;
         return System.Diagnostics.Process.Start(start)

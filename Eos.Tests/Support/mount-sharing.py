@@ -204,6 +204,7 @@ def copied():
     older = f"""{s3} "$S3/{bucket}/$F?versionId=$({s3} "$S3/{bucket}?prefix=$F&versions=" |
         grep -oP '<Version>.*?<VersionId>\\K[^<]+(?=</VersionId><IsLatest>false)' | head -n 1)\""""
     restored = "eos recycle restore $(eos recycle ls -m | grep $P | grep -oP 'restore-key=\\K\\S+') >&2; eos cat $P"
+    dav = "curl -fsS --noproxy '*' --oauth2-bearer $TOKEN"
     commands = [
         ("bucket", f"{s3} $S3/{bucket}/$F"),
         ("bucket", f"{s3} -X PUT -H x-amz-copy-source:{bucket}/$F $S3/{bucket}/copy$F >&2; {s3} $S3/{bucket}/copy$F"),
@@ -213,7 +214,7 @@ def copied():
         ("plain", "eos cp -s -r $E/$D/ $E/$F/; eos cat $E/$F/$F"),
         ("plain", "eos file copy -s $P $P.copy; eos cat $P.copy"),
         ("plain", "eos sync $E/$D/ $F/ >&2; cat $F/$F"),
-        ("plain", "curl -fsS --noproxy '*' -X COPY -H Destination:http://$DAV$P.copy http://$DAV$P; eos cat $P.copy"),
+        ("plain", f"{dav} -X COPY -H Destination:http://$DAV$P.copy http://$DAV$P; eos cat $P.copy"),
         ("versions", f"echo new | eos cp -s - $P.new; eos mv $P.new $P >&2; {newest}"),
         ("bin", f"eos rm $P >&2; {restored}"),
         ("bin", f"eos touch $P.new >&2; eos mv $P.new $P >&2; eos mv $P $P.new >&2; {restored}"),

@@ -24,6 +24,7 @@ KIB, MIB = 1 << 10, 1 << 20
 BLOCK = 256 * KIB
 DATA = random.Random(1).randbytes(24 * MIB)
 A, B, E = (os.environ[name] for name in "ABE")
+AUTHZ = "?authz=" + os.environ["TOKEN"]
 Node = dict[str, str]
 Read = Callable[[int, int], bytes]
 
@@ -69,11 +70,11 @@ def by_curl(*arguments: str) -> Read:
 def protocols(node: Node, name: str, key: str) -> dict[str, Read]:
     path = f"/eos/dev/s3/costs/{name}"
     root = client.File()
-    assert root.open(f"root://{node['root']}/{path}")[0].ok
+    assert root.open(f"root://{node['root']}/{path}{AUTHZ}")[0].ok
     signed = ("--aws-sigv4", "aws:amz:us-east-1:s3", "-u", key, "-H", "x-amz-content-sha256:UNSIGNED-PAYLOAD")
     return {
-        "http": by_curl(f"http://{node['http']}{path}"),
-        "webdav": by_curl(f"http://{node['dav']}{path}"),
+        "http": by_curl(f"http://{node['http']}{path}{AUTHZ}"),
+        "webdav": by_curl(f"http://{node['dav']}{path}{AUTHZ}"),
         "s3": by_curl(*signed, f"http://{node['s3']}/costs/{name}"),
         "root": lambda at, count: root.read(at, count)[1],
         "readv": lambda at, count: root.vector_read([(at, count)])[1].chunks[0].buffer,
@@ -86,7 +87,7 @@ def vector_cost(name: str) -> float:
     chunks = [(at, 16 * KIB) for at in random.Random(2).sample(range(len(DATA) - 16 * KIB), 200)]
     before = bytes_read()
     with client.File() as file:
-        assert file.open(f"root://{NODES[0]['root']}//eos/dev/s3/costs/{name}")[0].ok
+        assert file.open(f"root://{NODES[0]['root']}//eos/dev/s3/costs/{name}{AUTHZ}")[0].ok
         assert [chunk.buffer for chunk in file.vector_read(chunks)[1]] == [DATA[at : at + n] for at, n in chunks]
     return (bytes_read() - before) / (200 * 16 * KIB)
 
@@ -166,7 +167,8 @@ def concurrent_readers() -> None:
         start_relay(node["fst"], lambda: (arrived.release(), released.wait()))
     Path(f"{A}/f").write_bytes(DATA[: 10 * MIB])
     os.mkdir("relayed")
-    run("eos", "mount", "relayed", "--path", E, "--mgm", "http://" + start_relay(NODES[0]["http"], lambda: None))
+    relay = "http://" + start_relay(NODES[0]["http"], lambda: None)
+    run("env", "EOSAUTHZ=" + os.environ["TOKEN"], "eos", "mount", "relayed", "--path", E, "--mgm", relay)
 
     def sample(at: int) -> bytes:
         os.close(os.open("relayed/f", os.O_RDONLY))
@@ -235,7 +237,7 @@ def snapshot_reader() -> None:
     file = os.open(f"{A}/.snap/one/f", os.O_RDONLY)
     assert os.pread(file, 5, MIB) == DATA[MIB : MIB + 5]
     curl = ("curl", "-s", "--noproxy", "*", "-o", os.devnull, "-w")
-    location = run(*curl, "%{redirect_url}", f"http://{NODES[0]['http']}{E}/.snap/one/f").decode()
+    location = run(*curl, "%{redirect_url}", f"http://{NODES[0]['http']}{E}/.snap/one/f{AUTHZ}").decode()
     assert run(*curl, "%{http_code}", location) == b"200"
     with open(f"{B}/f", "r+b") as live:
         os.pwrite(live.fileno(), b"newer", 3 * MIB)

@@ -54,12 +54,11 @@ internal static class VidVerbs
                 ? Set("publicaccesslevel", f.Word(0))
                 : InvalidArgument($"'{f.Word(0)}' is not a level from 0 to {VidBook.UsualPublicAccessLevel}")
         ),
-        new("vid", "anonymous", AdminRight.Root, f => f.Word(0) switch
-            {
-                "on" => Set(VidBook.AnonymousKey, null),
-                "off" => Set(VidBook.AnonymousKey, "off"),
-                var other => InvalidArgument($"vid anonymous takes on or off, not '{other}'"),
-            }),
+        new("vid", "anonymous", AdminRight.Root, f =>
+            f.Word(0) is "on" or "off"
+                ? Set(VidBook.AnonymousKey, f.Word(0))
+                : InvalidArgument($"vid anonymous takes on or off, not '{f.Word(0)}'")
+        ),
         new("vid", "tokensudo", AdminRight.Root, f =>
             Enum.TryParse<TokenSudo>(f.Word(0), ignoreCase: true, out var sudo) && Enum.IsDefined(sudo)
                 ? Set("tokensudo", sudo.ToString().ToLowerInvariant())

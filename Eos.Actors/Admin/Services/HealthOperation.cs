@@ -125,6 +125,7 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
             .. report.Roster is { Master: "" } && !Facts.IsLearning
                 ? [HealthRules.NoMaster]
                 : Array.Empty<HealthProblem>(),
+            .. AccessHealth.Problems(Facts.Instance()),
             .. DeletionVerbs.Problems(Facts.DeletionPause),
             .. NetworkHealth.Problems(Facts.Instance(), report.Roster),
             .. BackupNote.Problems(report.Backups, Facts.Now),

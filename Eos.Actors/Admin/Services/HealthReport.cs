@@ -22,8 +22,8 @@ internal enum HealthLevel
 
 /// <summary>One problem in a health report.</summary>
 /// <param name="Section">
-/// <c>files</c>, <c>nodes</c>, <c>drain</c>, <c>placement</c>, <c>deletion</c>, <c>buckets</c>, <c>quota</c> or
-/// <c>backup</c>.
+/// <c>files</c>, <c>nodes</c>, <c>drain</c>, <c>placement</c>, <c>deletion</c>, <c>buckets</c>, <c>quota</c>,
+/// <c>settings</c> or <c>backup</c>.
 /// </param>
 internal sealed record HealthProblem(HealthLevel Level, string Section, string Text, string Advice)
 {
@@ -101,6 +101,15 @@ internal sealed record HealthReport(
             .. Problems.Select(problem => $"{LabelOf(problem)}: {problem.Text}. {problem.Advice}"),
         ];
 
+    /// <summary>The status and its sections, for callers without credentials. Problems name users and paths.</summary>
+    public string PublicStatus =>
+        Level == HealthLevel.Ok
+            ? NameOf(Level)
+            : $"{NameOf(Level)}: {string.Join(", ", TroubledSections)}. See 'eos health'.";
+
+    private IEnumerable<string> TroubledSections =>
+        Problems.Where(problem => problem.Level != HealthLevel.Ok).Select(problem => problem.Section).Distinct();
+
     public IEnumerable<AdminRecord> Records =>
         [
             CopyProgress.Of(this).Aggregate(Summary, (summary, progress) => progress.AddTo(summary)),
@@ -129,9 +138,9 @@ internal sealed record HealthReport(
 
     private static string More(int count, string thing) => $"{count} more {thing}{(count == 1 ? "" : "s")}";
 
-    /// <summary>A full home leaves the status of the instance OK, but is not OK itself.</summary>
+    /// <summary>A full home or an unsafe setting leaves the instance's status OK, but is not OK itself.</summary>
     private static string LabelOf(HealthProblem problem) =>
-        problem is { Level: HealthLevel.Ok, Section: "quota" } ? "NOTE" : NameOf(problem.Level);
+        problem is { Level: HealthLevel.Ok, Section: "quota" or "settings" } ? "NOTE" : NameOf(problem.Level);
 
     private static string NameOf(HealthLevel level) => level.ToString().ToUpperInvariant();
 }

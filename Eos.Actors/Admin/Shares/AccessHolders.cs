@@ -197,10 +197,10 @@ internal sealed class AccessHolders(
 
         var members = Users.MembersOf(gids);
         var trials = new Dictionary<string, Trial>();
-        foreach (var uid in named.Union(members).Except([0u, Caller.DaemonUser, VirtualIdentity.NobodyId]).Order())
+        foreach (var uid in named.Union(members).Except([0u, VirtualIdentity.NobodyId]).Order())
         {
             var user = probe.IdentityOf(uid);
-            if (probe.CheckAccount(user) is not null)
+            if (user.Caller.IsDaemon || probe.CheckAccount(user) is not null)
                 continue;
 
             var received = ShareTable.Of(facts.Instance()).With(user, facts.Now).Where(shares.Contains);

@@ -24,8 +24,6 @@ public sealed record AccessBook
 {
     public const string Section = "access";
 
-    private const uint MaxExemptUid = 3;
-
     /// <summary>The kinds of subject that can be banned or allowed, in listing order.</summary>
     public static readonly string[] Kinds = ["user", "group", "host", "domain", "token"];
 
@@ -76,8 +74,9 @@ public sealed record AccessBook
         return null;
     }
 
-    /// <summary>Checks for a system user without a token, to whom no rule applies.</summary>
-    internal static bool IsExempt(VirtualIdentity who) => who.Uid <= MaxExemptUid && who.Caller.Token is null;
+    /// <summary>Checks for root, or uid 2 or 3 with its role. No rule applies to them without a token.</summary>
+    internal static bool IsExempt(VirtualIdentity who) =>
+        who.Caller is { Uid: 0, Token: null } or { IsDaemon: true } or { Uid: Caller.AdminUser, IsAdmin: true };
 
     /// <summary>Returns the redirect for a read that failed with this errno, or null if no rule applies.</summary>
     internal AccessRedirect? RedirectAfter(VirtualIdentity who, Errno why) =>

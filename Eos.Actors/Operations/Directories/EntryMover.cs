@@ -170,7 +170,7 @@ internal sealed class EntryMover(DirectorySession session)
         if (order.Source == order.Target)
             return await RenameInPlaceAsync(order, call);
         await session.InitializeAsync(order.Target); // The mover has no seed for a new target that restarts.
-        var stored = call.Caller with { PrincipalUid = null }; // Keeps the format of the mover's journal.
+        var stored = call.Caller.WithoutRoles() with { PrincipalUid = null }; // Keeps the mover's journal format.
         var moved = await session.Context.MoveDirectoryAsync(
             new MoverProtocol.MoveDirectory(
                 call with

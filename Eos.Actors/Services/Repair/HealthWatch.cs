@@ -21,8 +21,7 @@ internal sealed class LastHealth
         set => Volatile.Write(ref _report, value);
     }
 
-    public string Text =>
-        Report is { } report ? string.Join(' ', report.Lines.Skip(1).DefaultIfEmpty("OK")) : "UNKNOWN";
+    public string Text => Report?.PublicStatus ?? "UNKNOWN";
 }
 
 /// <summary>Polls the local gateway for the instance's health, for <c>/health</c> and <c>/metrics</c>.</summary>

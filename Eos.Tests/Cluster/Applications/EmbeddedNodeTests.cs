@@ -133,7 +133,7 @@ public sealed class EmbeddedNodeTests : IDisposable
     public async Task A_proxy_and_a_cluster_client_can_use_a_three_node_instance_while_one_node_is_offline()
     {
         await using var one = await StartAsync(akka =>
-            Storage(akka.WithClustering(new ClusterOptions { Roles = ["storage"] }), "one")
+            Storage(Joinable(akka).WithClustering(new ClusterOptions { Roles = ["storage"] }), "one")
         );
         await using var proxy = await StartAsync(akka => Join(akka, one).WithEosProxy("storage"));
         await using var two = await StartAsync(akka => Storage(Join(akka, one, "storage"), "two"));

@@ -86,14 +86,14 @@ public sealed class HostingTests : IDisposable
     [Fact]
     public async Task Cluster_nodes_form_one_instance_with_shared_stores_and_otherwise_the_second_node_stops()
     {
-        await using var alone = await StartAsync(akka => akka.WithEos(Data));
+        await using var alone = await StartAsync(akka => Joinable(akka).WithEos(Data));
         await using var second = await StartAsync(akka => Join(akka, alone).WithEos(_folder.Of("data2")));
         var refusal = await Assert.ThrowsAsync<EosException>(() => second.Files.StatAsync("/eos/dev"));
         Assert.Contains("EosOptions.Shared", refusal.Message);
         await second.System.WhenTerminated.WaitAsync(Eventually.Timeout);
 
         // All nodes of an application use the same folder name.
-        await using var one = await StartAsync(akka => Share(akka, "host-a/data"));
+        await using var one = await StartAsync(akka => Share(Joinable(akka), "host-a/data"));
         await one.Files.MakeDirectoryAsync("/eos/dev/letters");
         await one.Files.PutAsync(File, new MemoryStream("hello"u8.ToArray()));
         await using var two = await StartAsync(akka => Share(Join(akka, one), "host-b/data"));

@@ -77,7 +77,7 @@ public sealed class ConsoleRouteTests(ConsoleInstance eos)
         await Eventually.Is(other.UserAsync, user => user == ConsoleInstance.User, "the other node knows the session");
 
         await client.PostAsync("session/logout", new { });
-        Assert.Equal("nobody", await client.UserAsync());
+        Assert.Equal(HttpStatusCode.Unauthorized, (await client.GetAsync("session")).Status);
         await Eventually.Is(
             () => other.GetAsync("files?path=/eos"),
             answer => answer.Status == HttpStatusCode.Unauthorized,

@@ -19,7 +19,7 @@ public sealed class MonitoringTests(ConsoleInstance eos) : IDisposable
         "eos_mirror_lag_seconds{tree}",
     ];
 
-    private readonly HttpClient _http = DirectHttp.Client(Eventually.Timeout);
+    private readonly HttpClient _http = TestUser.LogIn(DirectHttp.Client(Eventually.Timeout));
 
     public void Dispose() => _http.Dispose();
 
@@ -141,7 +141,7 @@ public sealed class MonitoringTests(ConsoleInstance eos) : IDisposable
             shown => Regex.IsMatch(shown, @"http +0 B/s +\d[\d.]* [kM]B/s"),
             "top shows the application"
         );
-        Assert.Matches(@"(nobody|99) +0 B/s +\d", top);
+        Assert.Matches($@"{TestUser.Uid} +0 B/s +\d", top);
         Assert.Equal(3, (await eos.EosAsync("top", "-n", "2", "-d", "0.01")).Split("last 5 s").Length);
         (await eos.Nodes[1].CliAsync("ls", "/eos/dev/not-there")).MustBe(Errno.NoEntry, "");
 

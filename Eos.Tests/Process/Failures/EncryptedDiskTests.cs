@@ -9,7 +9,7 @@ public sealed class EncryptedDiskTests : IAsyncLifetime
     private const string Secret = "a-known-secret-text";
 
     private readonly FscryptDisk _disk = new(2048);
-    private readonly EosProcess _node = new();
+    private readonly EosProcess _node = new() { HasTestUser = true };
     private readonly string[] _port = ["--set", $"akka.remote.dot-netty.tcp.port={FreePort.Take(1)[0]}"];
 
     public Task InitializeAsync()
@@ -35,6 +35,7 @@ public sealed class EncryptedDiskTests : IAsyncLifetime
         await PutAsync("/eos/dev/packed", Secret);
         await PutAsync("/eos/dev/striped/f", string.Concat(Enumerable.Repeat(Secret, 200_000)));
         await PutAsync("/eos/dev/updated", new string('.', 3 << 20));
+        await MustAsync("chmod 666 /eos/dev/updated");
         var update = $"""
             from XRootD import client
             from XRootD.client.flags import OpenFlags

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Net;
 using Eos.Kernel;
 using Eos.Tests.Support;
@@ -14,7 +13,7 @@ public sealed class FailingSyncTests
     public async Task A_single_node_acknowledges_nothing_that_is_not_synced_and_recovers_afterwards()
     {
         using var faults = await SyncFaults.CreateAsync();
-        await using var node = new EosProcess { Environment = faults.Environment };
+        await using var node = new EosProcess { HasTestUser = true, Environment = faults.Environment };
         await node.StartAsync(
             "--set",
             "eos.http.gateway-timeout=3s",
@@ -156,9 +155,7 @@ public sealed class FailingSyncTests
 
     private static async Task<string> RedisAsync(EosProcess node, string command)
     {
-        using var client = await RespClient.ConnectAsync(
-            int.Parse(node.Status.Values["redis"].Split(':')[^1], CultureInfo.InvariantCulture)
-        );
+        using var client = await node.ConnectToRedisAsync();
         return await client.AskAsync(command);
     }
 }

@@ -83,6 +83,7 @@ public sealed class FailingUpdateTests
         }
         Directory.CreateSymbolicLink(Path.Combine(nodes[0].Data, "fst", "1"), sick.Path);
         await nodes.StartAsync(0, 1, 2);
+        await nodes.AddTestUserAsync();
         await Eventually.Is(
             () => nodes[0].CliAsync("fs", "ls"),
             listing => Regex.Count(listing.Output, "booted.*online") == 6,

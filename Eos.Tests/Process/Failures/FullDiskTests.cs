@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Net;
 using Eos.Kernel;
 using Eos.Tests.Support;
@@ -36,7 +35,7 @@ public sealed class FullDiskTests
             store(O.DELETE, [*range(250, 500), *range(249, -1, -1)])
             """;
         using var mount = new TinyMount(32);
-        await using var node = new EosProcess();
+        await using var node = new EosProcess { HasTestUser = true };
         Directory.CreateDirectory(node.Data);
         Directory.CreateSymbolicLink(Path.Combine(node.Data, "fst"), mount.Path);
         await node.StartAsync("--set", "eos.fst.headroom=1MiB", "--set", "eos.fst.report-interval=200ms");
@@ -51,7 +50,7 @@ public sealed class FullDiskTests
     public async Task A_backup_that_would_fill_a_data_disk_is_rejected_and_the_previous_one_is_kept()
     {
         using var mount = new TinyMount(32);
-        await using var node = new EosProcess();
+        await using var node = new EosProcess { HasTestUser = true };
         Directory.CreateDirectory(node.Data);
         Directory.CreateSymbolicLink(Path.Combine(node.Data, "fst"), mount.Path);
         await node.StartAsync("--set", "eos.fst.headroom=1MiB");
@@ -76,7 +75,7 @@ public sealed class FullDiskTests
     public async Task A_full_metadata_store_rejects_writes_loses_nothing_and_recovers_when_space_is_freed()
     {
         using var mount = new TinyMount(8);
-        await using var node = new EosProcess();
+        await using var node = new EosProcess { HasTestUser = true };
         Directory.CreateDirectory(node.Data);
         Directory.CreateSymbolicLink(Path.Combine(node.Data, "qdb"), mount.Path);
         await node.StartAsync("--set", "eos.http.gateway-timeout=3s", "--set", "eos.http.commit-timeout=5s");
@@ -187,7 +186,7 @@ public sealed class FullDiskTests
     public async Task The_metadata_store_continues_on_its_reserve_when_other_files_fill_its_disk()
     {
         using var mount = new TinyMount(48);
-        await using var node = new EosProcess();
+        await using var node = new EosProcess { HasTestUser = true };
         Directory.CreateDirectory(node.Data);
         Directory.CreateSymbolicLink(Path.Combine(node.Data, "qdb"), mount.Path);
         await node.StartAsync("--set", "eos.qdb.reserve=3MiB", "--set", "eos.qdb.state.keep.interval=200ms");
@@ -227,7 +226,7 @@ public sealed class FullDiskTests
     private static async Task StoreOnThinDiskAsync(int size)
     {
         using var disk = new ThinDisk(60);
-        await using var node = new EosProcess();
+        await using var node = new EosProcess { HasTestUser = true };
         Directory.CreateDirectory(Path.Combine(node.Data, "fst"));
         Directory.CreateSymbolicLink(Path.Combine(node.Data, "fst", "1"), disk.Path);
         await node.StartAsync();
@@ -266,9 +265,7 @@ public sealed class FullDiskTests
 
     private static async Task<string> InfoAsync(EosProcess node)
     {
-        using var client = await RespClient.ConnectAsync(
-            int.Parse(node.Status.Values["redis"].Split(':')[^1], CultureInfo.InvariantCulture)
-        );
+        using var client = await node.ConnectToRedisAsync();
         return await client.AskAsync("raft-info");
     }
 }

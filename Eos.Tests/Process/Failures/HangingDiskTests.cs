@@ -17,7 +17,7 @@ public sealed class HangingDiskTests
     {
         using var disks = await SimulatedHardDisks.CreateAsync();
         await using var nodes = await StartAsync(disks);
-        using var http = OwnHttp.Client($"http://{nodes[0].Status.Dav}");
+        using var http = TestUser.LogIn(OwnHttp.Client($"http://{nodes[0].Status.Dav}"));
         await CreateFolderAsync(nodes, "single", "sys.forced.nstripes=1");
         string[] blocked = [await StoreOnAsync(nodes, "single", 1), await StoreOnAsync(nodes, "single", 101)];
         var readable = await StoreOnAsync(nodes, "single", 201);
@@ -42,7 +42,7 @@ public sealed class HangingDiskTests
     {
         using var disks = await SimulatedHardDisks.CreateAsync();
         await using var nodes = await StartAsync(disks);
-        using var http = OwnHttp.Client($"http://{nodes[0].Status.Dav}");
+        using var http = TestUser.LogIn(OwnHttp.Client($"http://{nodes[0].Status.Dav}"));
         List<string> paths = [];
         foreach (var layout in (string[])["replica", "raid6"])
         {

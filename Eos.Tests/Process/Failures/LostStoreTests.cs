@@ -89,7 +89,7 @@ public sealed class LostStoreTests : IDisposable
     [Fact]
     public async Task A_disk_only_node_stores_backups_of_a_member_and_rejects_another_metadata_store()
     {
-        await using var member = new EosProcess();
+        await using var member = new EosProcess { HasTestUser = true };
         await using var disks = new EosProcess("node2");
         string[] memberOptions =
         [

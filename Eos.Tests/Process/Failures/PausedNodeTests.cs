@@ -13,7 +13,7 @@ public sealed class PausedNodeTests : IAsyncLifetime
     private const int FilesEach = 5;
 
     private readonly EosProcess[] _nodes;
-    private readonly HttpClient _http = OwnHttp.Client();
+    private readonly HttpClient _http = TestUser.LogIn(OwnHttp.Client());
 
     public PausedNodeTests() => _nodes = [.. Enumerable.Range(1, 3).Select(n => new EosProcess($"node{n}"))];
 
@@ -31,6 +31,7 @@ public sealed class PausedNodeTests : IAsyncLifetime
                 (node, i) => node.StartAsync(["--set", $"akka.remote.dot-netty.tcp.port={ports[i]}", .. members])
             )
         );
+        await TestUser.AddAsync(_nodes[0].CliAsync, _nodes);
     }
 
     public async Task DisposeAsync()

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
@@ -65,8 +64,7 @@ public sealed class RemovedMemberTests
     /// <summary>Sends a command until it succeeds, since a member must first catch up or be elected.</summary>
     private static async Task RepeatAsync(EosProcess node, string command, string expected)
     {
-        var port = int.Parse(node.Status.Values["redis"].Split(':')[^1], CultureInfo.InvariantCulture);
-        using var redis = await RespClient.ConnectAsync(port);
+        using var redis = await node.ConnectToRedisAsync();
         await Eventually.Is(() => redis.AskAsync(command), answer => answer == expected, command);
     }
 }

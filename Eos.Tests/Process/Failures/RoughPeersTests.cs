@@ -26,12 +26,13 @@ public class RoughPeersTests
             HttpStatusCode.Created,
             (await http.PutAsync(node.Status.Http, "/eos/dev/large", HttpFiles.Bytes(1, Large))).Status
         );
-        using (var client = await RespClient.ConnectAsync(redis))
+        using (var client = await node.ConnectToRedisAsync())
         {
             await client.SendAsync(RespClient.Command("set", "large", new string('x', 1 << 20)));
             Assert.Equal("+OK", await client.ReadAsync());
         }
 
+        var login = $"AUTH {node.RedisPassword}\r\n";
         var rough = new List<Socket>();
         try
         {
@@ -48,15 +49,15 @@ public class RoughPeersTests
                         "GET \"a",
                     ]
             )
-                rough.Add(await ConnectAndSendAsync(redis, text));
+                rough.Add(await ConnectAndSendAsync(redis, login + text));
             foreach (var port in new[] { web, fst })
             foreach (
                 var text in (string[])
                     [
-                        "PUT /eos/dev/rough HTTP/1.1\r\nHost: x\r\nContent-Length: 1073741824\r\n\r\nonly this",
+                        $"PUT /eos/dev/rough HTTP/1.1\r\nHost: x\r\n{TestUser.Header}\r\nContent-Length: 1073741824\r\n\r\nonly this",
                         "GET /eos/dev/lar",
                         "GET /eos/dev/large HTTP/1.1\r\nHost: x\r\nContent-Le",
-                        "PUT /eos/dev/rough HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: "
+                        $"PUT /eos/dev/rough HTTP/1.1\r\nHost: x\r\n{TestUser.Header}\r\nTransfer-Encoding: "
                             + "chunked\r\n\r\n40000000\r\nonly this",
                         "GET /" + new string('a', 100_000) + " HTTP/1.1\r\n\r\n",
                     ]
@@ -68,7 +69,9 @@ public class RoughPeersTests
             )
                 rough.Add(await ConnectAndSendAsync(remoting, text));
             // These peers request a lot of data and never read it.
-            rough.Add(await ConnectAndSendAsync(redis, string.Concat(Enumerable.Repeat("GET large\r\n", 1000))));
+            rough.Add(
+                await ConnectAndSendAsync(redis, login + string.Concat(Enumerable.Repeat("GET large\r\n", 1000)))
+            );
             for (var i = 0; i < 4; i++)
                 rough.Add(
                     await ConnectAndSendAsync(
@@ -77,7 +80,7 @@ public class RoughPeersTests
                     )
                 );
 
-            await ServesAsync(node, http, redis, "meanwhile");
+            await ServesAsync(node, http, "meanwhile");
             using var process = System.Diagnostics.Process.GetProcessById(node.Pid);
             Assert.InRange(process.WorkingSet64, 0, 800L << 20);
         }
@@ -85,13 +88,13 @@ public class RoughPeersTests
         {
             rough.ForEach(s => s.Dispose());
         }
-        await ServesAsync(node, http, redis, "afterwards");
+        await ServesAsync(node, http, "afterwards");
     }
 
     /// <summary>Asserts that every port still serves well-behaved clients.</summary>
-    private static async Task ServesAsync(EosProcess node, HttpFiles http, int redis, string name)
+    private static async Task ServesAsync(EosProcess node, HttpFiles http, string name)
     {
-        using var client = await RespClient.ConnectAsync(redis);
+        using var client = await node.ConnectToRedisAsync();
         Assert.Equal("+OK", await client.AskAsync($"set {name} 1"));
         Assert.Equal("$1", await client.AskAsync($"get {name}"));
         var bytes = HttpFiles.Bytes(7, 300_000);

@@ -9,7 +9,7 @@ namespace Eos.Tests.Processes;
 public sealed class SnapshotSalvageTests : IDisposable
 {
     private readonly HttpFiles _files = new();
-    private readonly HttpClient _http = DirectHttp.Client(Eventually.Timeout);
+    private readonly HttpClient _http = TestUser.LogIn(DirectHttp.Client(Eventually.Timeout));
 
     public void Dispose()
     {

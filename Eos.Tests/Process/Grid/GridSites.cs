@@ -141,6 +141,7 @@ public sealed class GridSites : IAsyncLifetime
             .. more,
         ];
         await node.StartAsync([.. settings.SelectMany(setting => new[] { "--set", setting })]);
+        await node.AllowAnonymousAsync(); // The tests tell rejected credentials from those that map to nobody.
         var setup = ExamplesOf("Set up a site").Concat(ExamplesOf("Tokens of issuers"));
         foreach (var line in setup.Where(line => line.StartsWith("eos ", StringComparison.Ordinal)))
             await RunCommandAsync(node, line["eos ".Length..]);

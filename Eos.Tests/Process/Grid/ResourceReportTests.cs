@@ -30,7 +30,7 @@ public sealed class ResourceReportTests(OneNode one) : IClassFixture<OneNode>
             $"attr set sys.proc={ReportCommand} /eos/dev/srr",
             "space config default space.srr.status=on"
         );
-        using var http = OwnHttp.Client($"http://{one.Node.Status.Http}");
+        using var http = TestUser.LogIn(OwnHttp.Client($"http://{one.Node.Status.Http}"));
 
         var text = await http.GetStringAsync("/eos/dev/srr");
 
@@ -58,7 +58,7 @@ public sealed class ResourceReportTests(OneNode one) : IClassFixture<OneNode>
     {
         var path = $"/eos/dev/{name}";
         await MustAsync($"touch {path}", $"attr set sys.proc={command} {path}", $"chown {owner} {path}");
-        using var http = OwnHttp.Client($"http://{one.Node.Status.Http}");
+        using var http = TestUser.LogIn(OwnHttp.Client($"http://{one.Node.Status.Http}"));
 
         Assert.Empty(await http.GetStringAsync(path));
     }

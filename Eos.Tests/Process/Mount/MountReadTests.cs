@@ -17,6 +17,7 @@ public sealed class MountReadTests(MountedInstance eos, Xunit.Abstractions.ITest
                 gcc -shared -fPIC -o count.so $REPOSITORY/Eos.Tests/Support/count-reads.c
                 export READ_COUNTER=$L/counter; truncate -s 8 $READ_COUNTER
                 LD_PRELOAD=$L/count.so eos up --nodes 3 --fs 2
+                TOKEN=$(eos token --path /eos/dev/ --tree --owner root --group root --expires 1d)
                 eos mkdir -p /eos/dev/s3/costs; eos chmod 755 /eos/dev/s3/costs
                 mkdir mounted; eos mount mounted --path /eos/dev/s3/costs
                 {Reads} footers; {Reads} table

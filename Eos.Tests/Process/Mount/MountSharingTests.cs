@@ -46,7 +46,7 @@ public sealed class MountSharingTests(MountedInstance eos)
             $$"""
             {{Calls}} followed
             http=$(eos status | grep -oPm1 ' http=\K\S+')
-            {{Calls}} recalled "curl -fsSL --noproxy '*' http://$http$E/f" "eos cat $E/f"
+            {{Calls}} recalled "curl -fsSL --noproxy '*' http://$http$E/f?authz=$TOKEN" "eos cat $E/f"
             """
         );
 

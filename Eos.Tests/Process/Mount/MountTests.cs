@@ -69,7 +69,7 @@ public sealed class MountTests(MountedInstance eos)
             $"""
             {Calls} truncates
             chmod 777 $A; printf ol > $A/patched; url=$(eos status | grep -om1 ' http=[^ ]*' | sed 's, http=,http://,')
-            patch="curl -fsSL --noproxy '*' -X PATCH -H 'Content-Range: bytes 1-1/*' -d B $url$E/patched"
+            patch="curl -fsSL --noproxy '*' -X PATCH -H 'Content-Range: bytes 1-1/*' -d B $url$E/patched?authz=$TOKEN"
             {Calls} rewrite_around patched "$patch"
             is AB "$(cat $B/patched)"
             """
@@ -221,7 +221,8 @@ public sealed class MountTests(MountedInstance eos)
             token=$(eos token --path $E/ --tree --permission rx --owner daemon --group daemon --expires $end)
             eos vid set map -https key:of-daemon vuid:1 vgid:1
             fails 'requires --mgm' eos mount m --own-logins
-            eos mount m --path $E --allow-other --own-logins --mgm http://$(eos status | grep -oPm1 ' http=\K\S+')
+            http=http://$(eos status | grep -oPm1 ' http=\K\S+')
+            EOSAUTHZ=$token eos mount m --path $E --allow-other --own-logins --mgm $http
             is secret "$(as 4002 env EOSAUTHZ=$token cat m/own/f)"
             fails 'Permission denied' as 4002 cat m/own/f; fails 'Permission denied' as 1 cat m/own/f
             fails 'Permission denied' as 4002 env EOSAUTHZ=$token touch m/own/g
@@ -240,10 +241,11 @@ public sealed class MountTests(MountedInstance eos)
             for file in f coded/f; do
               eos touch $E/$file; touch $A/$file-by-mount; rm -f by-*
               eos cp $E/$file-by-mount by-other
-              eos cp $E/$file by-cp; curl -fsSL -o by-http http://$(port http)$E/$file
-              xrdcp -s root://$(port root)/$E/$file by-root; cp $B/$file by-mount
+              eos cp $E/$file by-cp; curl -fsSL -o by-http http://$(port http)$E/$file?authz=$TOKEN
+              xrdcp -s root://$(port root)/$E/$file?authz=$TOKEN by-root; cp $B/$file by-mount
               is "0 0 0 0 0" "$(stat -c %s by-* | xargs)"
-              seq 9 | xrdcp -sf - root://$(port root)/$E/$file-by-mount; is 9 "$(wc -l < $B/$file-by-mount)"
+              seq 9 | xrdcp -sf - root://$(port root)/$E/$file-by-mount?authz=$TOKEN
+              is 9 "$(wc -l < $B/$file-by-mount)"
             done
             """
         );
@@ -300,7 +302,8 @@ public sealed class MountTests(MountedInstance eos)
             mkdir m; echo kept > $A/f
             fails 'No such file' eos mount none; fails 'no such file' eos mount m --path /eos/none
             fails '0 to 3600' eos mount m --cache soon; fails 'not an Eos mount' eos umount m
-            fails 'sudoer' eos mount m --allow-other --mgm http://$(eos status | grep -oPm1 ' http=\K\S+')
+            http=http://$(eos status | grep -oPm1 ' http=\K\S+'); fails 'without a login' eos mount m --mgm $http
+            eos vid anonymous on; fails 'sudoer' eos mount m --allow-other --mgm $http; eos vid anonymous off
             fails 'unknown option' sh $REPOSITORY/deploy/mount.fuse.eos $E m -o sideways
 
             eos mount m --path $E --foreground & server=$!; soon test -e m/f

@@ -11,7 +11,6 @@ public class RedisIsolationTests
     public async Task Deleting_all_Redis_keys_under_load_affects_neither_files_nor_the_master()
     {
         await using var node = await EosProcess.StartedAsync();
-        var port = int.Parse(node.Status.Values["redis"].Split(':')[1]);
         Assert.Equal(0, (await node.CliAsync("mkdir", "-p", "/eos/dev/kept")).Code);
         await Eventually.Is(
             () => node.CliAsync("ns", "-m"),
@@ -19,7 +18,7 @@ public class RedisIsolationTests
             "it is master"
         );
         using var stop = new CancellationTokenSource();
-        var load = Task.Run(() => DeleteAsync(port, stop.Token));
+        var load = Task.Run(() => DeleteAsync(node, stop.Token));
         var source = node.Scratch("source");
         await File.WriteAllTextAsync(source, "what is kept");
         var files = 0;
@@ -44,9 +43,9 @@ public class RedisIsolationTests
     }
 
     /// <summary>Repeatedly sends every command that deletes user keys or takes a lease.</summary>
-    private async Task DeleteAsync(int port, CancellationToken stop)
+    private async Task DeleteAsync(EosProcess node, CancellationToken stop)
     {
-        using var client = await RespClient.ConnectAsync(port);
+        using var client = await node.ConnectToRedisAsync();
         string[] commands =
         [
             "set master x",

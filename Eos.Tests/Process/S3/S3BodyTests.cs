@@ -11,6 +11,8 @@ public sealed class S3BodyTests(OneNode one) : S3Test(one)
     private static readonly string Attributes =
         $"<Delete><a {string.Concat(Enumerable.Range(0, 380_000).Select(n => $"a{n:x}='' "))}/></Delete>";
 
+    protected override bool AllowsAnonymous => true;
+
     [Theory]
     [InlineData("POST", "?delete")]
     [InlineData("PUT", "?acl")]

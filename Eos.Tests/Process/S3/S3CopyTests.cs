@@ -11,6 +11,8 @@ public sealed class S3CopyTests(OneNode one) : S3Test(one)
 {
     private static readonly string Text = new('x', 100_000);
 
+    protected override bool AllowsAnonymous => true;
+
     [Fact]
     public async Task A_copy_has_the_ETag_of_its_source_unless_a_new_checksum_is_computed()
     {

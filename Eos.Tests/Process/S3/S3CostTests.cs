@@ -110,7 +110,7 @@ public sealed class S3CostTests(ITestOutputHelper output)
 
     private static async Task<double> CountCommitsAsync(EosProcess node)
     {
-        using var client = await RespClient.ConnectAsync(System.Net.IPEndPoint.Parse(node.Status.Values["redis"]).Port);
+        using var client = await node.ConnectToRedisAsync();
         return Sum((await client.AskAsync("raft-info")).Replace(" +", "\n"), "COMMIT-INDEX");
     }
 

@@ -22,14 +22,15 @@ public sealed class S3OtherProtocolsTests(OneNode one) : S3Test(one)
         var first = await Ann.PutAsync(B, "doc", "first");
         var second = await Ann.PutAsync(B, "doc", "second");
         await Ann.DeleteObjectAsync(B, "deleted");
-        await MustAsync("attr", "set", "sys.acl=u:99:rwx", Folder);
+        await MustAsync("attr", "set", $"sys.acl=u:{TestUser.Uid}:rwx", Folder);
 
         using var propfind = new HttpRequestMessage(new("PROPFIND"), $"http://{Node.Status.Values["dav"]}{Folder}/");
         propfind.Headers.Add("Depth", "1");
-        using var listing = await Http.SendAsync(propfind);
+        using var http = TestUser.LogIn(OwnHttp.Client(follows: false));
+        using var listing = await http.SendAsync(propfind);
         Assert.Equal(HttpStatusCode.MultiStatus, listing.StatusCode);
         Assert.DoesNotContain(".sys.", await listing.Content.ReadAsStringAsync());
-        Assert.Equal("doc\n", await Http.GetStringAsync($"http://{Node.Status.Http}{Folder}/"));
+        Assert.Equal("doc\n", await http.GetStringAsync($"http://{Node.Status.Http}{Folder}/"));
 
         await MustAsync("attr", "set", "sys.lru.expire.match=*:0s", Folder);
         await MustAsync("space", "config", "default", "space.lru.interval=1");
@@ -54,10 +55,10 @@ public sealed class S3OtherProtocolsTests(OneNode one) : S3Test(one)
                 VersioningConfig = new() { Status = VersionStatus.Enabled },
             }
         );
-        await MustAsync("attr", "set", "sys.acl=u:99:rwx", Folder);
+        await MustAsync("attr", "set", $"sys.acl=u:{TestUser.Uid}:rwx", Folder);
         await Ann.PutAsync(B, "k", "zero");
         var path = $"{Folder}/k?oss.asize=9";
-        using var names = await RootClient.OpenedAsync(int.Parse(Node.Status.Values["root"].Split(':')[^1]));
+        using var names = await RootClient.LoggedInAsync(int.Parse(Node.Status.Values["root"].Split(':')[^1]));
         var redirect = await names.AskAsync(open, "0000 0020", path);
         using var data = await RootClient.OpenedAsync(redirect.Number);
         var opened = await data.AskAsync(open, "0000 0020", $"{path}&{redirect.WholeMessage.Split('?')[1]}");
@@ -82,8 +83,8 @@ public sealed class S3OtherProtocolsTests(OneNode one) : S3Test(one)
     [InlineData("http")]
     public async Task HTTP_and_S3_share_the_content_type_and_encoding_and_pages_are_sandboxed(string port)
     {
-        await MustAsync("attr", "set", "sys.acl=u:99:rwx", Folder);
-        using var http = OwnHttp.Client();
+        await MustAsync("attr", "set", $"sys.acl=u:{TestUser.Uid}:rwx", Folder);
+        using var http = TestUser.LogIn(OwnHttp.Client());
         var url = $"http://{Node.Status.Values[port]}{Folder}";
         await Ann.PutAsync(B, "by-s3", "bytes", request =>
         {

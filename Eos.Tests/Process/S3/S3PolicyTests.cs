@@ -10,6 +10,8 @@ namespace Eos.Tests.Processes;
 [Collection(nameof(S3Test))]
 public sealed class S3PolicyTests(OneNode one) : S3Test(one)
 {
+    protected override bool AllowsAnonymous => true;
+
     [Fact]
     public async Task Only_the_owner_can_store_and_delete_a_policy_and_it_is_returned_unchanged()
     {

@@ -10,6 +10,8 @@ public sealed class S3PublicAccessTests(OneNode one) : S3Test(one)
 {
     private const string Denied = "AccessDenied";
 
+    protected override bool AllowsAnonymous => true;
+
     [Fact]
     public async Task Only_the_owner_changes_the_block_and_only_through_S3()
     {

@@ -18,8 +18,13 @@ public abstract class S3Test(OneNode one) : IAsyncLifetime
 
     private protected S3User Ann { get; private set; } = null!;
 
+    /// <summary>Whether the node serves clients without credentials during each test, as for public buckets.</summary>
+    protected virtual bool AllowsAnonymous => false;
+
     public async Task InitializeAsync()
     {
+        if (AllowsAnonymous)
+            await Node.AllowAnonymousAsync();
         Ann = await CreateAsync(Node, 2001);
         await Ann.PutBucketAsync(B);
     }
@@ -27,6 +32,7 @@ public abstract class S3Test(OneNode one) : IAsyncLifetime
     public async Task DisposeAsync()
     {
         await Node.CliAsync("s3", "key", "rm", Ann.Id); // A user can have fewer keys than there are tests.
+        await MustAsync("vid", "anonymous", "off");
         Ann.Dispose();
         Http.Dispose();
     }

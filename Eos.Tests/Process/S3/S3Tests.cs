@@ -265,6 +265,7 @@ public sealed class S3Tests(OneNode one) : S3Test(one)
         await RefusedAsync("InvalidBucketName", Ann.PutBucketAsync("Not_A_Name"));
         Assert.Empty(await Ann.KeysAsync(B));
 
+        await Node.AllowAnonymousAsync();
         await Ann.PutBucketAclAsync(new() { BucketName = B, ACL = S3CannedACL.PublicReadWrite });
         string[] bodies =
         [

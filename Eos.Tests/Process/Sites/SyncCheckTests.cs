@@ -53,6 +53,8 @@ public sealed class SyncCheckTests(OneNode one) : S3Test(one)
             ("access of owners", bucket => MustAsync("chmod", "500", $"/eos/dev/s3/{bucket}")),
         ];
 
+    protected override bool AllowsAnonymous => true;
+
     [MinioFact]
     public async Task The_check_names_a_stored_header_that_the_S3_port_serves_differently()
     {

@@ -24,6 +24,8 @@ public sealed class SyncServerTests(OneNode one) : S3Test(one)
 
     private string Copy => $"{Folder}-old";
 
+    protected override bool AllowsAnonymous => true;
+
     [MinioFact]
     public async Task Deleted_objects_fail_the_check_and_are_removed_only_within_the_guards()
     {

@@ -37,6 +37,7 @@ public sealed class KerberosLoginTests : IAsyncLifetime
         await _realm.StartAsync();
         var keytab = await _realm.AddServiceAsync("host/localhost");
         await _node.StartAsync("--set", $"eos.root.authentication.krb5-keytab={keytab}");
+        await _node.AllowAnonymousAsync();
         var games = await _realm.AddUserAsync("games");
         Assert.Equal("99", await XRootDTools.UploadAsync(_node, "unknown", games));
         await RunCommandAsync("vid", "enable", "krb5");

@@ -24,6 +24,7 @@ public sealed class NodeWithKeys : IAsyncLifetime
         string[] lines = [ForAll.Line("eos", "anybody"), ForGames.Line("eos", "games"), ForZoe.Line("eos", "zoe")];
         SssClient.WriteKeytab(server, string.Join('\n', lines));
         await Node.StartAsync("--set", $"eos.root.authentication.sss-keytab={server}");
+        await Node.AllowAnonymousAsync();
     }
 
     public async Task DisposeAsync()

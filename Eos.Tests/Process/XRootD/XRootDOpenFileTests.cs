@@ -95,7 +95,11 @@ public sealed class XRootDOpenFileTests(OneNode one) : IClassFixture<OneNode>, I
     public async Task A_client_that_leaks_open_files_gets_an_error_and_other_clients_of_its_user_still_work()
     {
         // Open files may use a quarter of this heap, which is 2048 readers. One client may use half of them.
-        await using var node = new EosProcess { Environment = [("DOTNET_GCHeapHardLimit", "0x10000000")] };
+        await using var node = new EosProcess
+        {
+            HasTestUser = true,
+            Environment = [("DOTNET_GCHeapHardLimit", "0x10000000")],
+        };
         await node.StartAsync();
         var tools = new XRootDTools(node.Status.Values["root"]);
         await File.WriteAllTextAsync(_folder.Of("f"), "small");

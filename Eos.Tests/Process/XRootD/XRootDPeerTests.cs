@@ -17,7 +17,7 @@ public sealed class XRootDPeerFactAttribute : FactAttribute
 
 public sealed class NodeWithCertificate : IAsyncLifetime
 {
-    internal EosProcess Node { get; } = new();
+    internal EosProcess Node { get; } = new() { HasTestUser = true };
 
     internal string Authorities => Node.Scratch("authorities");
 
@@ -97,7 +97,7 @@ public sealed class XRootDPeerTests(NodeWithCertificate one) : IClassFixture<Nod
     [XRootDPeerFact]
     public async Task HTTP_copies_work_with_an_XRootD_server_with_and_without_checksums()
     {
-        using var http = OwnHttp.Client($"http://{one.Node.Status.Http}");
+        using var http = TestUser.LogIn(OwnHttp.Client($"http://{one.Node.Status.Http}"));
         foreach (var hasChecksums in new[] { false, true })
         {
             var port = FreePort.Take(1)[0];

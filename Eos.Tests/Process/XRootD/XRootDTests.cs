@@ -69,7 +69,11 @@ public sealed class XRootDTests(OneNode one) : IDisposable
         await File.WriteAllTextAsync(_folder.Of("f"), "five\n");
         await _tools.CopyAsync(_folder.Of("f"), _tools.Url("/eos/dev/commands/a b%&"), "-p");
         var whoAmI = await Child.RunAsync("xrdcp", ["--nopbar", _tools.Url("/proc/user/?mgm.cmd=whoami"), "-"]);
-        Assert.Contains("mgm.proc.stdout=Virtual Identity: uid=99", whoAmI.Output, StringComparison.Ordinal);
+        Assert.Contains(
+            $"mgm.proc.stdout=Virtual Identity: uid={TestUser.Uid}",
+            whoAmI.Output,
+            StringComparison.Ordinal
+        );
         Assert.EndsWith("&mgm.proc.retc=0\n", whoAmI.Output, StringComparison.Ordinal);
 
         var find = ProtobufMessage.Query((5, ProtobufMessage.Write((1, true), (13, true), (43, "/eos/dev/commands"))));
@@ -77,7 +81,7 @@ public sealed class XRootDTests(OneNode one) : IDisposable
             "mgm.proc.stdout=/eos/dev/commands/a b%& size=5\n&mgm.proc.stderr=&mgm.proc.retc=0",
             await _tools.AskAsync("cat", "/proc/user/?" + find)
         );
-        // An anonymous caller cannot become root by claiming uid 0.
+        // An ordinary user cannot become root by claiming uid 0.
         Assert.Contains(
             "&mgm.proc.retc=1",
             await _tools.AskAsync("cat", "/proc/admin/?mgm.cmd=vid&mgm.subcmd=rm&mgm.vid.key=x&eos.ruid=0&eos.rgid=0"),
@@ -114,7 +118,7 @@ public sealed class XRootDTests(OneNode one) : IDisposable
         const int open = 3010,
             write = 3019,
             close = 3003;
-        using var names = await RootClient.OpenedAsync(port);
+        using var names = await RootClient.LoggedInAsync(port);
         var sent = await names.AskAsync(open, options, "/eos/dev/anywhere");
         using var data = await RootClient.OpenedAsync(sent.Number);
         var query = sent.Message[sent.Message.IndexOf('?', StringComparison.Ordinal)..];

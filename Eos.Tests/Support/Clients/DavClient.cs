@@ -14,10 +14,13 @@ internal sealed record DavAnswer(int Status, string Body, ILookup<string, string
     public IEnumerable<string> Values(string name) => Xml.Descendants(XName.Get(name, "DAV:")).Select(one => one.Value);
 }
 
-/// <summary>Sends single WebDAV requests for paths under <c>/eos/dev</c>. Does not follow redirects.</summary>
+/// <summary>
+/// Sends single WebDAV requests for paths under <c>/eos/dev</c>, as the <see cref="TestUser"/> unless a request has
+/// another key. Does not follow redirects.
+/// </summary>
 internal sealed class DavClient(string place) : IDisposable
 {
-    private readonly HttpClient _http = DirectHttp.Client(TimeSpan.FromSeconds(60));
+    private readonly HttpClient _http = TestUser.LogIn(DirectHttp.Client(TimeSpan.FromSeconds(60)));
 
     /// <param name="headers">Headers in the form <c>Name: value</c>.</param>
     public async Task<DavAnswer> SendAsync(string method, string path, string? body = null, params string[] headers)

@@ -14,14 +14,14 @@ internal sealed record HttpAnswer(HttpStatusCode Status, string? Errno, string T
 internal sealed record ListedFile(string Name, FileId Id, long Size, string Checksum);
 
 /// <summary>
-/// Accesses a node's files over HTTP. Redirects are followed manually, so that a body is sent only once.
+/// Accesses a node's files over HTTP, as the <see cref="TestUser"/>. Redirects are followed manually, so that a body is
+/// sent only once.
 /// </summary>
 internal sealed class HttpFiles : IDisposable
 {
-    private readonly HttpClient _client = new(DirectHttp.Handler(TimeSpan.FromSeconds(30)))
-    {
-        Timeout = TimeSpan.FromMinutes(10),
-    };
+    private readonly HttpClient _client = TestUser.LogIn(
+        new(DirectHttp.Handler(TimeSpan.FromSeconds(30))) { Timeout = TimeSpan.FromMinutes(10) }
+    );
 
     /// <summary>Returns pseudo-random bytes determined by a seed.</summary>
     public static byte[] Bytes(int seed, int length)

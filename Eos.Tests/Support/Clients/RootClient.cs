@@ -82,6 +82,14 @@ internal sealed class RootClient : IDisposable
     /// <param name="told">The program information to send with the login.</param>
     public static async Task<RootClient> OpenedAsync(int port, bool isSecure = false, string told = "xrd.appname=test")
     {
+        var client = await BeginSessionAsync(port, isSecure, told);
+        if (client.AuthenticationMethods.Contains("&P=host", StringComparison.Ordinal))
+            Assert.Equal(RootAnswer.Ok, (await client.AskAsync(Auth, "", "host\0")).Status);
+        return client;
+    }
+
+    private static async Task<RootClient> BeginSessionAsync(int port, bool isSecure, string told)
+    {
         var client = await ConnectAsync(port);
         await client.SendAsync(Convert.FromHexString("00000000000000000000000000000004000007dc"));
         await client.ReadAsync();
@@ -97,8 +105,18 @@ internal sealed class RootClient : IDisposable
         Assert.Equal(RootAnswer.Ok, login.Status);
         client.Id = login.Body[..16];
         client.AuthenticationMethods = Encoding.ASCII.GetString(login.Body.AsSpan(16));
-        if (client.AuthenticationMethods.Contains("&P=host", StringComparison.Ordinal))
-            Assert.Equal(RootAnswer.Ok, (await client.AskAsync(Auth, "", "host\0")).Status);
+        return client;
+    }
+
+    /// <summary>Opens a session on a namespace port as the <see cref="TestUser"/>.</summary>
+    public static async Task<RootClient> LoggedInAsync(int port, string told = "xrd.appname=test")
+    {
+        var client = await BeginSessionAsync(port, isSecure: false, told);
+        var credentials = TestUser.SssKey.CreateCredentials(
+            SystemClock.Instance.Now,
+            SssClient.At(client.LocalEndPoint)
+        );
+        Assert.Equal(RootAnswer.Ok, (await client.AskAsync(Auth, "", credentials)).Status);
         return client;
     }
 

@@ -15,7 +15,7 @@ public sealed class XRootDTheoryAttribute : TheoryAttribute
     public XRootDTheoryAttribute() => Skip = XRootDFactAttribute.Missing;
 }
 
-/// <summary>Runs the standard XRootD client programs against one node.</summary>
+/// <summary>Runs the standard XRootD client programs against one node, as the <see cref="TestUser"/>.</summary>
 /// <param name="more">Extra environment variables.</param>
 internal sealed class XRootDTools(string place, params (string, string?)[] more)
 {
@@ -29,9 +29,10 @@ internal sealed class XRootDTools(string place, params (string, string?)[] more)
     ];
 
     /// <summary>Uploads and downloads a file over several connections, and returns the file's owner.</summary>
+    /// <param name="environment">The credentials, which replace those of the test user.</param>
     public static async Task<string> UploadAsync(EosProcess node, string name, params (string, string?)[] environment)
     {
-        var tools = new XRootDTools(node.Status.Values["root"], environment);
+        var tools = new XRootDTools(node.Status.Values["root"], [(TestUser.SssVariable, null), .. environment]);
         Assert.Equal(0, (await node.CliAsync("mkdir", "-p", "/eos/dev/everybody")).Code);
         Assert.Equal(0, (await node.CliAsync("chmod", "777", "/eos/dev/everybody")).Code);
         var path = $"/eos/dev/everybody/{name}";

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
 using Eos.Kv;
@@ -34,6 +35,12 @@ public sealed class InstanceInMemory
             ),
             Instant.Epoch
         );
+
+    /// <summary>Serves clients without credentials, for tests that have them as their subject.</summary>
+    public void AllowAnonymous() => Set(VidBook.Section, VidBook.AnonymousKey, "on");
+
+    /// <summary>Adds the mapping rule that gives uid 3 the role of an administrator.</summary>
+    public void AddAdministrator() => Set(VidBook.Section, $"{Caller.AdminUser}:uids", $"{Caller.AdminUser}");
 
     public InstanceProtocol.IReply Answer(InstanceProtocol.IRequest request, Instant now)
     {

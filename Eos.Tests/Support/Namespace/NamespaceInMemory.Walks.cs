@@ -68,6 +68,7 @@ public sealed partial class NamespaceInMemory
             IsLearning = IsLearning,
             Instance = () => SeenInstance ?? Instance.State,
             Users = () => Users.With(AccountTable.Of(Instance.State)),
+            Vid = VidBook.Parse(Instance.State.Section(VidBook.Section)),
             Locations = _locations,
             Deletion = DeletionGate,
             Traffic = Traffic,

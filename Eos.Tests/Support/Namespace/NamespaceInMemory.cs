@@ -199,9 +199,9 @@ public sealed partial class NamespaceInMemory : IClock
     internal Operation OperationOf(IRequest request)
     {
         var claim = request.Head.Claim;
-        var book = VidBook.Parse(Instance.State.Section(VidBook.Section));
+        var book = Facts.Vid;
         var who = ClaimRules.Identify(claim, book, Facts.Users(), Facts.SigningKeys()!, Facts).Who;
-        var facts = Facts with { PublicAccessLevel = book.PublicAccessLevel, Vid = book };
+        var facts = Facts with { PublicAccessLevel = book.PublicAccessLevel };
         return Routes.FindOperation(request, who, facts)!;
     }
 

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Configuration;
 using Akka.Hosting;
+using Akka.Remote.Hosting;
 using Eos.Client;
 using Eos.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -60,6 +61,9 @@ internal sealed class Application(IHost host) : IAsyncDisposable
                 await application.Files.StatAsync("/eos");
             })
         ).ToString();
+
+    /// <summary>Gives an application a remoting address, without which no other can join it.</summary>
+    public static AkkaConfigurationBuilder Joinable(AkkaConfigurationBuilder akka) => akka.WithRemoting("127.0.0.1", 0);
 
     public static AkkaConfigurationBuilder Join(AkkaConfigurationBuilder akka, Application other, params string[] roles)
     {

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Eos.Client;
+using Eos.Host;
 
 namespace Eos.Tests.Support;
 
@@ -38,7 +38,7 @@ internal sealed class EosNodes : IAsyncDisposable
         {
             Directory.CreateDirectory(node.Data);
             if (node == _nodes[0])
-                Keytab.OpenOrCreate(node.Keytab);
+                NodeKeytab.Create(node.Keytab, hasRedisPassword: true);
             else
                 File.Copy(_nodes[0].Keytab, node.Keytab);
         }
@@ -108,6 +108,7 @@ internal sealed class EosNodes : IAsyncDisposable
         try
         {
             await nodes.StartAsync([.. Enumerable.Range(0, nodes.All.Count)]);
+            await nodes.AddTestUserAsync();
             return nodes;
         }
         catch
@@ -117,12 +118,16 @@ internal sealed class EosNodes : IAsyncDisposable
         }
     }
 
+    /// <summary>Adds the <see cref="TestUser"/>. The methods that return started nodes have done so.</summary>
+    public Task AddTestUserAsync() => TestUser.AddAsync(CliAsync, _nodes.Take(_gateways));
+
     /// <summary>Starts the given nodes and waits until all of them are up.</summary>
     public Task StartAsync(params int[] which) =>
         Task.WhenAll(
             which.Select(i =>
                 _nodes[i]
                     .StartAsync([
+                        .. TestUser.NodeArguments,
                         .. _extraArguments,
                         .. Addresses.SelectMany(place => new[] { "--member", place }),
                         .. i < _gateways ? [] : (string[])["--roles", "fst"],

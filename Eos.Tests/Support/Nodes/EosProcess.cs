@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using System.Net;
+using Eos.Kernel;
 using Eos.Tests.Support.Deaths;
 
 namespace Eos.Tests.Support;
@@ -15,6 +17,7 @@ internal sealed class EosProcess(string name = "node1") : IAsyncDisposable
     private readonly List<string> _log = [];
     private System.Diagnostics.Process? _process;
     private CommandLineInProcess? _cli;
+    private bool _hasStarted;
 
     public string Data => Path.Combine(_folder.Path, name);
     public string Name => name;
@@ -23,6 +26,9 @@ internal sealed class EosProcess(string name = "node1") : IAsyncDisposable
 
     /// <summary>Extra environment variables for the node process.</summary>
     public (string Name, string? Value)[] Environment { get; init; } = [];
+
+    /// <summary>Whether the first start adds the <see cref="TestUser"/>. Otherwise the instance is untouched.</summary>
+    public bool HasTestUser { get; init; }
 
     /// <summary>The program for the next start: the name of a DLL next to the tests, or a path.</summary>
     public string Program { get; set; } = ThisBuild;
@@ -35,15 +41,38 @@ internal sealed class EosProcess(string name = "node1") : IAsyncDisposable
     /// <summary>Returns the path of a scratch file next to the node's data folder.</summary>
     public string Scratch(string file) => Path.Combine(_folder.Path, file);
 
+    /// <summary>Starts a new instance with the <see cref="TestUser"/>.</summary>
     public static async Task<EosProcess> StartedAsync(params string[] more)
     {
-        var node = new EosProcess();
+        var node = new EosProcess { HasTestUser = true };
         await node.StartAsync(more);
         return node;
     }
 
     /// <summary>Starts the node on its data folder and waits until it is up.</summary>
     public async Task StartAsync(params string[] more)
+    {
+        await StartProcessAsync(HasTestUser ? [.. TestUser.NodeArguments, .. more] : more);
+        if (HasTestUser && !_hasStarted)
+            await TestUser.AddAsync(CliAsync, [this]);
+        _hasStarted = true;
+    }
+
+    /// <summary>Serves clients without credentials, for tests that have them as their subject.</summary>
+    public async Task AllowAnonymousAsync() => (await CliAsync("vid", "anonymous", "on")).MustBe(Errno.None, "");
+
+    /// <summary>Connects to the Redis port, and logs in if the keytab has a password.</summary>
+    public async Task<RespClient> ConnectToRedisAsync()
+    {
+        var redis = await RespClient.ConnectAsync(IPEndPoint.Parse(Status.Values["redis"]).Port);
+        if (RedisPassword is { } password)
+            Assert.Equal("+OK", await redis.AskAsync($"auth {password}"));
+        return redis;
+    }
+
+    public string? RedisPassword => Eos.Client.Keytab.Read(Keytab).GetString("eos.resp.password");
+
+    private async Task StartProcessAsync(string[] more)
     {
         await CloseCliAsync();
         Directory.CreateDirectory(Data);

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Eos.Client;
 using Eos.Host;
 using static Eos.Raft.RaftNodeProtocol;
 
@@ -95,7 +94,7 @@ internal sealed class HostedNodes : IAsyncDisposable
         foreach (var port in FreePort.Take(count))
             Links.Join(port);
         string[] members = [.. Enumerable.Range(0, count).Select(Links.AddressOf)];
-        _ = Keytab.OpenOrCreate(_folder.Of("keytab"));
+        NodeKeytab.Create(_folder.Of("keytab"), hasRedisPassword: true);
         for (var i = 0; i < count; i++)
         {
             var folder = DataFolder.Take(Directory.CreateDirectory(_folder.Of($"node{i + 1}")).FullName);

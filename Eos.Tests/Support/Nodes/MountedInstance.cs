@@ -31,9 +31,10 @@ public sealed class MountedInstance : IAsyncLifetime
 {
     private const string Start = """
         chmod 755 .; mkdir a b spool
-        eos up --nodes 3 --fs $DISKS_PER_NODE > up.log
+        eos up --nodes 3 --fs $DISKS_PER_NODE > up.log; eos chmod 2777 /eos/dev
         eos mount a --path /eos/dev --allow-other --spool spool
         token=$(eos token --path /eos/dev/ --tree --permission rwxm --owner root --group root --expires $((EPOCHSECONDS + 9000)))
+        echo $token > token
         EOSAUTHZ=$token eos mount b --spool spool --path /eos/dev --mgm "$(eos status | grep -o ' http=[^ ]*' | tail -n +2 | sed 's, http=,http://,' | paste -sd,)"
         """;
 
@@ -63,6 +64,7 @@ public sealed class MountedInstance : IAsyncLifetime
         try
         {
             await RunScriptAsync(Start);
+            _script["TOKEN"] = (await File.ReadAllTextAsync(_script.Of("token"))).Trim();
         }
         catch
         {
@@ -87,7 +89,7 @@ public sealed class MountedInstance : IAsyncLifetime
 
     /// <summary>
     /// Runs bash commands, all of which must succeed, in the empty local folder <c>$L</c>. A new directory is available
-    /// as <c>$A</c> and <c>$B</c> on the mounts, and as <c>$E</c> in the instance.
+    /// as <c>$A</c> and <c>$B</c> on the mounts, and as <c>$E</c> in the instance. <c>$TOKEN</c> logs other clients in.
     /// </summary>
     public Task RunAsync(string lines, [CallerLineNumber] int line = 0) => RunForOutputAsync(lines, line);
 

@@ -33,7 +33,7 @@ public sealed class WorkflowNode : IAsyncLifetime
         esac
         """;
 
-    internal EosProcess Node { get; } = new();
+    internal EosProcess Node { get; } = new() { HasTestUser = true };
 
     public string Programs => Node.Scratch("programs");
 

@@ -61,6 +61,8 @@ class Node:
 
     def start(self, mounts=("a", "b")):
         run("eos", "up", "--nodes", 1, "--fs", 6)
+        run("eos", "chmod", "2777", "/eos/dev")
+        run("eos", "vid", "anonymous", "on")
         self.at = dict(re.findall(r"(\w+)=(\S+)", run("eos", "status").decode()))
         run("eos", "user", "add", "colleague", "--uid", COLLEAGUE)
         admin(

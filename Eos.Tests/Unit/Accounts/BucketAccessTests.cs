@@ -119,8 +119,6 @@ public sealed class BucketAccessTests
     [Fact]
     public void Without_the_switch_a_bucket_cannot_be_made_public()
     {
-        _lab.Run(Root, "vid anonymous off");
-
         Assert.Contains(PublicBuckets.Switch, Assert.IsType<Refused>(S3.Allow(Ann, Photos, "*")).Text);
         Assert.IsType<Refused>(S3.Set(Ann, Photos, GrantRules.BucketKey, "AllUsers:READ"));
         Assert.IsType<Done>(S3.Set(Ann, Photos, GrantRules.BucketKey, "AuthenticatedUsers:READ"));
@@ -130,6 +128,7 @@ public sealed class BucketAccessTests
     [Fact]
     public void The_switch_names_what_it_publishes_and_opens_nothing_else()
     {
+        _lab.Eos.Instance.AllowAnonymous();
         Assert.IsType<Done>(S3.Allow(Ann, Photos, "*", "f"));
         _lab.Put(Ann, $"{Photos}/other", "644");
         _lab.Put(Ann, $"{Results}/f");

@@ -45,10 +45,10 @@ public sealed class AccessTests
     [InlineData("ban:group:100")]
     [InlineData("ban:host:h.example.org")]
     [InlineData("ban:domain:example.org")]
-    public void Banned_callers_are_stalled_for_five_minutes_and_system_uids_are_exempt(string key)
+    public void Banned_callers_are_stalled_for_five_minutes_and_root_is_exempt(string key)
     {
         Assert.Equal(300, Pause(Evaluate(1001, (key, "true"))));
-        Assert.Null(Evaluate(3, (key, "true")));
+        Assert.Null(Evaluate(0, (key, "true")));
     }
 
     [Fact]

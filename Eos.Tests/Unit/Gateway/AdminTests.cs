@@ -156,6 +156,7 @@ public sealed class AdminTests
     [Fact]
     public void Admin_command_permissions_match_EOS()
     {
+        _eos.Instance.AddAdministrator();
         Assert.Equal(Errno.NotPermitted, Refusal(99, "config", "dump"));
         Assert.Equal(Errno.NotPermitted, Refusal(99, "map", "link", "/a", "/b"));
         Assert.Empty(Assert.IsType<Report>(Ask(99, "map", "ls")).Lines);

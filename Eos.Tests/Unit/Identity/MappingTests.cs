@@ -35,8 +35,55 @@ public sealed class MappingTests
         Assert.Equal("4,50", string.Join(',', who.Caller.Gids));
         Assert.Equal(["adm", "staff", "users"], who.Caller.Groups.Order(StringComparer.Ordinal));
         Assert.False(who.IsSudoer);
-        Assert.True(who.Caller.IsAdmin);
+        Assert.False(who.Caller.IsAdmin);
     }
+
+    [Theory]
+    [InlineData(Proof.UnixSocket, 2, 2)]
+    [InlineData(Proof.UnixSocket, 3, 3)]
+    [InlineData(Proof.Kerberos, 1001, 4)]
+    [InlineData(Proof.ClusterKey, 3, 4)]
+    public void The_ids_of_a_system_account_give_no_role(Proof proof, uint uid, uint gid)
+    {
+        var own = Ann with { Proof = proof, Uid = uid, Gid = gid };
+        var byMount = Ann with { Uid = 0, Gid = 0, Name = "root", RoleUid = uid, RoleGid = gid };
+
+        Assert.All([own, byMount], credentials =>
+        {
+            var who = MappedIdentity(credentials, ("krb5:\"<pwd>\":uid", "0"));
+            Assert.Equal((uid, gid), (who.Uid, who.Gid));
+            Assert.False(who.Caller.IsPrivileged || who.Caller.IsDaemon || Eos.Operations.AccessBook.IsExempt(who));
+        });
+    }
+
+    [Theory]
+    [InlineData(1001, "sss:\"ann\":uid", "3", "admin")]
+    [InlineData(1001, "sss:\"ann\":gid", "4", "admin")]
+    [InlineData(1001, "1001:gids", "4", "admin")]
+    [InlineData(1001, "sss:\"ann\":uid", "2", "daemon")]
+    [InlineData(2, "2:uids", "2", "daemon")]
+    [InlineData(3, "3:uids", "3", "admin")]
+    [InlineData(1001, "1001:uids", "2,3", "none")]
+    [InlineData(1001, "1001:gids", "50", "none")]
+    [InlineData(3, "sss:\"ann\":gid", "50", "none")]
+    public void A_mapping_rule_gives_the_role_of_the_id_that_it_assigns(uint uid, string key, string value, string role)
+    {
+        var caller = MappedIdentity(Ann with { Uid = uid }, (key, value)).Caller;
+
+        Assert.Equal((role == "admin", role == "daemon"), (caller.IsAdmin, caller.IsDaemon));
+    }
+
+    [Fact]
+    public void A_membership_gives_the_role_of_an_id_when_the_user_acts_as_it() =>
+        Assert.True(MappedIdentity(Ann with { RoleUid = 2 }, ("1001:uids", "2")).Caller.IsDaemon);
+
+    [Theory]
+    [InlineData(null, true)]
+    [InlineData("off", true)]
+    [InlineData("damaged", true)]
+    [InlineData("on", false)]
+    public void Anonymous_callers_are_refused_unless_the_setting_is_on(string? value, bool isRefused) =>
+        Assert.Equal(isRefused, (value is null ? Rules() : Rules((VidBook.AnonymousKey, value))).RefusesAnonymous);
 
     [Fact]
     public void A_caller_without_credentials_or_with_a_disabled_protocol_maps_to_nobody()

@@ -83,6 +83,7 @@ public class DetachedTests
     [Fact]
     public void Only_its_owner_and_administrators_can_see_a_detached_file()
     {
+        _eos.Instance.AddAdministrator();
         _eos.Must(h => new ChangeMode(h, "/eos/dev", 0x1ff));
         var (file, _) = Put("/eos/dev/f", 7);
         _eos.Must(h => new RemoveFile(h, "/eos/dev/f"), 7);

@@ -126,6 +126,7 @@ public partial class RecycleOperationTests
     [Fact]
     public void Users_can_list_restore_and_purge_their_own_entries_in_a_project_bin()
     {
+        _eos.Instance.AddAdministrator();
         var options = NoOptions.SetItem("path", "/eos/dev/d").SetItem("acl", "u:5=rx");
         var id = Record(
             Assert.IsType<Report>(_eos.Do(h => new Administer(h, "recycle", "project", [], options))).Records[0]

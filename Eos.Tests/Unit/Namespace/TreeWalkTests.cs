@@ -160,7 +160,8 @@ public class TreeWalkTests
         Assert.Equal(5, Find("t", uid: 8).Count);
         _eos.Instance.Set("access", "limit:rate:user:8:FindFiles", "1");
         Assert.Equal(Errno.TooBig, Why());
-        Assert.Equal(5, Find("t", uid: 3).Count); // an administrator
+        _eos.Instance.AddAdministrator();
+        Assert.Equal(5, Find("t", uid: 3).Count);
 
         Errno Why() => _eos.Refusal(h => new Find(h, "/eos/dev/t", "", FindQuery.Everything), 8);
     }

@@ -126,6 +126,7 @@ public sealed class AccessHolderTests
     [Fact]
     public void A_policy_for_other_hosts_or_only_for_objects_is_not_reported_as_private()
     {
+        _lab.Eos.Instance.AllowAnonymous();
         const string allow =
             """ "Effect":"Allow","Principal":"*","Action":"s3:GetObject","Resource":"arn:aws:s3:::top/*" """;
         const string condition = """ "Condition":{"IpAddress":{"aws:SourceIp":"192.0.2.0/24"}} """;
@@ -142,6 +143,7 @@ public sealed class AccessHolderTests
     public void Bucket_policies_and_grants_are_listed()
     {
         var bucket = new BucketInMemory();
+        bucket.Eos.Instance.AllowAnonymous();
         bucket.Put("k");
         bucket.Eos.Must(h => new ChangeMode(h, BucketInMemory.Path, 0x1c0));
         bucket.Configure(GrantRules.BucketKey, "4712:WRITE");
@@ -175,6 +177,7 @@ public sealed class AccessHolderTests
     {
         _lab.Run(Ann, $"share add {Top} --link");
         _lab.Chmod(Sub, "700");
+        _lab.Eos.Instance.AddAdministrator();
 
         Assert.Equal("", Assert.Single(_lab.Run(Caller.AdminUser, "share ls --all").Records)["url"]);
         Assert.Equal(Holders(Top), RowsOf(_lab.Try(Caller.AdminUser, $"permissions who {Top}")));

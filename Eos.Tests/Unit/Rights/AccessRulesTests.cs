@@ -75,7 +75,7 @@ public class AccessRulesTests
     [Fact]
     public void The_daemon_user_can_read_everything_unless_an_ACL_denies_it_traversal()
     {
-        var daemon = new Caller(Caller.DaemonUser, 2);
+        var daemon = new Caller(Caller.DaemonUser, 2) { IsDaemonByRule = true };
         Assert.True(May(daemon, Directory(), Intent.Read));
         Assert.True(May(daemon, Directory("u:2:!r"), Intent.Read));
         Assert.False(May(daemon, Directory("u:2:!x"), Intent.Read));

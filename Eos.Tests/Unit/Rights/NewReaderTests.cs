@@ -134,6 +134,7 @@ public sealed class NewReaderTests
     [InlineData("755", "700", false)]
     public void A_restore_names_the_readers_of_a_parent_that_was_opened_since(string then, string today, bool warns)
     {
+        Eos.Instance.AllowAnonymous();
         _lab.Chmod(Top, "755");
         _lab.Chmod(Home, then);
         _lab.Put(Ann, $"{Top}/f", "644");
@@ -151,7 +152,6 @@ public sealed class NewReaderTests
     [InlineData("arn:aws:iam:::user/cem", "f", "cem")]
     public void A_move_into_a_bucket_names_those_whom_its_policy_admits(string principal, string keys, string readers)
     {
-        _lab.Run(Root, "vid anonymous off");
         _lab.Run(Root, "s3 public on");
         _lab.Run(Ann, "s3 bucket add site --team=lab");
         Assert.IsType<Done>(new BucketsInMemory(Eos).Allow(Ann, $"{Lab}/site", principal, keys));
@@ -164,6 +164,7 @@ public sealed class NewReaderTests
     [Fact]
     public void A_directory_that_enters_a_public_bucket_is_named_and_marked_as_public()
     {
+        _lab.Run(Root, "s3 public on");
         _lab.Run(Ann, "s3 bucket add site --team=lab");
         Assert.IsType<Done>(new BucketsInMemory(Eos).Allow(Ann, $"{Lab}/site", "*"));
         Eos.ClearPathCache();

@@ -105,7 +105,7 @@ public class OwnershipRulesTests
         Assert.Null(Chmod(Ann, 0x1ff));
         Set("sys.acl", "z:!m");
         Assert.Equal(Errno.NotPermitted, Chmod(Owner, 0x1ff));
-        Assert.Null(Chmod(new Caller(Caller.AdminUser, 3), 0x1ff));
+        Assert.Null(Chmod(new Caller(Caller.AdminUser, 3) { IsAdminByRule = true }, 0x1ff));
         Set("sys.mask", "770");
         Assert.Null(Chmod(Owner, Convert.ToUInt32("777", 8)));
         Assert.Equal(Convert.ToUInt32("2770", 8), Self.Mode);

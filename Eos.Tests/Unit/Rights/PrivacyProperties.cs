@@ -56,6 +56,7 @@ public sealed class PrivacyProperties
         public Model(Random random)
         {
             _random = random;
+            Eos.Instance.AllowAnonymous();
             _tree = new SnapshotsInMemory(Eos, "/eos/dev").Enable();
             Eos.HasRoster = false;
             _lab.Run(Root, "space config default space.token.generation=1");

@@ -243,7 +243,12 @@ public sealed class RightsTableTests
 
             bool May(uint uid, TokenGrant? grant = null)
             {
-                var caller = new Caller(uid, 100) { IsSudoer = uid == Sudoer, Token = grant };
+                var caller = new Caller(uid, 100)
+                {
+                    IsSudoer = uid == Sudoer,
+                    IsAdminByRule = uid == RightsWorld.Admin,
+                    Token = grant,
+                };
                 var who = new VirtualIdentity(caller, "x", "h", Proof.ClusterKey);
                 var asked = new Administer(world.As(uid), verb.Noun, verb.Verb, [], NoOptions);
                 var eos = world.Eos;

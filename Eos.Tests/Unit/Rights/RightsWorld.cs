@@ -30,6 +30,7 @@ public sealed class RightsWorld
         Eos.AddFilesystem(2);
         Eos.Instance.Set("global", "/config/eosdev/space/default#token.generation", "1");
         Eos.Instance.Set(VidBook.Section, $"{Sudoer}:root", "true");
+        Eos.Instance.AddAdministrator();
         foreach (var (path, flags) in new[] { (D, here), (T, there) })
         {
             Eos.Must(h => new MakeDirectory(h, path, false, mode));

@@ -4,6 +4,7 @@ using Eos.Fst;
 using Eos.Kernel;
 using Eos.Roster;
 using Eos.Scheduling;
+using Eos.Services;
 using Eos.Tests.Support;
 using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;
@@ -39,6 +40,19 @@ public sealed class HealthRulesTests
         }.Layout;
 
         Assert.Equal(new FaultTolerance(nodes, disks), FaultTolerance.Of(layout, on.Select(node => $"{node}")));
+    }
+
+    [Fact]
+    public void The_status_for_callers_without_credentials_names_sections_but_no_user()
+    {
+        HealthProblem note = new(HealthLevel.Ok, "quota", "homes are full: ann", ""),
+            warning = new(HealthLevel.Warning, "buckets", "the policy of bucket ann-diary has a Deny", "");
+
+        Assert.Equal("OK", new LastHealth { Report = new(default, [], [note]) }.Text);
+        Assert.Equal(
+            "WARNING: buckets. See 'eos health'.",
+            new LastHealth { Report = new(default, [], [warning, note]) }.Text
+        );
     }
 
     [Fact]
