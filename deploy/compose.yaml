@@ -37,12 +37,13 @@ services:
   node1:
     <<: *node
     hostname: node1
-    command: --host node1 --tls
+    command: --host node1
     environment:
       EOS_PUBLIC_URL: *public-url
-      EOS_ADMIN_USER: ${EOS_ADMIN_USER:-admin}
+      EOS_ADMIN_USER: ${EOS_ADMIN_USER-admin}
       EOS_ADMIN_PASSWORD: ${EOS_ADMIN_PASSWORD:-}
       EOS_ANONYMOUS: ${EOS_ANONYMOUS:-off}
+      EOS_SNAPSHOTS: ${EOS_SNAPSHOTS:-on}
       EOS_S3_ACCESS_KEY: ${EOS_S3_ACCESS_KEY:-}
       EOS_S3_SECRET_KEY: ${EOS_S3_SECRET_KEY:-}
       EOS_S3_BUCKETS: ${EOS_S3_BUCKETS:-}

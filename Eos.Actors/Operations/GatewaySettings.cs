@@ -73,6 +73,7 @@ public sealed record GatewaySettings
         );
         MaxFileSize = (ulong)s.Bytes("max-file-size");
         SchedulesSnapshots = s.Flag("snapshots");
+        AllowsAnonymous = s.Flag("anonymous");
     }
 
     /// <param name="geotag">The node's location, which is assumed for its clients too.</param>
@@ -180,6 +181,9 @@ public sealed record GatewaySettings
 
     /// <summary>Whether a new instance gets the default schedule of snapshots.</summary>
     internal bool SchedulesSnapshots { get; }
+
+    /// <summary>Whether a new instance serves clients without credentials.</summary>
+    internal bool AllowsAnonymous { get; }
 
     private static bool HasSeveralNodes(ViewState view) =>
         view.Filesystems.Values.DistinctBy(fs => fs.Report.Identity.Node).Skip(1).Any();

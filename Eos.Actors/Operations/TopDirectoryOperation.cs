@@ -56,6 +56,12 @@ internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, Oper
         var lifecycle = KeyOf(LayoutPolicy.DefaultSpace, SpaceKeys.Lifecycle);
         if (Facts.Roster() is not null)
             first = first.And(ViewConfiguration.Section, lifecycle, now[ViewConfiguration.Section, lifecycle] ?? "on");
+        if (settings.AllowsAnonymous)
+            first = first.And(
+                VidBook.Section,
+                VidBook.AnonymousKey,
+                now[VidBook.Section, VidBook.AnonymousKey] ?? "on"
+            );
         first = DefaultSnapshots.Request(first, now, Facts);
         var allowance = now[RecycleBin.Section, RecyclePolicy.AllowanceKey] ?? $"{RecyclePolicy.DefaultAllowance}";
         first = first.And(RecycleBin.Section, RecyclePolicy.AllowanceKey, allowance);

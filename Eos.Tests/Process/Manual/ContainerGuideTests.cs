@@ -29,6 +29,7 @@ public sealed class ContainerGuideTests : IAsyncLifetime
     {
         await BuildAsync();
         await FollowAsync(Guide.Containers, "Start a node", "echo $secret >secret; healthy eos");
+        await FollowAsync(Guide.Containers, "Log in");
         await FollowAsync(Guide.Containers, "Store a file by S3");
         await FollowAsync(
             Guide.Containers,
@@ -38,13 +39,13 @@ public sealed class ContainerGuideTests : IAsyncLifetime
             echo 'a long password' | on host2 as ann eos login "$(invitation eos)"
             on host2 as ann eos cat /eos/dev/s3/first/readme | cmp - README.md
             log_in -c jar --cacert ca.pem https://proxy:8443/console/api/session/login
-            has '"s3":"http://proxy:8003"' "$(web -b jar https://proxy:8443/console/api/session/clients)"
+            has '"s3":"https://proxy:8445"' "$(web -b jar https://proxy:8443/console/api/session/clients)"
 
             # Docker forwards from its bridge, and rootless Podman from the container's own address.
-            fails 'require TLS' log_in http://box:8000/console/api/session/login
-            has 'require TLS' "$(on box curl -fsS http://10.9.0.4:8000/console/api/session/methods)"
+            fails TLS log_in http://box:8000/console/api/session/login
+            fails 403 on box curl -fsS http://10.9.0.4:8000/console/api/session/methods
             has '"refusal":""' "$(on box curl -fsS http://127.0.0.1:8000/console/api/session/methods)"
-            has posix "$(cat engine/volumes/eos/node.json)"
+            has posix "$(docker exec eos eos attr ls /eos/dev)"
 
             kill -STOP "$(cat engine/eos.pid)"; fails unhealthy docker healthcheck run eos
             kill -CONT "$(cat engine/eos.pid)"; healthy eos
@@ -57,7 +58,7 @@ public sealed class ContainerGuideTests : IAsyncLifetime
             """
             healthy eos
             export AWS_ACCESS_KEY_ID=admin AWS_SECRET_ACCESS_KEY=$secret
-            on host2 aws --endpoint-url http://proxy:9000 s3 cp s3://first/readme - | cmp - README.md
+            on host2 aws --ca-bundle ca.pem --endpoint-url https://proxy:9000 s3 cp s3://first/readme - | cmp - README.md
 
             fingerprint=$(openssl x509 -in ca.pem -outform der | sha256sum | cut -c-64)
             echo 'a long password' | as ann eos login --user admin "https://proxy:9443/#ca=$fingerprint"

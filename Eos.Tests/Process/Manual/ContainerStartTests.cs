@@ -43,7 +43,7 @@ public sealed class ContainerStartTests : IAsyncLifetime
         );
 
     [SiteFact("curl")]
-    public Task Nodes_that_join_without_the_TLS_option_share_an_authority_and_still_serve_contents_in_clear() =>
+    public Task Joined_nodes_share_an_authority_and_the_variables_open_a_new_instance_and_leave_out_its_snapshots() =>
         _site.RunAsync(
             """
             grep -v -e trusted-proxies -e eos.oidc box/eos.conf >eos.conf
@@ -51,15 +51,44 @@ public sealed class ContainerStartTests : IAsyncLifetime
               EOS_SOCKET=/mnt/$1/socket on $1 repository/deploy/container-entrypoint --host $1 --config eos.conf \
                 >$1/log 2>&1 &
             }
-            start host1; EOS_JOIN_SOCKET=/mnt/host1/socket start host2
+            EOS_ANONYMOUS=on EOS_SNAPSHOTS=off start host1; EOS_JOIN_SOCKET=/mnt/host1/socket start host2
             for host in host1 host2; do soon on $host repository/deploy/container-health; done
 
             curl -fsS -o ca.pem http://host1:8000/ca.pem
             web https://host2:8443/health
             second() { eos --socket /mnt/host2/socket "$@"; }
             echo hello | second cp - /eos/dev/hello; second chmod 644 /eos/dev/hello
-            for host in host1 host2; do is hello "$(curl -fsSL http://$host:8000/eos/dev/hello)"; done
+            for host in host1 host2; do is hello "$(web -L https://$host:8443/eos/dev/hello)"; done
+            fails 403 curl -fsSL http://host1:8000/eos/dev/hello
+            lacks hourly second snapshot ls
             lacks automatic cat host2/lib/eos/node.json
+            """
+        );
+
+    [SiteFact]
+    public Task Only_the_first_node_of_a_new_instance_adds_the_default_administrator() =>
+        _site.RunAsync(
+            """
+            cat >bin/eos <<'END'
+            #!/bin/bash
+            [ "$1" != server ] || { mkdir -p $EOS_DATA/qdb; touch $EOS_DATA/keytab; }
+            END
+            # The entry point writes this marker before it starts the setup.
+            sets_up() {
+              EOS_DATA=/mnt/$1 repository/deploy/container-entrypoint "${@:2}" >/dev/null 2>&1
+              [ -e $1/container-setting-up ] && echo yes || echo no
+            }
+            is yes "$(sets_up new)"
+            is yes "$(sets_up new)"
+
+            mkdir -p old/qdb; touch old/keytab
+            is no "$(sets_up old)"
+            is yes "$(EOS_ADMIN_USER=boss sets_up old)"
+            is no "$(sets_up joined --join eosjoin:token)"
+            is no "$(sets_up joined)"
+            is no "$(sets_up member --member host1:2552)"
+            is no "$(EOS_ADMIN_USER= sets_up without)"
+            is no "$(sets_up without)"
             """
         );
 
@@ -93,7 +122,7 @@ public sealed class ContainerStartTests : IAsyncLifetime
             exec real "$@"
             END
             chmod 755 bin/eos
-            EOS_ADMIN_USER=admin on box repository/deploy/container-entrypoint --tls --config box/eos.conf >log 2>&1 &
+            on box repository/deploy/container-entrypoint --config box/eos.conf >log 2>&1 &
             soon grep -q 'setup of admin has failed' log
             curl -fsSk https://box:8443/health
             fails 'not set up' on box repository/deploy/container-health

@@ -13,7 +13,7 @@ public sealed class FirstDayTests(SiteNetwork site) : IClassFixture<SiteNetwork>
             await site.FollowAsync(Guide.FirstDay, "Work as a user", user);
         await site.RunAsync(
             """
-            has allowance=100% "$(admin snapshot ls -m)"
+            has hourly=24 "$(admin snapshot ls -m)"
             for pair in ann:bob bob:cem cem:ann; do
               u=${pair%:*} other=${pair#*:}; H=/eos/dev/home/$u O=/eos/dev/home/$other
               has " $u " "$(as $u eos ls -l $H)"
@@ -285,21 +285,22 @@ public sealed class FirstDayTests(SiteNetwork site) : IClassFixture<SiteNetwork>
             echo 'a long password' >box/password
             on box mkdir /run/eos
             start() {
-              EOS_ANONYMOUS=off EOS_ADMIN_USER=boss EOS_ADMIN_PASSWORD_FILE=/mnt/box/password \
+              EOS_ADMIN_USER=boss EOS_ADMIN_PASSWORD_FILE=/mnt/box/password \
                 EOS_S3_ACCESS_KEY=first-key EOS_S3_SECRET_KEY=the-secret-of-the-first-key EOS_S3_BUCKETS=logs,photos \
-                on box repository/deploy/container-entrypoint --bind 0.0.0.0 --posix >box/log 2>&1 & node=$!
+                on box repository/deploy/container-entrypoint --bind 0.0.0.0 >box/log 2>&1 & node=$!
             }
             start
             trap 'kill $node; wait $node' EXIT
             soon grep -q 'boss is set up' box/log
-            export S3=http://box:8003
+            curl -fsS -o box/ca.pem http://box:8000/ca.pem
+            export S3=https://box:8445 CA=/mnt/box/ca.pem
             has photos "$(s3 box s3 ls)"
             s3 box s3 cp box/password s3://logs/first
-            fails 403 web http://box:8003/logs/first
+            fails 403 curl -fsSk $S3/logs/first
             on box as boss eos login http://localhost:8000 --user boss <box/password
             on box as boss eos user add second
             root() { on box eos --socket /run/eos/socket "$@"; }
-            has anonymous "$(root config dump)"
+            fails 'error: 40' curl -fsSk https://box:8443/eos/dev/
 
             # A new volume has no record of the setup.
             root s3 key rm first-key
@@ -320,7 +321,8 @@ public sealed class FirstDayTests(SiteNetwork site) : IClassFixture<SiteNetwork>
             stop() { kill $node; wait $node; }
             tried() { on box eos --socket /srv/tried/socket "$@"; }
             rename() { on box eos restore /srv/tried/qdb/main --data /srv/tried --cluster "$2" --host "$1"; }
-            start; echo kept >kept; soon tried cp kept /eos/dev/kept; stop
+            start; echo kept >kept; soon tried cp kept /eos/dev/kept
+            tried vid anonymous on; tried network plain on; stop
             fails 'eos restore' on box eos server --data /srv/tried --host fd00::4
 
             on box ip addr add fd00::4/128 dev lo

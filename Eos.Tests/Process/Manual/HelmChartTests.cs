@@ -29,7 +29,7 @@ public sealed class HelmChartTests : IAsyncLifetime
             token=$(as ann eos token --path $H/ --tree --permission rwx --expires 1h)
             http() { web -H "Authorization: Bearer $token" "https://localhost:8443$H/$1" "${@:2}"; }
             http first | cmp - random
-            has anonymous "$(admin config dump)"
+            fails 'error: 40' web https://localhost:8443/eos/dev/
             for port in 8443 8444; do
               fails 404 on host1 curl -fsS --cacert /mnt/ca.pem https://localhost:$port/metrics
             done
@@ -214,7 +214,11 @@ public sealed class HelmChartTests : IAsyncLifetime
             done
             is 7 "$(grep -c '"cost-center":"12345678"' <<<"$manifests")"
             has '{ name: EOS_ANONYMOUS, value: "off" }' "$manifests"
-            lacks 'name: EOS_ANONYMOUS' helm template eos repository/deploy/helm/eos --set anonymous=true
+            lacks EOS_SNAPSHOTS echo "$manifests"
+            open=$(helm template eos repository/deploy/helm/eos --set anonymous=true,snapshots=false)
+            has '{ name: EOS_ANONYMOUS, value: "on" }' "$open"
+            has '{ name: EOS_SNAPSHOTS, value: "off" }' "$open"
+            has 'port: 8003' "$(helm template eos repository/deploy/helm/eos --set service.type=NodePort,service.tlsOnly=false)"
             lacks hidden echo "$manifests"
             settings=$(sed -n 's/^  eos.conf: //p' <<<"$manifests" | base64 -d)
             has 'eos.oidc.client-secret = "hidden<&>"' "$settings"
@@ -247,7 +251,7 @@ public sealed class HelmChartTests : IAsyncLifetime
             cat >values.yaml <<'END'
             runAsUser: {{runAsUser}}
             service:
-              tlsOnly: true
+              type: LoadBalancer
             diskPods:
               count: {{diskPods}}
             settings:

@@ -63,7 +63,7 @@ public sealed class PackageTests : IAsyncLifetime
             on host1 as ann eos cp /mnt/random /eos/dev/home/admin/file
             inside 3 eos cat /eos/dev/home/admin/file | cmp - random
             has nrep=2 "$(inside 2 eos fileinfo /eos/dev/home/admin/file -m)"
-            list() { curl -fsS http://host1:8000/eos/dev/; }
+            list() { curl -fsSk https://host1:8443/eos/dev/; }
             fails 403 list
             inside 1 eos vid anonymous on; soon list
 

@@ -17,7 +17,7 @@ public sealed class PackagedChartTests : IAsyncLifetime
             kubectl label namespace default pod-security.kubernetes.io/enforce=restricted
             fails PodSecurity kubectl run unrestricted --image=eos
             add_machine m1; add_machine m2
-            helm install eos $chart --set service.type=LoadBalancer,service.tlsOnly=true
+            helm install eos $chart --set service.type=LoadBalancer
             is '8443 8444 8445' "$(kubectl get service eos -o 'jsonpath={.spec.ports[*].port}')"
             soon placed eos 'm1 m2 nowhere'
             helm install trial $chart --set separateVoters=false --set 'nodeSelector.kubernetes\.io/hostname=m1'

@@ -17,11 +17,10 @@ podAnnotations: {}
 # The default fits `kubectl port-forward service/RELEASE 8443 8444 8445`.
 publicUrl: https://localhost:8443
 
+# A Service of another type than ClusterIP has only the ports with TLS, and does not serve /metrics.
 service:
   type: ClusterIP
   annotations: {}
-  # Leaves out the ports without TLS, and /metrics on the others. Set it for a LoadBalancer.
-  tlsOnly: false
 
 # Size and class of each node's volume, which holds metadata and file contents.
 storage:
@@ -32,9 +31,11 @@ storage:
 admin: admin
 buckets: []
 
-# Whether a new instance serves clients without credentials. It is applied once, when the administrator
-# is set up. Change it later with `eos vid anonymous`.
+# Whether a new instance serves clients without credentials. Change it later with `eos vid anonymous`.
 anonymous: false
+
+# Whether a new instance keeps hourly and daily snapshots. Change it later with `eos snapshot schedule`.
+snapshots: true
 
 # An existing Secret with any of EOS_ADMIN_PASSWORD, EOS_S3_ACCESS_KEY and EOS_S3_SECRET_KEY.
 # Without a password, the log of the first pod shows an invitation link.

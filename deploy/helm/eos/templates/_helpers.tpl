@@ -15,6 +15,11 @@
 {{- end }}
 {{- end }}
 
+{{/* "true" if the Service has only the ports with TLS. An upgraded release may still have a value for that. */}}
+{{- define "eos.tlsOnly" -}}
+{{- dig "tlsOnly" (ne .Values.service.type "ClusterIP") .Values.service }}
+{{- end }}
+
 {{/* The voters' affinity as JSON: the user's rules, and the one that keeps them apart. */}}
 {{- define "eos.voterAffinity" -}}
 {{- $affinity := .Values.affinity | default dict | deepCopy }}
@@ -71,7 +76,7 @@
 {{- $_ := set $chart "ssl.names" (list $service (printf "%s.cluster.local" $service)) }}
 {{- $_ := set $chart "ssl.permitted-names" (list (urlParse .Values.publicUrl).hostname) }}
 {{- end }}
-{{- /* The first pod of a new instance is alone for a moment, and must not store single replicas then. */}}
+{{- /* An upgraded instance takes its number of replicas from here until its upgrade is finished. */}}
 {{- print "eos.gateway.replicas = 2\n" }}
 {{- include "eos.lines" (dict "prefix" "eos.http." "values" $chart) }}
 {{- include "eos.lines" (dict "prefix" "" "values" .Values.settings) }}

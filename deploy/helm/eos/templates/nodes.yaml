@@ -72,12 +72,11 @@ spec:
             - -c
             - |
               # Only the first pod sets the administrator up.
-              [ "${POD##*-}" = 0 ] || unset EOS_ANONYMOUS EOS_ADMIN_USER EOS_ADMIN_PASSWORD EOS_S3_ACCESS_KEY EOS_S3_SECRET_KEY EOS_S3_BUCKETS
+              [ "${POD##*-}" = 0 ] || unset EOS_ADMIN_USER EOS_ADMIN_PASSWORD EOS_S3_ACCESS_KEY EOS_S3_SECRET_KEY EOS_S3_BUCKETS
               exec /usr/lib/eos/container-entrypoint --name "$POD" --host "$POD.{{ $domain }}" \
                 --set "eos.node.geotag=$SITE::$MACHINE" "$@"
             - eos
           args:
-            - --posix
             - --config
             - /etc/eos/settings/eos.conf
             - --disk
@@ -85,7 +84,7 @@ spec:
             # Not in the settings file, which pods of an earlier version also read during an upgrade.
             - --set
             - eos.node.replace-lost=on
-            {{- if .Values.service.tlsOnly }}
+            {{- if eq (include "eos.tlsOnly" .) "true" }}
             - --set
             - eos.http.metrics-over-tls=off
             {{- end }}
@@ -114,8 +113,13 @@ spec:
             - { name: EOS_KEYTAB, value: /var/lib/eos/node/keytab }
             {{- else }}
             - { name: EOS_ADMIN_USER, value: {{ .Values.admin | quote }} }
-            {{- if and .Values.admin (not .Values.anonymous) }}
+            {{- if .Values.anonymous }}
+            - { name: EOS_ANONYMOUS, value: "on" }
+            {{- else if .Values.admin }}
             - { name: EOS_ANONYMOUS, value: "off" }
+            {{- end }}
+            {{- if eq (toJson .Values.snapshots) "false" }}
+            - { name: EOS_SNAPSHOTS, value: "off" }
             {{- end }}
             - { name: EOS_S3_BUCKETS, value: {{ join "," .Values.buckets | quote }} }
           {{- with .Values.credentialsSecret }}

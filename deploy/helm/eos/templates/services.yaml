@@ -24,7 +24,7 @@ spec:
     app.kubernetes.io/name: eos
     app.kubernetes.io/instance: {{ .Release.Name }}
   ports:
-    {{- if not .Values.service.tlsOnly }}
+    {{- if ne (include "eos.tlsOnly" .) "true" }}
     - { name: root, port: 1094 }
     - { name: http, port: 8000 }
     - { name: webdav, port: 8002 }
