@@ -157,6 +157,10 @@ public sealed class FirstDayTests(SiteNetwork site) : IClassFixture<SiteNetwork>
             is '700 600' "$(echo $(stat -c %a home/dan/down/{closed,moved}))"
 
             as dan eos cp /mnt/other /eos/dev/plain/loose; as dan eos chmod 600 /eos/dev/plain/loose
+            fails 403 dav eve /eos/dev/plain/loose
+
+            # An earlier release left such a file without a mark.
+            admin attr rm sys.permissions /eos/dev/plain/loose
             is other "$(dav eve /eos/dev/plain/loose)"
             has 'loses read' "$(admin permissions posix --dry-run /eos/dev/plain)"
             fails --yes admin permissions posix /eos/dev/plain

@@ -184,10 +184,10 @@ public sealed class MountSharingTests(MountedInstance eos)
         );
 
     [FuseFact("setpriv")]
-    public Task In_a_posix_tree_supplementary_groups_allow_chgrp_and_read_permission_opens_a_directory() =>
+    public Task Supplementary_groups_allow_chgrp_and_read_permission_opens_a_directory() =>
         eos.RunAsync(
             """
-            eos mkdir $E/p; eos attr set sys.permissions=posix $E/p; eos chmod 777 $E/p; cd $A/p
+            eos mkdir $E/p; eos chmod 777 $E/p; cd $A/p
             member() { setpriv --reuid 4001 --regid 4001 --groups 4002,4003 "$@"; }
             member sh -ec 'echo text > f; chmod 6555 f; chgrp 4003 f; mkdir -m 600 d; mkdir -m 300 closed'
             fails 'not permitted' member chgrp 4004 f; fails 'not permitted' member chown 4002:4002 f

@@ -162,7 +162,7 @@ public sealed class MountTests(MountedInstance eos)
             fails 'Permission denied' as 4002 touch $A/own/g; fails 'not permitted' as 4002 chmod 777 $A/own
             eos acl --sys u:4002=rx $E/own; soon as 4002 grep -q secret $A/own/f
             fails 'Permission denied' as 4002 truncate -s 0 $A/own/f; fails 'Permission denied' as 4002 ls $B
-            echo private > $A/p; chmod 600 $A/p; as 4002 cat $A/p
+            echo private > $A/p; as 4002 cat $A/p; chmod 600 $A/p; fails 'Permission denied' as 4002 cat $A/p
             exec 3<>$A/gone; echo kept >&3; rm $A/gone; is kept "$(cat /dev/fd/3)"
             fails 'Permission denied' as 4002 cat /dev/fd/3; exec 3>&-
             mkdir m; eos mount m --path $E --allow-other --check-modes

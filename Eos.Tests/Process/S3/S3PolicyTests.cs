@@ -87,7 +87,6 @@ public sealed class S3PolicyTests(OneNode one) : S3Test(one)
     public async Task The_versions_of_a_private_object_stay_private_after_it_is_deleted()
     {
         using var bob = await CreateAsync(Node, 2002);
-        await MustAsync("permissions", "posix", "--yes", Folder);
         await Ann.PutBucketVersioningAsync(
             new()
             {

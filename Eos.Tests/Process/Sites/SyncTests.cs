@@ -93,7 +93,8 @@ public sealed class SyncTests(MountedInstance eos)
             is "closed private public" "$(cd $A/shared/t; find * | sort | xargs)"
             fails denied as 4005 cat $A/shared/t/private; eos sync in $E/shared/t --widen; eos stat $E/shared/t/closed/f
 
-            eos mkdir $E/open; eos chmod 755 $E/open; fails 'because the mode' eos sync in/closed $E/open
+            eos mkdir $E/open; eos attr rm sys.permissions $E/open; eos chmod 755 $E/open
+            fails 'because the mode' eos sync in/closed $E/open
             chmod 604 in/public; fails 'in/public: skipped' eos sync in $E/open; fails errc=2 eos ls $E/open/f
             """
         );

@@ -104,6 +104,7 @@ class Run:
             "posix": [f"permissions posix --yes {top}"],
         }
         made = admin(
+            f"attr rm sys.permissions {top}",  # The bucket is an older tree, unless the feature "posix" converts it.
             f"attr set sys.acl=u:{OWNER}:rwx,u:{COLLEAGUE}:rwx {top}",
             *[command for feature in sorted(on) for command in self.settings.get(feature, [])],
             f"mkdir -p {top}/d {self.outside}",
