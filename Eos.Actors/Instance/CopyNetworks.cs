@@ -8,8 +8,8 @@ namespace Eos.Instance;
 /// <summary>Describes the addresses that third-party copies may connect to.</summary>
 internal sealed class CopyNetworks
 {
-    private const string AnyWord = "any",
-        PublicWord = "public";
+    private const string AnyKeyword = "any",
+        PublicKeyword = "public";
 
     /// <summary>The only IPv6 range from which public addresses are assigned.</summary>
     private static readonly IPNetwork GlobalUnicast = IPNetwork.Parse("2000::/3");
@@ -53,8 +53,8 @@ internal sealed class CopyNetworks
     public static CopyNetworks Parse(string text) =>
         text.Split(' ') switch
         {
-            [AnyWord] => Any,
-            [PublicWord, .. var listed] => PublicAnd(listed.Select(NetworkText.Parse).OfType<IPNetwork>()),
+            [AnyKeyword] => Any,
+            [PublicKeyword, .. var listed] => PublicAnd(listed.Select(NetworkText.Parse).OfType<IPNetwork>()),
             _ => Off,
         };
 
@@ -70,7 +70,9 @@ internal sealed class CopyNetworks
     {
         if (this == Off)
             return "off";
-        return this == Any ? AnyWord : string.Join(' ', Listed.Select(network => $"{network}").Prepend(PublicWord));
+        return this == Any
+            ? AnyKeyword
+            : string.Join(' ', Listed.Select(network => $"{network}").Prepend(PublicKeyword));
     }
 
     private static bool IsPublic(IPAddress address) =>

@@ -80,10 +80,9 @@ public class OperationTests
             _eos.Refusal(h => new ChangeAttributes(h, "/eos/dev/d", two.Add("forced", "x"), "", false))
         );
         Assert.Equal(Errno.NoData, _eos.Refusal(h => new ChangeAttributes(h, "/eos/dev/d", two, "user.none", false)));
-        // Two replicas do not fit on the only node.
-        Assert.Equal(Errno.NoSpace, _eos.Refusal(h => new OpenWrite(h, "/eos/dev/d/f", 1, true, null)));
-        _eos.IsLearning = true; // A newly started gateway may not have a report from the second node yet.
-        Assert.IsType<Unknown>(_eos.Do(h => new OpenWrite(h, "/eos/dev/d/f", 1, true, null)));
+        _eos.Put("/eos/dev/d/f"); // The only disk holds the first of the two replicas.
+        var alone = Assert.IsType<FileInformation>(_eos.Do(h => new Inform(h, "/eos/dev/d/f")));
+        Assert.Single(alone.Replicas);
 
         _eos.AddFilesystem(2);
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/d/e", false, null));

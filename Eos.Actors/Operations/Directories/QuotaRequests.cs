@@ -119,6 +119,18 @@ internal sealed class QuotaRequests(DirectorySession session)
         return left;
     }
 
+    /// <summary>Returns the physical bytes that another user's file may grow to, or null for no limit.</summary>
+    /// <param name="keepsOld">Whether the file's current contents stay charged, as a version.</param>
+    public async Task<ulong?> AskOwnerVolumeLeftAsync(KnownPlace place, string space, string name, bool keepsOld)
+    {
+        var reply = await session.AskAsync(session.Lookup(place.Directory, name));
+        return
+            reply is DirectoryProtocol.Found { Entry: FileEntry { File: var file } }
+            && file.Owner.Uid != session.Who.Uid
+            ? await AskVolumeLeftAsync(place, space, file.Owner) + (keepsOld ? 0 : Usage.Measure(file).Physical)
+            : null;
+    }
+
     /// <summary>Returns what the caller can still store in a directory, given its effective attributes.</summary>
     /// <param name="standIn">The owner whose limits to report instead of the caller's.</param>
     public async Task<SpaceLeft> MeasureAsync(KnownPlace place, Owner? standIn = null)

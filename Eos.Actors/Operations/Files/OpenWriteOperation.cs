@@ -391,12 +391,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
     private async Task<ulong?> GetOwnerQuotaLeftAsync(KnownPlace directory, string space, string name, bool keepsOld)
     {
         var continues = request is { Metadata.Continues: true, Replaces: not null };
-        if (!continues || Who.Uid == 0 || Held?.Owner.Uid == Who.Uid || !Quota.MayApply(directory))
-            return null;
-        var reply = await AskAsync(Lookup(directory.Directory, name));
-        return reply is DirectoryProtocol.Found { Entry: FileEntry { File: var file } } && file.Owner.Uid != Who.Uid
-            ? await Quota.AskVolumeLeftAsync(directory, space, file.Owner)
-                + (keepsOld ? 0 : Usage.Measure(file).Physical)
-            : null;
+        return !continues || Who.Uid == 0 || Held?.Owner.Uid == Who.Uid || !Quota.MayApply(directory)
+            ? null
+            : await Quota.AskOwnerVolumeLeftAsync(directory, space, name, keepsOld);
     }
 }

@@ -133,7 +133,7 @@ public class MistakeTests
     [InlineData("rm -r /eos/dev/d/full", 1, "/eos/dev/d/full/x: no write permission")]
     [InlineData("rm -F /eos/dev/open/mine", 1, "only root may bypass the recycle bin")]
     [InlineData("chmod 777 /eos/dev/d", 1, "/eos/dev/d: no permission to change the mode")]
-    [InlineData("chown 4001 /eos/dev/open/mine", 1, "no permission to change the owner")]
+    [InlineData("chown 4002 /eos/dev/open/mine", 1, "no permission to change the owner")]
     [InlineData("attr set sys.acl=u:1:rwx /eos/dev/open/mine", 1, "no permission to change 'sys.acl'")]
     [InlineData("quota set -u 5 -v 1G -p /eos/dev/d", 1, "/eos/dev/d: you are not a quota administrator")]
     [InlineData("space ls nonsense -x", 22, "ls has no option -x")]

@@ -43,9 +43,9 @@ public sealed class MappingTests
     [InlineData(Proof.UnixSocket, 3, 3)]
     [InlineData(Proof.Kerberos, 1001, 4)]
     [InlineData(Proof.ClusterKey, 3, 4)]
-    public void The_ids_of_a_system_account_give_no_role(Proof proof, uint uid, uint gid)
+    public void The_ids_of_a_system_account_give_no_role(Proof method, uint uid, uint gid)
     {
-        var own = Ann with { Proof = proof, Uid = uid, Gid = gid };
+        var own = Ann with { Proof = method, Uid = uid, Gid = gid };
         var byMount = Ann with { Uid = 0, Gid = 0, Name = "root", RoleUid = uid, RoleGid = gid };
 
         Assert.All([own, byMount], credentials =>
