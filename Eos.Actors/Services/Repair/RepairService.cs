@@ -1,3 +1,4 @@
+using Eos.Api;
 using Eos.Fst;
 using Eos.Instance;
 using Eos.Kernel;
@@ -161,12 +162,18 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
         var health = facts.Places.Evaluate(content, item.Findings);
         if (isUrgent is { } urgent && urgent != health.Spare <= 0)
             return null;
-        if (content.Fills.IsEmpty && !NeedsWork(health))
+        if (content.Fills.IsEmpty && (!NeedsWork(health) || WaitsForDisk(content, health, facts)))
             return null;
 
         var job = item.Findings.IsEmpty ? new Job("repair", start => new RepairJob(item, start)) : Examine(item);
         return job with { SharedLimits = CopyLimits.Of(item, facts) };
     }
+
+    /// <summary>Checks whether a single server has no writable disk for a file's second replica.</summary>
+    private static bool WaitsForDisk(Content content, FileHealth health, ServiceContext facts) =>
+        health is { State: FileState.Degraded, Good: [var only] }
+        && facts.Places.IsOnSingleServer(content)
+        && !facts.Places.HasWritablePeer(only.Fs);
 
     /// <summary>Checks whether a repair can help. Unreadable files are left to <c>eos health</c>.</summary>
     private static bool NeedsWork(FileHealth health) =>

@@ -146,6 +146,29 @@ public sealed class DefaultReplicasTests
         Assert.Equal(2, Put("/eos/dev/g").Locations.Length);
     }
 
+    [Fact]
+    public void The_repair_starts_no_job_until_a_single_server_has_another_working_disk()
+    {
+        Run("config replicas 2");
+        Site.AddFilesystem(2, node: 1);
+        Put("/eos/dev/f");
+        var dead = new FsId(2);
+        var item = Assert.Single(ServicesInMemory.ReadAll(Site, FileSource.OnFilesystem(dead)));
+        Site.View = Site.View.WithLost([dead], Site.Now);
+        Assert.Null(Plan());
+
+        Site.AddFilesystem(3, node: 1);
+
+        Assert.NotNull(Plan());
+
+        Job? Plan()
+        {
+            var context = new ServicesInMemory(Site).CurrentContext;
+            var places = context.Places with { Overdue = new HashSet<FsId> { dead } };
+            return RepairService.Plan(item, context with { Places = places });
+        }
+    }
+
     private Report Run(string command) => _lab.Run(Root, command);
 
     private Content Put(string path)
