@@ -57,7 +57,6 @@ public sealed record GatewaySettings
         PortPatience = AtLeast(s, "port-timeout", TimeSpan.FromMilliseconds(10));
         CapabilityLife = AtLeast(s, "capability-ttl", TimeSpan.FromSeconds(1));
         HasAutomaticReplicas = s.Text("replicas") == "auto";
-        IsReachable = s.Flag("reachable");
         var replicas = HasAutomaticReplicas ? 1 : Between(s, "replicas", 1, LayoutPolicy.MaxStripes);
         var checksum = ChecksumNames.TryParse(s.Text("checksum"), out var type)
             ? type
@@ -173,9 +172,6 @@ public sealed record GatewaySettings
         new(HasAutomaticReplicas ? DefaultReplicas.OfNewInstance : Usual.Stripes, IsInherited: false);
 
     private bool HasAutomaticReplicas { get; }
-
-    /// <summary>Whether other machines can reach this node.</summary>
-    internal bool IsReachable { get; }
 
     public ulong MaxFileSize { get; }
 

@@ -119,7 +119,6 @@ internal static class EmbeddedSettings
             eos.namespace.role = {{SettingsFile.Quote(options.Role)}}
             eos.gateway {
               replicas = {{(isShared ? "2" : "1")}}
-              reachable = {{(PortsOf(options).Any(port => port.Number is not null) ? "on" : "off")}}
             }
             """
         );

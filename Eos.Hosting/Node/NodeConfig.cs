@@ -19,15 +19,10 @@ public static class NodeConfig
 
     private const string RemotingSection = "akka.remote.dot-netty.tcp";
 
-    private static readonly Config Reachable = ConfigurationFactory.ParseString("eos.gateway.reachable = on");
-
     public static Config Build(HostOptions options, DataFolder folder)
     {
         var given = GivenOrSaved(options);
-
-        var bind = new Settings(given.SafeWithFallback(Listening(given)), "eos.http").Text("bind");
         var own = given
-            .SafeWithFallback(given.HasPath(HostKey) || !HostSettings.IsLoopback(bind) ? Reachable : Config.Empty)
             .SafeWithFallback(Listening(given))
             .SafeWithFallback(Derived(options, folder))
             .SafeWithFallback(

@@ -41,7 +41,6 @@ public sealed class SecuredNode : IAsyncLifetime
             $"eos.http.ssl.port={TlsPort}",
             $"eos.http.ssl.certificate.path={_folder.Of("server.p12")}",
             $"eos.http.ssl.authorities={Authorities}",
-            "eos.gateway.reachable=on",
         ];
         if (new KerberosFactAttribute().Skip is null)
         {
