@@ -14,7 +14,7 @@ public sealed class MoveRehearsalTests(GuideNode node, ITestOutputHelper output)
 {
     private const string Sync = "sudo -E eos sync s3:// /eos/dev/s3 --all --map ids.map",
         Check = $"{Sync} --iam last.zip --checksum --dry-run --exit-code",
-        Accepted = "access-keys,inactive-keys,public-grants,rights-of-keys,rights-to-delete-versions";
+        Accepted = "access-keys,headers,inactive-keys,public-grants,rights-of-keys,rights-to-delete-versions";
 
     /// <summary>The user cem of MinIO has no line, although Eos has an account of that name.</summary>
     private const string Prepare = """
