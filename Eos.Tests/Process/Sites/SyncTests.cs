@@ -270,7 +270,7 @@ public sealed class SyncTests(MountedInstance eos)
             eos sync $url $E/t --delete --exclude closed; eos stat $E/t/closed/f; fails errc=2 eos ls $E/t/none
             ln -s .. old/t/d/up; ln -s .. old/t/up; fails 'link to a directory above' eos sync $url $E/t --exclude closed
             is $E/t/d/large "$(eos find -f $E/t | grep /large)"
-            fails overlap eos sync root://$(eos status | grep -oPm1 ' root=\K\S+')/$E/t/d $E/t --delete
+            fails overlap eos sync root://$(eos status | grep -oPm1 ' root=\K\S+')/$E/t/d?authz=$TOKEN $E/t --delete
             fails 'errc=2' eos sync $url/missing $E/t --delete
             """
         );
