@@ -4,7 +4,7 @@ namespace Eos.Tests.Processes;
 
 /// <summary>Tests the mount cache.</summary>
 [Collection(nameof(CountedMountCollection))]
-public sealed class MountCacheTests(MountedInstance eos)
+public sealed class MountCacheTests(CountedInstance eos)
 {
     [FuseFact]
     public Task Small_files_take_few_requests_and_a_warm_listing_none() =>

@@ -11,7 +11,12 @@ public sealed class MountCollection : ICollectionFixture<MountedInstance>;
 /// another node, and no snapshots or recycle bins, whose services send requests.
 /// </summary>
 [CollectionDefinition(nameof(CountedMountCollection))]
-public sealed class CountedMountCollection : ICollectionFixture<MountedInstance>;
+public sealed class CountedMountCollection : ICollectionFixture<CountedInstance>;
+
+public sealed class CountedInstance : MountedInstance
+{
+    protected override bool HasSnapshots => false;
+}
 
 /// <summary>The instance of <see cref="MountTimeoutTests"/>, where no restart extends the locks.</summary>
 [CollectionDefinition(nameof(MountTimeoutCollection))]

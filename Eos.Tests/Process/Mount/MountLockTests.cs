@@ -4,7 +4,7 @@ namespace Eos.Tests.Processes;
 
 /// <summary>Tests delegated locks.</summary>
 [Collection(nameof(CountedMountCollection))]
-public sealed class MountLockTests(MountedInstance eos)
+public sealed class MountLockTests(CountedInstance eos)
 {
     private const string Calls = "python3 $REPOSITORY/Eos.Tests/Support/mount-locks.py";
 

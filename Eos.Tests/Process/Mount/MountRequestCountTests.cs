@@ -5,7 +5,7 @@ namespace Eos.Tests.Processes;
 
 /// <summary>Counts the requests that real programs cause on a mount. The limits are in the script.</summary>
 [Collection(nameof(CountedMountCollection))]
-public sealed class MountRequestCountTests(MountedInstance eos, ITestOutputHelper output)
+public sealed class MountRequestCountTests(CountedInstance eos, ITestOutputHelper output)
 {
     private const string Counts = "python3 $REPOSITORY/Eos.Tests/Support/mount-counts.py";
 

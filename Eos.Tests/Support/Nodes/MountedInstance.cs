@@ -27,7 +27,7 @@ public sealed class FuseFactAttribute : FactAttribute
 }
 
 /// <summary>Three nodes with two mounts of /eos/dev: $A through the first node, $B by HTTP through another.</summary>
-public sealed class MountedInstance : IAsyncLifetime
+public class MountedInstance : IAsyncLifetime
 {
     private const string Start = """
         chmod 755 .; mkdir a b spool
@@ -36,6 +36,11 @@ public sealed class MountedInstance : IAsyncLifetime
         token=$(eos token --path /eos/dev/ --tree --permission rwxm --owner root --group root --expires $((EPOCHSECONDS + 9000)))
         echo $token > token
         EOSAUTHZ=$token eos mount b --spool spool --path /eos/dev --mgm "$(eos status | grep -o ' http=[^ ]*' | tail -n +2 | sed 's, http=,http://,' | paste -sd,)"
+        """;
+
+    private const string RemoveSnapshots = """
+        eos tree rm --snapshots /eos/dev
+        while [[ $(eos snapshot ls -m) ]]; do sleep 0.2; done
         """;
 
     private StartScript? _script;
@@ -47,6 +52,9 @@ public sealed class MountedInstance : IAsyncLifetime
 
     /// <summary>Extra environment variables for the nodes, the mounts and the scripts.</summary>
     internal (string Name, string? Value)[] Variables { get; init; } = [];
+
+    /// <summary>Whether the instance keeps its default tree with snapshots.</summary>
+    protected virtual bool HasSnapshots => true;
 
     public async Task InitializeAsync()
     {
@@ -65,6 +73,8 @@ public sealed class MountedInstance : IAsyncLifetime
         {
             await RunScriptAsync(Start);
             _script["TOKEN"] = (await File.ReadAllTextAsync(_script.Of("token"))).Trim();
+            if (!HasSnapshots)
+                await RunScriptAsync(RemoveSnapshots);
         }
         catch
         {
