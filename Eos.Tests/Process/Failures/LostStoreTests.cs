@@ -43,6 +43,7 @@ public sealed class LostStoreTests : IDisposable
         string[] restore = ["restore", "--from", DiskOf(node), "--data", node.Data, "--member", node.Status.Remoting];
         (await Child.RunAsync(EosProcess.ThisBuild, [.. restore, .. cluster])).MustBe(Errno.None, backups[1]);
         await node.StartAsync(cluster);
+        await TestUser.AddAsync(node.CliAsync, [node]); // The backup lacks the user's key.
         await PutAsync(node, "later");
         await ReadsRightAsync(node, "old");
     }
