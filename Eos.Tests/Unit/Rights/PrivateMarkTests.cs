@@ -107,6 +107,21 @@ public sealed class PrivateMarkTests
         Assert.Equal((isOpen, isOpen), AccessOf(Cem));
     }
 
+    [Theory]
+    [InlineData("wx", false)]
+    [InlineData("wo", false)]
+    [InlineData("rx", true)]
+    public void An_ACL_on_a_closed_directory_lets_a_user_read_only_if_it_has_the_flag_r(string flags, bool reads)
+    {
+        _lab.Put(Ann, Paper);
+        _lab.Chmod(Older, "700");
+        Set(Older, AttributeKeys.Permissions, AttributeKeys.Posix);
+
+        Set(Older, AttributeKeys.SysAcl, $"u:{Bob}:{flags}");
+
+        Assert.Equal(reads, _lab.Reads(Bob, Paper));
+    }
+
     [Fact]
     public void A_mask_does_not_make_a_file_private()
     {

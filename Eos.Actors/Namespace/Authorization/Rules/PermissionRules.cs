@@ -362,12 +362,16 @@ internal static class PermissionRules
             : Rights.Grants(granting) ? (true, RuleOfRights(Caller))
             : (false, Caller.Token is null ? AccessRule.DirectoryMode : AccessRule.Token);
 
-        /// <summary>Checks a file's mode. An ACL that grants only traversal gives no access through the mode.</summary>
+        /// <summary>
+        /// Checks a file's mode. An ACL that grants only traversal gives no access through the mode, and one that
+        /// grants only writing does not let the caller read the files of other users.
+        /// </summary>
         public Verdict Use(FileRecord file, Need need)
         {
             if (Rights.Denies(need == Need.Read ? AclFlags.Read : AclFlags.Write))
                 return DenyByFile(need, RuleOfRights(Caller));
-            var seen = Bits.HasFlag(Need.Enter) || Rights.Grants(Uses) ? file : file with { Mode = 0 };
+            var opening = need == Need.Read && Caller.Uid != file.Owner.Uid ? AclFlags.Read : Uses;
+            var seen = Bits.HasFlag(Need.Enter) || Rights.Grants(opening) ? file : file with { Mode = 0 };
             if (!ModeRules.Allows(Caller, seen, need, Rights))
                 return DenyByFile(need, AccessRule.FileMode);
             var isByMode = Caller.Token is null && ModeRules.BitsOf(Caller, seen).HasFlag(need);
