@@ -1,5 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Amazon.Runtime;
 using Eos.Instance;
@@ -113,14 +114,17 @@ public sealed class RecentFolderTests
         await using var node = new EosProcess();
         await StartOnFolderAsync(node, 9);
         using var anonymous = DirectHttp.Client(Eventually.Timeout);
-        using var camera = new S3User(node.Status.S3, new BasicAWSCredentials("CAMERAKEY", "example-only-secret"));
-        using var reader = new S3User(node.Status.S3, new BasicAWSCredentials("POLICYKEY", "example-only-secret"));
+        var pem = await File.ReadAllTextAsync(Path.Combine(node.Data, "authority.pem"));
+        using var authority = X509Certificate2.CreateFromPem(pem);
+        var s3 = node.Status.Values["s3s"]; // With --tls, file contents need TLS even on loopback.
+        using var camera = new S3User(s3, new BasicAWSCredentials("CAMERAKEY", "example-only-secret"), authority);
+        using var reader = new S3User(s3, new BasicAWSCredentials("POLICYKEY", "example-only-secret"), authority);
 
         await IsAsBeforeAsync();
         Assert.DoesNotContain("converted the instance", node.Log);
         Assert.Contains("success: the instance has format 10", await MustAsync(node, "upgrade finish"));
         await node.KillAsync();
-        await StartAgainAsync(node, "--set", $"eos.s3.port={node.Status.S3.Split(':')[^1]}");
+        await StartAgainAsync(node, "--set", $"eos.s3.ssl-port={s3.Split(':')[^1]}");
         await IsAsBeforeAsync();
 
         await MustAsync(node, "config reset");

@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
@@ -6,12 +7,16 @@ using Eos.Kernel;
 namespace Eos.Tests.Support;
 
 /// <summary>The AWS SDK's S3 client with a user's key and with retries disabled.</summary>
-internal sealed class S3User(string place, AWSCredentials key)
+/// <param name="authority">The authority to trust at a TLS port, or null for a port without TLS.</param>
+internal sealed class S3User(string place, AWSCredentials key, X509Certificate2? authority = null)
     : Cli.Sync.ExactKeyS3Client(
         key,
         new AmazonS3Config
         {
-            ServiceURL = $"http://{place}",
+            ServiceURL = authority is null ? $"http://{place}" : $"https://{place}",
+            HttpClientFactory = authority is null
+                ? null
+                : new Cli.Sync.S3HttpClientFactory(Eventually.Timeout) { IsOwn = true, Authority = authority },
             ForcePathStyle = true,
             MaxErrorRetry = 0,
             AuthenticationRegion = "us-east-1",
