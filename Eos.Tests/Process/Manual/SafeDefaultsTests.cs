@@ -30,7 +30,7 @@ public sealed class SafeDefaultsTests : IAsyncLifetime
     [
         """
             # The top directory, and the modes of files
-            has ' mode=40755 uid=0 ' "$(root fileinfo /eos/dev -m | sed 's/mode=42755/mode=40755/')"
+            has ' mode=2755 uid=0 ' "$(root fileinfo /eos/dev -m)" # Bit 2000 makes directories inherit attributes.
             echo secret | root -r "$(cat ann)" 0 cp - /eos/dev/project/f
             is secret "$(root -r 5000 5000 cat /eos/dev/project/f)"
             root -r "$(cat ann)" 0 chmod 600 /eos/dev/project/f

@@ -120,8 +120,15 @@ def run(arguments):
     start(given.name, machine="box", volumes=given.v, ports=given.p, variables=given.e, arguments=given.rest)
 
 
+def substitute(match):
+    """Returns a variable's value. Its default replaces an unset value, and after a colon also an empty one."""
+    name, colon, default = match.groups()
+    value = os.environ.get(name, default)
+    return json.dumps(value or (default if colon else ""))
+
+
 def compose_up(file):
-    text = re.sub(r"\$\{(\w+):-([^}]*)\}", lambda m: json.dumps(os.environ.get(m[1]) or m[2]), Path(file).read_text())
+    text = re.sub(r"\$\{(\w+)(:?)-([^}]*)\}", substitute, Path(file).read_text())
     services = yaml.safe_load(text)["services"]
     names = "".join(f"{address} {service['hostname']}\n" for address, service in zip(ADDRESSES.values(), services.values()))
     for machine, (name, service) in zip(ADDRESSES, services.items()):
