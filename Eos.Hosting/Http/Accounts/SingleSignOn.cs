@@ -51,6 +51,9 @@ internal sealed class SingleSignOn : IDisposable
         sockets.UseProxy = !new Uri(_settings.Issuer).IsLoopback; // The provider is usually outside the site.
         sockets.SslOptions.RemoteCertificateValidationCallback = (_, shown, sent, errors) =>
             authorities.IsTrusted(shown, sent, errors);
+
+        // A POST is not retried if the provider has just closed a reused connection, so each request gets its own.
+        sockets.PooledConnectionLifetime = TimeSpan.Zero;
         var handler = new ClientSecretHandler(sockets, DiscoverAsync);
         _http = new HttpClient(handler) { Timeout = Timeout, MaxResponseContentBufferSize = MaxResponseBytes };
         _devices = new DeviceLogins(_settings, _http, LogUserInfoFailure);
