@@ -67,7 +67,7 @@ public sealed class SafeDefaultsTests : IAsyncLifetime
             """,
         """
             # Third-party copies
-            is 403 $(status here -L -X COPY -H 'Source: http://localhost:8000/ca.pem' \
+            is 501 $(status here -L -X COPY -H 'Source: http://localhost:8000/ca.pem' \
               -H "Authorization: Bearer $(cat token)" https://localhost:8443/eos/dev/project/copy)
             has 'network copies' "$(cat body)"
             """,
