@@ -112,7 +112,8 @@ public sealed class RecentFolderTests
     public async Task A_folder_of_format_9_keeps_its_readers_and_keys_through_the_upgrade_until_a_reset_closes_it()
     {
         await using var node = new EosProcess();
-        await StartOnFolderAsync(node, 9);
+        string[] anyTlsPort = ["--set", "eos.http.ssl.port=0"];
+        await StartOnFolderAsync(node, 9, anyTlsPort);
         using var anonymous = DirectHttp.Client(Eventually.Timeout);
         var pem = await File.ReadAllTextAsync(Path.Combine(node.Data, "authority.pem"));
         using var authority = X509Certificate2.CreateFromPem(pem);
@@ -124,7 +125,7 @@ public sealed class RecentFolderTests
         Assert.DoesNotContain("converted the instance", node.Log);
         Assert.Contains("success: the instance has format 10", await MustAsync(node, "upgrade finish"));
         await node.KillAsync();
-        await StartAgainAsync(node, "--set", $"eos.s3.ssl-port={s3.Split(':')[^1]}");
+        await StartAgainAsync(node, [.. anyTlsPort, "--set", $"eos.s3.ssl-port={s3.Split(':')[^1]}"]);
         await IsAsBeforeAsync();
 
         await MustAsync(node, "config reset");
