@@ -154,6 +154,8 @@ public sealed class ConsoleAdministratorTests(ConsoleInstance eos)
         request.Content = new StringContent(
             "<propfind xmlns='DAV:'><prop><quota-used-bytes/><quota-available-bytes/></prop></propfind>"
         );
+        if (login is null && !path.Contains("?authz=", StringComparison.Ordinal))
+            TestUser.LogIn(client.Http);
         if (login is not null)
             request.Headers.Authorization = new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(login)));
         using var response = await client.Http.SendAsync(request);

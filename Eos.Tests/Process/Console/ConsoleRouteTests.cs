@@ -93,7 +93,7 @@ public sealed class ConsoleRouteTests(ConsoleInstance eos)
         await Parallel.ForEachAsync(names, async (name, _) =>
             await eos.EosAsync("ln", $"/eos/dev/large/{name}", "/eos")
         );
-        using var client = new ConsoleClient(eos.Origin());
+        using var client = await eos.ClientAsync(ConsoleInstance.User);
 
         var first = await client.GetAsync("files?path=/eos/dev/large");
         var second = await client.GetAsync($"files?path=/eos/dev/large&after={first.Body["next"]}");
@@ -131,6 +131,7 @@ public sealed class ConsoleRouteTests(ConsoleInstance eos)
     {
         await eos.StoreAsync("/eos/dev/page.html", "<script>alert(1)</script>");
         using var client = new ConsoleClient(eos.Origin());
+        TestUser.LogIn(client.Http);
 
         var answer = await client.Http.GetAsync("files/contents?path=/eos/dev/page.html");
         Assert.Equal("<script>alert(1)</script>", await answer.Content.ReadAsStringAsync());

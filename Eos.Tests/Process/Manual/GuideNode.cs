@@ -34,6 +34,8 @@ public sealed partial class GuideNode : IAsyncLifetime
         Directory.CreateDirectory(Home(""));
         await File.WriteAllTextAsync(Home("notes.txt"), Notes);
 
+        // Ann stands for a user on another machine, so she must not get the plain ports of loopback.
+        await File.AppendAllTextAsync(_machine.Of("/etc/eos/eos.conf"), "eos.http.ssl.automatic = on\n");
         (await _machine.EosAsync(Guide.FirstNodeArguments)).MustBe(Kernel.Errno.None, "");
         await RestartAsync();
         Capture("LINK", await RunAsync(string.Join('\n', Guide.FirstDayCommands)), @"(?<=\bann )https://\S+");

@@ -91,7 +91,7 @@ public sealed class RunbookTests : IAsyncLifetime
         foreach (var machine in _site.Machines)
             await AssertServesTlsAsync(machine);
         Assert.Matches("state: +disabled", await _site.EosAsync("user show cem"));
-        Assert.Contains("https://", await _site.EosAsync("user add emil"), StringComparison.Ordinal);
+        Assert.Matches(@"http://127\.0\.0\.1:\d+/console/#invitation=", await _site.EosAsync("user add emil"));
         Assert.NotEqual(UidIn(lost), UidIn(await _site.EosAsync("user show emil")));
 
         static string UidIn(string shown) => shown.Split('\n').Single(line => line.StartsWith("uid:"));

@@ -91,7 +91,7 @@ public sealed class SnapshotTests(SiteNetwork site) : IClassFixture<SiteNetwork>
             as max cp -r /mnt/tree m/; s3 max s3api create-bucket --bucket old
             s3 max s3 cp --quiet --recursive tree s3://old/
             admin snapshot create /eos/dev then; admin snapshot schedule /eos/dev off
-            admin snapshot ls -m | grep -oP 'name=\K(?!then )\S+' | sed 's,^,snapshot rm /eos/dev ,' | admin -b
+            admin snapshot ls -m | sed -nE '/name=then /d; s,.*name=(\S+).*,snapshot rm /eos/dev \1,p' | admin -b
             admin rm -r -F --no-confirmation $H/tree; s3 max s3 rm --quiet --recursive s3://old/
             holds() { [[ $(admin snapshot ls -m) = *"held.files=$1 "* ]]; }
             soon holds 62

@@ -35,7 +35,7 @@ public sealed class S3ConditionTests(OneNode one) : S3Test(one)
         parameter = parameter.Replace("BUCKET", B);
         var statement = AllowIf(key, parameter.Split('=')[1]);
         await Ann.PutAsync(B, "f", "text");
-        await Ann.PutBucketPolicyAsync(B, PolicyOf($"'Principal':'*',{statement}"));
+        await Ann.PutBucketPolicyAsync(B, PolicyOf($"'Principal':{{'AWS':'2002'}},{statement}"));
         using var guest = await S3User.CreateAsync(Node, 2002);
         await CheckAsync(guest);
 
@@ -63,6 +63,7 @@ public sealed class S3ConditionTests(OneNode one) : S3Test(one)
     [InlineData("x-amz-content-sha256")]
     public async Task A_field_that_a_form_ignores_meets_no_condition(string field)
     {
+        await Node.AllowAnonymousAsync();
         await Ann.PutBucketPolicyAsync(
             B,
             PolicyOf($"'Principal':'*',{AllowIf(field, "x")}", $"'Principal':'*',{AllowIf("x-amz-acl", "private")}")
@@ -76,7 +77,10 @@ public sealed class S3ConditionTests(OneNode one) : S3Test(one)
     public async Task Only_the_tags_that_an_object_gets_meet_a_condition()
     {
         await Ann.PutAsync(B, "f", "text");
-        await Ann.PutBucketPolicyAsync(B, PolicyOf($"'Principal':'*',{AllowIf("RequestObjectTag/a", "b")}"));
+        await Ann.PutBucketPolicyAsync(
+            B,
+            PolicyOf($"'Principal':{{'AWS':'2002'}},{AllowIf("RequestObjectTag/a", "b")}")
+        );
         using var guest = await S3User.CreateAsync(Node, 2002);
 
         Assert.Equal("OK", await SendAsync(guest, "PUT g?x-amz-tagging=a=b"));

@@ -97,6 +97,7 @@ public sealed class S3EncryptionTests : IAsyncLifetime
 
     private async Task AssertFormsAreMarkedAsync()
     {
+        await _node.AllowAnonymousAsync();
         await _ann.PutBucketAclAsync(new() { BucketName = B, ACL = S3CannedACL.PublicReadWrite });
         using var nobody = DirectHttp.Client(Eventually.Timeout);
         using var refused = await PostFormAsync(nobody, "aws:kms");

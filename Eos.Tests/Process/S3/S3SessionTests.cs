@@ -99,6 +99,7 @@ public sealed class S3SessionTests(OneNode one) : S3Test(one)
     [Fact]
     public async Task An_empty_session_token_is_ignored()
     {
+        await Node.AllowAnonymousAsync();
         using var request = new HttpRequestMessage(HttpMethod.Put, $"http://{Place}/{B}/f");
         await Ann.PutBucketPolicyAsync(B, PolicyOf("'Effect':'Allow','Principal':'*','Action':'s3:*','Resource':'*'"));
         request.Content = new StringContent("text");

@@ -95,6 +95,7 @@ public sealed class XRootDNameTests(OneNode one) : IDisposable
 
         (await one.Node.CliAsync("cp", "-r", "/eos/dev/hard/", "/eos/dev/hard-copy/")).MustBe(Errno.None, "");
         using var console = new ConsoleClient($"http://{one.Node.Status.Http}");
+        TestUser.LogIn(console.Http);
         foreach (var directory in (string[])["hard", "hard-copy"])
         {
             var listed = (await console.GetAsync($"files?path=/eos/dev/{directory}")).Records;

@@ -97,7 +97,12 @@ public sealed class XRootDPeerTests(NodeWithCertificate one) : IClassFixture<Nod
     [XRootDPeerFact]
     public async Task HTTP_copies_work_with_an_XRootD_server_with_and_without_checksums()
     {
-        using var http = TestUser.LogIn(OwnHttp.Client($"http://{one.Node.Status.Http}"));
+        // The test user's key would mark the client as remote, and only a local one may copy from this machine.
+        var issued = await one.Node.CliAsync(
+            $"token --path /eos/dev/ --tree --permission rwx --owner {TestUser.Uid} --expires 1h".Split(' ')
+        );
+        using var http = OwnHttp.Client($"http://{one.Node.Status.Http}");
+        http.DefaultRequestHeaders.Authorization = new("Bearer", issued.Output.Trim());
         foreach (var hasChecksums in new[] { false, true })
         {
             var port = FreePort.Take(1)[0];

@@ -56,8 +56,7 @@ public sealed class XRootDTests(OneNode one) : IDisposable
     }
 
     [Fact]
-    public void Without_a_certificate_the_status_reports_TLS_as_off() =>
-        Assert.Equal("off", one.Node.Status.Values["roots"]);
+    public void A_node_offers_TLS_without_any_option() => Assert.Equal("on", one.Node.Status.Values["roots"]);
 
     [XRootDFact]
     public Task Every_xrdfs_command_works() => XRootDCommands.RunAllAsync(_tools, "/eos/dev/fs", _folder);
