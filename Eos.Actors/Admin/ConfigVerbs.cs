@@ -105,7 +105,7 @@ internal static class ConfigVerbs
                     revision = SaveAs(revision, name, SavedConfiguration.Write(now), date);
                     return old is null ? revision : AddBackup(revision, name, old, f.Now);
                 },
-                [$"success: saved the configuration as '{name}'", .. NoteOn(f)]
+                $"success: saved the configuration as '{name}'"
             );
         });
     }
@@ -126,7 +126,7 @@ internal static class ConfigVerbs
                         ? AddBackup(revision, name, SavedConfiguration.Write(now), f.Now)
                         : SaveAs(revision, now.Name, SavedConfiguration.Write(now), date);
                 },
-                [$"success: loaded the configuration '{name}'", .. NoteOn(f)]
+                $"success: loaded the configuration '{name}'"
             ));
     }
 
@@ -170,7 +170,7 @@ internal static class ConfigVerbs
                     SavedConfiguration.Write(now),
                     f.Now
                 ),
-            ["success: the configuration has been reset; the previous one was saved as a backup", .. NoteOn(f)]
+            "success: the configuration has been reset; the previous one was saved as a backup"
         );
 
     private static AdminVerdict ChangeLog(AdminFacts f)
@@ -206,11 +206,6 @@ internal static class ConfigVerbs
                     : otherwise()
             );
     }
-
-    private static string[] NoteOn(AdminFacts f) =>
-        SavedConfiguration.IncludesCredentials(f.Instance)
-            ? []
-            : ["note: there are too many passwords and console sessions to save, so they stay as they are"];
 
     private static Revision SaveAs(Revision revision, string name, string text, string date) =>
         revision.AndRow(InstanceRows.Saved + name, date).AndRow(InstanceRows.Text + InstanceRows.Saved + name, text);

@@ -32,8 +32,7 @@ internal static class CredentialRules
             .Aggregate(revision, (all, one) => Drop(all, instance, one, now));
 
     /// <summary>
-    /// Revokes one credential. Its id is kept in the revocation list, because derived tokens are not stored and
-    /// <c>config load</c> can restore passwords.
+    /// Revokes one credential. Its id is kept in the revocation list, because derived tokens are not stored.
     /// </summary>
     public static Revision Revoke(InstanceState instance, uint uid, string id, Instant now) =>
         Remove(

@@ -201,11 +201,11 @@ public sealed class FirstDayTests(SiteNetwork site) : IClassFixture<SiteNetwork>
             admin config save with-password
             admin user revoke fay --id "$(admin user credentials fay -m | grep -o 'password:[0-9a-f]*')"
             admin config load with-password
-            fails revoked dav fay $H/
+            fails 401 dav fay $H/
             admin user revoke fay --all
             soon refused revoked web -H "Authorization: Bearer $token" https://host1:8443$H/
             soon refused 403 s3 app s3api head-object --bucket limited --key in/a
-            fails revoked dav fay $H/
+            fails 401 dav fay $H/
             fails login as fay eos ls $H
             link=$(admin user invite fay)
             echo 'another password' | as fay eos login "$link"

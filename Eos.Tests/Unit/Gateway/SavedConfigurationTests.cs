@@ -1,28 +1,42 @@
+using System.Collections.Immutable;
 using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
 using Eos.Kv;
+using Eos.Operations;
 
 namespace Eos.Tests.Unit.Gateway;
 
 public sealed class SavedConfigurationTests
 {
     [Fact]
-    public void A_few_passwords_are_saved_and_replaced()
+    public void A_load_revives_no_password_of_a_copy_that_an_earlier_release_has_saved()
     {
-        var saved = ConfigText.Read(SavedConfiguration.Write(WithPasswords(1)));
+        var saved = WithPasswords(2).All.ToImmutableSortedDictionary(StringComparer.Ordinal);
 
-        var change = SavedConfiguration.Replace(WithPasswords(2), saved);
+        Assert.Empty(SavedConfiguration.Replace(WithPasswords(1), saved).Values);
+    }
 
-        Assert.NotNull(change.Values["password:0"]);
-        Assert.Null(change.Values["password:1"]);
+    [Theory]
+    [InlineData("1", "2", "2")]
+    [InlineData("1", "0", "0")]
+    [InlineData("0", "2", "0")]
+    [InlineData("1", null, "1")]
+    public void A_load_does_not_undo_a_change_of_the_token_generation(string atSave, string? atLoad, string expected)
+    {
+        const string Key = $"/config/eosdev/space/default#{TokenRules.GenerationKey}";
+        var saved = ConfigText.Read(SavedConfiguration.Write(InstanceState.Empty.With("global", Key, atSave)));
+
+        var change = SavedConfiguration.Replace(InstanceState.Empty.With("global", Key, atLoad), saved);
+
+        Assert.Equal(expected, change.Values.GetValueOrDefault($"global:{Key}", atLoad));
     }
 
     [Theory]
     [InlineData(20_000, 20_000)]
-    [InlineData(20_000, 1)]
+    [InlineData(2, 1)]
     [InlineData(1, 20_000)]
-    public void Many_passwords_neither_prevent_a_save_nor_change_in_a_load(int atSave, int atLoad)
+    public void Passwords_neither_prevent_a_save_nor_change_in_a_load(int atSave, int atLoad)
     {
         var text = SavedConfiguration.Write(WithPasswords(atSave).With("map", "/a/", "/b/"));
 
