@@ -73,6 +73,7 @@ public sealed record GatewaySettings
         MaxFileSize = (ulong)s.Bytes("max-file-size");
         SchedulesSnapshots = s.Flag("snapshots");
         AllowsAnonymous = s.Flag("anonymous");
+        WantsDefaultAdmin = s.Flag("default-admin");
     }
 
     /// <param name="geotag">The node's location, which is assumed for its clients too.</param>
@@ -180,6 +181,9 @@ public sealed record GatewaySettings
 
     /// <summary>Whether a new instance serves clients without credentials.</summary>
     internal bool AllowsAnonymous { get; }
+
+    /// <summary>Whether a new instance records that the container image may add its default administrator.</summary>
+    internal bool WantsDefaultAdmin { get; }
 
     private static bool HasSeveralNodes(ViewState view) =>
         view.Filesystems.Values.DistinctBy(fs => fs.Report.Identity.Node).Skip(1).Any();

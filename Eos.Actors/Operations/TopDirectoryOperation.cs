@@ -62,6 +62,8 @@ internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, Oper
                 VidBook.AnonymousKey,
                 now[VidBook.Section, VidBook.AnonymousKey] ?? "on"
             );
+        if (settings.WantsDefaultAdmin && Facts.Format >= Levels.SafeDefaultsFormat)
+            first = first.And("container", "default-admin", "on"); // For deploy/container-entrypoint.
         first = DefaultSnapshots.Request(first, now, Facts);
         var allowance = now[RecycleBin.Section, RecyclePolicy.AllowanceKey] ?? $"{RecyclePolicy.DefaultAllowance}";
         first = first.And(RecycleBin.Section, RecyclePolicy.AllowanceKey, allowance);

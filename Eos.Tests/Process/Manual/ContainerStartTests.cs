@@ -93,6 +93,23 @@ public sealed class ContainerStartTests : IAsyncLifetime
         );
 
     [SiteFact]
+    public Task An_existing_instance_gets_no_default_administrator_from_a_volume_that_looks_new() =>
+        _site.RunAsync(
+            """
+            export EOS_DATA=/mnt/data EOS_SOCKET=/mnt/socket
+            on box eos server --data $EOS_DATA --set eos.socket.path=$EOS_SOCKET --config box/eos.conf >log 2>&1 &
+            soon eos ls /eos/dev
+            kill $!; wait $!
+
+            touch data/container-is-first
+            on box repository/deploy/container-entrypoint --config box/eos.conf >log 2>&1 &
+            soon eos ls /eos/dev
+            soon on box repository/deploy/container-health
+            lacks admin eos user ls
+            """
+        );
+
+    [SiteFact]
     public Task A_node_asks_for_its_token_again_while_the_first_node_is_starting() =>
         _site.RunAsync(
             """
