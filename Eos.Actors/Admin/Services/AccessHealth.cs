@@ -3,7 +3,7 @@ using Eos.Instance;
 
 namespace Eos.Admin;
 
-/// <summary>The notice of <c>eos health</c> about anonymous access, which leaves the status OK.</summary>
+/// <summary>The notices of <c>eos health</c> about wide access, which leave the status OK.</summary>
 internal static class AccessHealth
 {
     public static IEnumerable<HealthProblem> Problems(InstanceState instance)
@@ -14,6 +14,14 @@ internal static class AccessHealth
                 "settings",
                 "clients without credentials are served as the user nobody",
                 "Run 'eos vid anonymous off'."
+            );
+
+        foreach (var rule in TrustRule.In(instance).Where(rule => rule.TrustsAllClients))
+            yield return new(
+                HealthLevel.Ok,
+                "settings",
+                $"the trust rule {rule.Name} accepts the tokens of every client of {rule.Issuer}",
+                $"Run 'eos s3 trust rm {rule.Name}', and add the rule again with the application's client id as --audience."
             );
     }
 }

@@ -27,6 +27,10 @@ internal sealed record TrustRule(string Name, string Issuer, string Audience, st
     /// <summary>The limits of the rule's sessions, as <see cref="KeyScope.Write"/> formats them.</summary>
     public string Scope { get; init; } = "";
 
+    /// <summary>Whether neither the audience nor the subject limits the rule to one client of Keycloak.</summary>
+    [JsonIgnore]
+    public bool TrustsAllClients => Audience == KeycloakAudience && (Uid is null || Subject.ContainsAny('*', '?'));
+
     public static IEnumerable<TrustRule> In(InstanceState state) => state.Section(Section).Values.Select(Parse);
 
     public static TrustRule? Find(InstanceState state, string name) =>

@@ -196,6 +196,26 @@ public sealed class AccessKeyTests
         );
     }
 
+    [Theory]
+    [InlineData("account", null, "dan1", true)]
+    [InlineData("account", 70000u, "*", true)]
+    [InlineData("account", 70000u, "service-account-1", false)]
+    [InlineData("eos", null, "*", false)]
+    public void Health_notices_a_rule_that_trusts_every_client(
+        string audience,
+        uint? uid,
+        string subject,
+        bool isListed
+    )
+    {
+        var rule = new TrustRule("old", "https://issuer.example", audience, subject, 1) { Uid = uid };
+        var state = InstanceState.Empty.With(TrustRule.Section, rule.Name, rule.Write());
+
+        var notices = AccessHealth.Problems(state).Select(problem => $"{problem}");
+
+        Assert.Equal(isListed, notices.Any(notice => notice.Contains("'eos s3 trust rm old'")));
+    }
+
     private AdminRecord[] Listed(uint uid) => [.. _lab.Run(uid, "s3 key ls").Records];
 
     private AdminRecord[] Matched(string options) => [.. _lab.Run(Root, $"s3 trust match {options}").Records];
