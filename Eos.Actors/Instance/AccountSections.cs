@@ -28,6 +28,9 @@ internal static class AccountSections
     /// <summary>The rules that map web identities to users and teams.</summary>
     public const string TrustRule = InstanceState.AccountPrefix + "s3-trust";
 
+    /// <inheritdoc cref="UnrestoredRows"/>
+    public const string Unrestored = InstanceState.AccountPrefix + "unrestored";
+
     public static bool Contains(string section) =>
         section
             is User
@@ -47,5 +50,6 @@ internal static class AccountSections
                 or AccessKey
                 or AccessKeyUse
                 or AccessKeyViewers
-                or TrustRule;
+                or TrustRule
+                or Unrestored;
 }

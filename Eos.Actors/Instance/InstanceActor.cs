@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.ComponentModel;
 using Akka.Actor;
 using Akka.Cluster.Tools.PublishSubscribe;
@@ -22,6 +23,10 @@ public sealed class InstanceActor : ReceiveActor, IWithTimers
     private readonly Dictionary<IActorRef, InstanceProtocol.Subscribe> _subscribers = [];
     private readonly Queue<(Change Change, IActorRef Asker)> _waiting = new();
     private (Change Change, IActorRef Asker)? _current;
+
+    /// <summary>The edits that the current change has last tried to write, or null if it has not.</summary>
+    private ImmutableArray<RowEdit>? _edits;
+    private IActorRef? _barrier;
     private InstanceState? _state;
     private bool _isPolling;
     private bool _isPollRequested;
@@ -40,6 +45,7 @@ public sealed class InstanceActor : ReceiveActor, IWithTimers
             if (_state is not null)
                 Sender.Tell(new Published(_state));
         });
+        Receive<HoldAcknowledgements>(_ => _barrier = Sender);
         Receive<Terminated>(gone => _subscribers.Remove(gone.ActorRef));
         Receive<Poll>(_ => StartPoll());
         Receive<Wake>(wake =>
@@ -153,9 +159,15 @@ public sealed class InstanceActor : ReceiveActor, IWithTimers
         else if (rows.IsEmpty)
             CompleteChange(new Changed(_state));
         else
-            _store
-                .WriteAsync(new SetConfiguration(_state.Version, rows, null), _settings.ChangeTimeout)
-                .PipeTo(Self, success: outcome => new Written(outcome));
+            Write(_state, rows);
+    }
+
+    private void Write(InstanceState state, ImmutableSortedDictionary<string, string?> rows)
+    {
+        _edits = InstanceRows.EditsOf(state, rows);
+        _store
+            .WriteAsync(new SetConfiguration(state.Version, rows, null), _settings.ChangeTimeout)
+            .PipeTo(Self, success: outcome => new Written(outcome));
     }
 
     /// <summary>
@@ -185,8 +197,17 @@ public sealed class InstanceActor : ReceiveActor, IWithTimers
 
     private void CompleteChange(IReply reply)
     {
-        _current!.Value.Asker.Tell(reply);
+        var (change, asker) = _current!.Value;
+        if (
+            _barrier is not null
+            && reply is Changed changed
+            && (_edits is not null || changed.State.Recent.Contains(change.Op.ToString()))
+        )
+            _barrier.Tell(new Acknowledgement(changed, _edits), asker);
+        else
+            asker.Tell(reply);
         _current = null;
+        _edits = null;
         StartNextChange();
     }
 

@@ -38,6 +38,13 @@ public static partial class InstanceProtocol
         internal bool HasSettings => Edits.IsEmpty || !Edits.All(edit => edit.IsOfAccount);
     }
 
+    /// <summary>Makes the sender receive an <see cref="Acknowledgement"/> for every change on this node.</summary>
+    internal sealed record HoldAcknowledgements;
+
+    /// <summary>Carries a reply that the receiver must pass on to the sender.</summary>
+    /// <param name="Edits">The edits of the change, or null if an earlier attempt has made them.</param>
+    internal sealed record Acknowledgement(Changed Reply, ImmutableArray<RowEdit>? Edits);
+
     public interface IRequest;
 
     /// <summary>

@@ -100,6 +100,21 @@ public static class InstanceRows
     /// <summary>Returns the prefix of a section's rows in the metadata store.</summary>
     internal static string PrefixOf(string section) => $"{ValuePrefix}{section}:";
 
+    /// <summary>Returns the row in the metadata store that holds a value of the state.</summary>
+    internal static string RowOf(string section, string key) =>
+        (section == AccountSections.AccessKey ? AccessKeys : PrefixOf(section)) + key;
+
+    /// <summary>Returns the edits that rows make. A row that the state does not hold has an empty section.</summary>
+    internal static ImmutableArray<RowEdit> EditsOf(
+        InstanceState state,
+        ImmutableSortedDictionary<string, string?> rows
+    ) =>
+        [
+            .. from row in rows
+            let name = TrackedNameOf(row.Key) ?? (Section: "", row.Key)
+            select new RowEdit(name.Section, name.Key, state[name.Section, name.Key], row.Value),
+        ];
+
     /// <summary>Extracts the keys and values of one section from rows of the metadata store.</summary>
     internal static IEnumerable<KeyValuePair<string, string>> ReadSection(
         ImmutableSortedDictionary<string, string> rows,
@@ -142,7 +157,7 @@ public static class InstanceRows
     )
     {
         var revision = state.Recent.Contains(change.Op.ToString()) ? Revision.None : change.Revise(state);
-        if (revision.Refusal is null && Effective(state, revision) is { } effective)
+        if (revision.Refusal is null && Effective(state, UnrestoredRows.Supersede(state, revision)) is { } effective)
             return (null, Write(state, effective, change.Op, now, keep));
         return (revision.Refusal, ImmutableSortedDictionary<string, string?>.Empty);
     }

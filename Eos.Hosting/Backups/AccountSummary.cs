@@ -30,7 +30,7 @@ internal sealed record AccountSummary(
     [JsonIgnore]
     public HistoryPosition Position => new(History, Changes);
 
-    /// <summary>The digests of all entitlements and signing keys, or null if an earlier release wrote this.</summary>
+    /// <summary>The digests of all entitlements and signing keys, or null before format 10.</summary>
     public ImmutableHashSet<string>? Entitlements { get; init; }
 
     /// <inheritdoc cref="Revocations.In"/>
@@ -60,17 +60,23 @@ internal sealed record AccountSummary(
         var accounts = AccountTable.Of(instance);
         ImmutableArray<uint> ids = [.. accounts.UsedIds.Order()];
         var disabled = ids.Where(id => accounts.IsDisabled(id) || accounts.IsLost(id));
-        return new(cluster, instance.Changes, ids, [.. disabled])
+        var summary = new AccountSummary(cluster, instance.Changes, ids, [.. disabled])
         {
             Time = now.Seconds,
-            History = HistoryPosition.Of(instance).History,
-            Entitlements = [.. Host.Entitlements.In(instance), .. signingKeys],
-            Revoked = Revocations.In(instance),
-            TokenGeneration = Revocations.TokenGenerationIn(instance).Value,
             Suspended = accounts
                 .UsersWithRemoved.Where(user => user.Suspension != Suspension.None)
                 .ToImmutableDictionary(user => user.Uid, user => user.Suspension),
             Shares = [.. ShareTable.Of(instance).All.Select(VersionOf).Order(StringComparer.Ordinal)],
+        };
+        if (DigestKey.In(instance) is null)
+            return summary;
+
+        return summary with
+        {
+            History = HistoryPosition.Of(instance).History,
+            Entitlements = [.. Host.Entitlements.In(instance), .. signingKeys],
+            Revoked = Revocations.In(instance),
+            TokenGeneration = Revocations.TokenGenerationIn(instance).Value,
         };
     }
 
@@ -98,7 +104,22 @@ internal sealed record AccountSummary(
         }
     }
 
-    public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this);
+    /// <summary>Writes only the fields of format 9, unless the summary has entitlements.</summary>
+    public byte[] Encode() =>
+        Entitlements is null
+            ? JsonSerializer.SerializeToUtf8Bytes(
+                new
+                {
+                    Cluster,
+                    Changes,
+                    Ids,
+                    Disabled,
+                    Time,
+                    Shares,
+                    Suspended,
+                }
+            )
+            : JsonSerializer.SerializeToUtf8Bytes(this);
 
     /// <summary>Checks whether the ids, user states and shares of this summary are valid after the edits.</summary>
     public bool Survives(IEnumerable<RowEdit> edits) => edits.All(Survives);
@@ -125,6 +146,9 @@ internal sealed record AccountSummary(
 
     public static string VersionOf(Share share) => $"{share.Id} {share.Created} {share.IsWritable}";
 
+    /// <summary>Checks whether the edit of a user's row changes the group, or whether the user is locked out.</summary>
+    public static bool ChangesStatus(RowEdit edit) => StatusOf(edit.Before) != StatusOf(edit.After);
+
     private static (uint Gid, bool IsDisabled, Suspension Suspension)? StatusOf(string? row) =>
         row is not null && AccountTable.ParseUser(row) is var user
             ? (user.Gid, user.IsDisabled || user.IsRemoved, user.Suspension)
@@ -134,7 +158,7 @@ internal sealed record AccountSummary(
     private bool Survives(RowEdit edit) =>
         edit switch
         {
-            { Section: AccountSections.User } => StatusOf(edit.Before) == StatusOf(edit.After),
+            { Section: AccountSections.User } => !ChangesStatus(edit),
             { Section: AccountSections.Team or AccountSections.Reserved } => edit
                 is { Before: not null, After: not null },
             { Section: not AccountSections.Share } => true,

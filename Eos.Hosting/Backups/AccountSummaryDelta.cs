@@ -37,7 +37,8 @@ internal sealed record AccountSummaryDelta(
 
     /// <summary>Checks whether a delta can record an edit. Otherwise a new summary is needed.</summary>
     public static bool CanRecord(RowEdit edit) =>
-        edit.Section != StoreHistory.Section && !Revocations.IsTokenGeneration(edit.Section, edit.Key);
+        edit.Section is not (StoreHistory.Section or DigestKey.Section or AccountSections.Unrestored)
+        && !Revocations.IsTokenGeneration(edit.Section, edit.Key);
 
     public static AccountSummaryDelta EmptyFor(AccountSummary summary) =>
         new(
@@ -70,7 +71,20 @@ internal sealed record AccountSummaryDelta(
         }
     }
 
-    public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this);
+    /// <summary>Writes only the fields of format 9, unless the others have entries.</summary>
+    public byte[] Encode() =>
+        Entitlements.IsEmpty && Revoked.IsEmpty
+            ? JsonSerializer.SerializeToUtf8Bytes(
+                new
+                {
+                    Base,
+                    Changes,
+                    Ids,
+                    Shares,
+                    Suspensions,
+                }
+            )
+            : JsonSerializer.SerializeToUtf8Bytes(this);
 
     public bool IsTooLargeFor(AccountSummary summary) =>
         100L * Count
@@ -81,7 +95,9 @@ internal sealed record AccountSummaryDelta(
     public AccountSummaryDelta With(ImmutableArray<RowEdit> edits, InstanceState state, AccountSummary summary)
     {
         var accounts = AccountTable.Of(state);
-        var next = edits.Aggregate(this, (delta, edit) => delta.WithAccess(edit, state.Changes));
+        var next = summary.Entitlements is null
+            ? this
+            : edits.Aggregate(this, (delta, edit) => delta.WithAccess(edit, state));
         foreach (var edit in edits.Where(edit => !summary.Survives([edit])))
         foreach (var (row, isPresent) in edit.Steps)
         {
@@ -130,13 +146,14 @@ internal sealed record AccountSummaryDelta(
                 ),
             };
 
-    private AccountSummaryDelta WithAccess(RowEdit edit, ulong changes)
+    private AccountSummaryDelta WithAccess(RowEdit edit, InstanceState state)
     {
+        var changes = state.Changes;
         if (Revocations.Contains(edit.Section, edit.Key))
             return this with { Changes = changes, Revoked = Revoked.SetItem($"{edit.Section}:{edit.Key}", edit.After) };
 
-        var after = Host.Entitlements.Of(edit.Section, edit.Key, edit.After).ToHashSet();
-        var changed = Host.Entitlements.Of(edit.Section, edit.Key, edit.Before).ToHashSet();
+        var after = Host.Entitlements.Of(state, edit.Section, edit.Key, edit.After).ToHashSet();
+        var changed = Host.Entitlements.Of(state, edit.Section, edit.Key, edit.Before).ToHashSet();
         changed.SymmetricExceptWith(after);
         if (changed.Count == 0)
             return this;

@@ -20,9 +20,7 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
         Timeout = TimeSpan.FromSeconds(30);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly ActorSelection _instance = Context.ActorSelection(
-        $"/user/{Context.System.NameOf(InstanceProtocol.Name)}"
-    );
+    private readonly IActorRef _instance;
     private readonly string _cluster = Context.System.Settings.Config.GetString("eos.qdb.cluster");
     private readonly string _dataFolder;
     private readonly NodeDisks? _disks;
@@ -30,6 +28,9 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
 
     /// <summary>The summary and the delta that each folder is known to have.</summary>
     private readonly Dictionary<string, (AccountSummary Summary, AccountSummaryDelta Delta)> _written = [];
+
+    /// <summary>The senders of <see cref="Store"/>, with the change that each waits for.</summary>
+    private readonly List<(IActorRef Asker, ulong Changes)> _waiting = [];
     private InstanceState _state = InstanceState.Empty;
     private AccountSummary? _summary;
     private AccountSummaryDelta? _delta;
@@ -39,20 +40,31 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
     private (ImmutableArray<string> Digests, ulong Version) _signingKeys;
 
     /// <param name="disks">Null if the node does not have the fst role.</param>
-    public AccountSummaryWriter(string dataFolder, NodeDisks? disks, CapabilityKeys signingKeys)
+    public AccountSummaryWriter(IActorRef instance, string dataFolder, NodeDisks? disks, CapabilityKeys signingKeys)
     {
         _recovery = RevocationRecovery.Of(Context.System);
         _signingKeys = (Entitlements.Of(signingKeys), 0);
+        _instance = instance;
         _dataFolder = dataFolder;
         _disks = disks;
         Receive<InstanceProtocol.Published>(Follow);
+        Receive<Store>(store =>
+        {
+            _waiting.Add((Sender, store.Changes));
+            if (store.Changes > _state.Changes)
+                _instance.Tell(new InstanceProtocol.Wake(ulong.MaxValue), Self);
+            else
+                Self.Tell(new Poll());
+        });
         ReceiveAsync<Poll>(_ => PollAsync());
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(string dataFolder, NodeDisks? disks, CapabilityKeys signingKeys) =>
-        Akka.Actor.Props.Create(() => new AccountSummaryWriter(dataFolder, disks, signingKeys));
+    private bool LacksDigestKey => _state.Format >= Levels.SafeDefaultsFormat && DigestKey.In(_state) is null;
+
+    public static Props Props(IActorRef instance, string dataFolder, NodeDisks? disks, CapabilityKeys signingKeys) =>
+        Akka.Actor.Props.Create(() => new AccountSummaryWriter(instance, dataFolder, disks, signingKeys));
 
     protected override void PreStart()
     {
@@ -65,6 +77,8 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
         if (_summary is not null && published.State.Version <= _state.Version)
             return;
         _state = published.State;
+        if (_waiting.Count > 0 || LacksDigestKey)
+            Self.Tell(new Poll());
         if (_isOutdated)
             return;
 
@@ -88,11 +102,31 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
     private async Task PollAsync()
     {
         await WriteAllAsync();
-        if (_signingKeys.Version == _state.Version)
+        if (_signingKeys.Version != _state.Version)
+            await ReadKeysAsync();
+        if (_isOutdated)
+            await WriteAllAsync();
+        if (LacksDigestKey)
             return;
 
+        var isStored =
+            _signingKeys.Version == _state.Version
+            && _written.Values.Any(folder => ReferenceEquals(folder.Delta, _delta));
+        foreach (var (asker, _) in _waiting.Where(one => one.Changes <= _state.Changes))
+            asker.Tell(isStored);
+        _waiting.RemoveAll(one => one.Changes <= _state.Changes);
+    }
+
+    private async Task ReadKeysAsync()
+    {
         try
         {
+            if (LacksDigestKey)
+            {
+                await _recovery.AddDigestKeyAsync();
+                _instance.Tell(new InstanceProtocol.Wake(ulong.MaxValue), Self);
+            }
+
             var digests = Entitlements.Of(await _recovery.ReadSigningKeysAsync());
             _isOutdated = !digests.SequenceEqual(_signingKeys.Digests);
             _signingKeys = (digests, _state.Version);
@@ -101,9 +135,6 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
         {
             _log.Debug("the signing keys were not read, will try again: {0}", e.Message);
         }
-
-        if (_isOutdated)
-            await WriteAllAsync();
     }
 
     private async Task WriteAllAsync()
@@ -113,9 +144,18 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
         if (_summary is null)
             return;
 
-        await WriteAsync(_dataFolder, gate: null);
-        foreach (var gate in _disks?.Writable ?? [])
-            await WriteAsync(Path.Combine(gate.Disk.Root, DiskBackups.FolderName), gate);
+        List<Task> writes = [];
+        foreach (var gate in (_disks?.Writable ?? []).Prepend<IFilesystemGate?>(null))
+        {
+            var folder = gate is null ? _dataFolder : Path.Combine(gate.Disk.Root, DiskBackups.FolderName);
+            writes.Add(WriteAsync(folder, gate));
+
+            // The first write to a folder may run the recovery, which is not safe for concurrent use.
+            if (!_written.ContainsKey(folder))
+                await writes[^1];
+        }
+
+        await Task.WhenAll(writes);
     }
 
     /// <summary>Runs a blocking call on a data disk, or without one in the data folder.</summary>
@@ -154,6 +194,9 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
             _log.Debug("the summary in {0} was not updated, will try again: {1}", folder, ErrorText.Of(e));
         }
     }
+
+    /// <summary>Requests that the summary include a change. The reply is whether any folder has stored it.</summary>
+    public sealed record Store(ulong Changes);
 
     private sealed record Poll;
 }

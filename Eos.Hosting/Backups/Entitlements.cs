@@ -12,7 +12,8 @@ namespace Eos.Host;
 
 /// <summary>
 /// Finds and revokes entitlements: the credentials, memberships and roles that the configuration stores. Each is known
-/// by a digest, which changes with its secret or its limits. Pure.
+/// by a digest, which changes with its secret or its limits, and begins with the key of its row in
+/// <see cref="UnrestoredRows"/>. The digest of anything that can be guessed needs the <see cref="DigestKey"/>. Pure.
 /// </summary>
 internal static class Entitlements
 {
@@ -31,25 +32,26 @@ internal static class Entitlements
         [VidBook.Section] = RestrictMapping,
         [AccountSections.TrustRule] = row => row.Keeps(row.Value) ? Revision.None : row.Removed,
         [AccountSections.AccessKey] = row =>
-            row.Keeps(row.Value) ? Revision.None : StoredAccessKey.Remove(Revision.None, row.Key),
+            row.KeepsSecret(row.Value) ? Revision.None : StoredAccessKey.Remove(Revision.None, row.Key),
         [AccountSections.Password] = row => RestrictCredential(row, CredentialIds.Password, row.Value),
         [AccountSections.Login] = row =>
             RestrictCredential(row, CredentialIds.Login, AccountTable.ParseLogin(row.Value).Digest),
+        [AccountSections.Unrestored] = RestrictUnrestored,
     }.ToFrozenDictionary();
 
     /// <summary>Returns the digests of all entitlements.</summary>
     public static IEnumerable<string> In(InstanceState state) =>
-        RowsIn(state).SelectMany(row => Of(row.Section, row.Key, state[row.Section, row.Key]));
+        RowsIn(state).SelectMany(row => Of(state, row.Section, row.Key, state[row.Section, row.Key]));
 
     /// <summary>Returns the rows that may have entitlements.</summary>
     public static IEnumerable<(string Section, string Key)> RowsIn(InstanceState state) =>
         Rules.Keys.SelectMany(section => state.Section(section).Keys, (section, key) => (section, key));
 
     /// <summary>Returns the digests of the entitlements in one row.</summary>
-    public static List<string> Of(string section, string key, string? value)
+    public static List<string> Of(InstanceState state, string section, string key, string? value)
     {
         List<string> digests = [];
-        Revoke(section, key, value, digest =>
+        Revoke(state, section, key, value, digest =>
         {
             digests.Add(digest);
             return false;
@@ -61,19 +63,38 @@ internal static class Entitlements
     public static ImmutableArray<string> Of(CapabilityKeys? keys) =>
         [.. new[] { keys?.Current, keys?.Previous }.OfType<CapabilityKey>().Select(DigestOf)];
 
-    public static string DigestOf(CapabilityKey key) => DigestOf($"signing {Convert.ToHexString(key.Secret.AsSpan())}");
+    public static string DigestOf(CapabilityKey key) =>
+        DigestOf(CapabilityKeyBook.Key, Convert.ToHexString(key.Secret.AsSpan()), key: "");
 
     /// <summary>Returns the change that ends the revoked entitlements of one row, and keeps its others.</summary>
-    public static Revision Revoke(string section, string key, string? value, Predicate<string> isRevoked) =>
+    public static Revision Revoke(
+        InstanceState state,
+        string section,
+        string key,
+        string? value,
+        Predicate<string> isRevoked
+    ) =>
         value is not null && Rules.TryGetValue(section, out var restrict)
-            ? restrict(new(section, key, value, isRevoked))
+            ? restrict(new(section, key, value, DigestKey.In(state) ?? "", isRevoked))
             : Revision.None;
 
-    private static string DigestOf(string text) =>
-        Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(text)).AsSpan(0, DigestBytes));
+    private static string DigestOf(string row, string entitlement, string key)
+    {
+        var hash = HMACSHA256.HashData(Encoding.UTF8.GetBytes(key), Encoding.UTF8.GetBytes($"{row}\n{entitlement}"));
+        return UnrestoredRows.KeyOf(row) + Base64Url.EncodeToString(hash.AsSpan(0, DigestBytes));
+    }
+
+    private static Revision RestrictUnrestored(Row row)
+    {
+        var digests = row.Value.Split(' ');
+        var kept = Array.FindAll(digests, digest => !row.IsRevoked(digest));
+        if (kept.Length == digests.Length)
+            return Revision.None;
+        return kept.Length == 0 ? row.Removed : Revision.Set(row.Section, row.Key, string.Join(' ', kept));
+    }
 
     private static Revision RestrictCredential(Row row, string prefix, string secret) =>
-        row.Keeps(secret) ? Revision.None : row.Removed.And(Lineage.OriginSection, prefix + row.Key, null);
+        row.KeepsSecret(secret) ? Revision.None : row.Removed.And(Lineage.OriginSection, prefix + row.Key, null);
 
     private static Revision RestrictSession(Row row)
     {
@@ -89,15 +110,15 @@ internal static class Entitlements
         var user = AccountTable.ParseUser(row.Value);
         var kept = user with
         {
-            PasswordHash = Keep(user.PasswordHash, $"password {user.PasswordHash}"),
-            Invitation = Keep(user.Invitation, $"invitation {user.Invitation}"),
-            Email = Keep(user.Email, $"email {user.Email}"),
-            Subject = Keep(user.Subject, user.SubjectId()),
+            PasswordHash = KeepSecret(user.PasswordHash, "password"),
+            Invitation = KeepSecret(user.Invitation, "invitation"),
+            Email = KeepSecret(user.Email, "email"),
+            Subject = string.IsNullOrEmpty(user.Subject) || row.Keeps(user.SubjectId()) ? user.Subject : "",
         };
         return kept == user ? Revision.None : AccountTable.Store(Revision.None with { Note = user.Name }, kept);
 
-        string Keep(string field, string entitlement) =>
-            string.IsNullOrEmpty(field) || row.Keeps(entitlement) ? field : "";
+        string KeepSecret(string field, string name) =>
+            string.IsNullOrEmpty(field) || row.KeepsSecret($"{name} {field}") ? field : "";
     }
 
     /// <summary>The team itself is an entitlement, because its keys stop working when it is removed.</summary>
@@ -152,10 +173,18 @@ internal static class Entitlements
         return (isRole || isRule) && !row.Keeps(row.Value) ? row.Removed : Revision.None;
     }
 
-    private sealed record Row(string Section, string Key, string Value, Predicate<string> IsRevoked)
+    private sealed record Row(string Section, string Key, string Value, string DigestKey, Predicate<string> IsRevoked)
     {
+        private readonly string _name = InstanceRows.RowOf(Section, Key);
+
         public Revision Removed => Revision.Remove(Section, Key);
 
-        public bool Keeps(string entitlement) => !IsRevoked(DigestOf($"{Section}\n{Key}\n{entitlement}"));
+        /// <summary>Checks an entitlement that a backup without secrets has too, and must find without a key.</summary>
+        public bool Keeps(string entitlement) =>
+            UnrestoredRows.HasSecretName(_name)
+                ? KeepsSecret(entitlement)
+                : !IsRevoked(DigestOf(_name, entitlement, key: ""));
+
+        public bool KeepsSecret(string entitlement) => !IsRevoked(DigestOf(_name, entitlement, DigestKey));
     }
 }

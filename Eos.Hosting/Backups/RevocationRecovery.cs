@@ -5,6 +5,7 @@ using Eos.Identity;
 using Eos.Instance;
 using Eos.Journal;
 using Eos.Kernel;
+using Eos.Kv;
 using Eos.Roster;
 using static Eos.Kv.SystemProtocol;
 using Settings = Eos.Kernel.Settings;
@@ -14,7 +15,8 @@ namespace Eos.Host;
 /// <summary>
 /// Repeats the revocations that a restore of the metadata has undone. An entitlement of the backup stays only if every
 /// later <see cref="AccountSummary"/> has it too. The store lists the backup's entitlements, so that a node that
-/// returns late leaves newer ones alone.
+/// returns late leaves newer ones alone. Those rows begin with format 10, which either the store or a summary must have.
+/// Before that, a summary knows only of users and shares, and is applied until its node has replaced it.
 /// </summary>
 /// <remarks>Methods throw EAGAIN if the store does not respond, and are safe to repeat on any node.</remarks>
 internal sealed class RevocationRecovery(IInstanceBook store, string cluster, InstanceSettings settings, IClock clock)
@@ -39,26 +41,39 @@ internal sealed class RevocationRecovery(IInstanceBook store, string cluster, In
 
     /// <summary>Checks whether a summary knows of changes that a state has lost.</summary>
     public bool IsNeeded(InstanceState state, AccountSummary summary) =>
-        IsAhead(summary, state) || StoreHistory.Of(state)?.Lacks(summary) == true;
+        KeepsHistory(state, [summary])
+            ? BeginsHistory(summary, state) || StoreHistory.Of(state)?.Lacks(summary) == true
+            : IsUndone(summary, state) && !summary.ReapplyTo(state).Values.IsEmpty;
 
     /// <param name="wasRestored">Whether the store has ever been restored, as far as the caller knows.</param>
     public async Task RunAsync(IReadOnlyList<AccountSummary> summaries, bool wasRestored)
     {
         // Nearly every start ends here, without reading the accounts.
-        string[] prefixes = [InstanceRows.PrefixOf(StoreHistory.Section), InstanceRows.ChangeCountKey];
+        string[] prefixes =
+        [
+            InstanceRows.PrefixOf(StoreHistory.Section),
+            InstanceRows.ChangeCountKey,
+            SystemConfiguration.FormatKey,
+        ];
         var read = await ReadAsync(ReadConfiguration.Since(null, prefixes));
         var outline = InstanceRows.Update(InstanceState.Empty, read).State;
-        if (!NeedsHistory(outline) && !summaries.Any(summary => IsNeeded(outline, summary)))
-            return;
-
         try
         {
+            if (!KeepsHistory(outline, summaries))
+            {
+                foreach (var summary in summaries.Where(summary => IsUndone(summary, outline)))
+                    while (!summary.ReapplyTo(await ReadStateAsync()).Values.IsEmpty)
+                        await ChangeAsync(summary.ReapplyTo);
+                return;
+            }
+            if (!NeedsHistory(outline) && !summaries.Any(summary => IsNeeded(outline, summary)))
+                return;
+
             var state = await ReadStateAsync();
             if (NeedsHistory(state))
-                await BeginHistoryAsync(state, summaries);
+                await BeginHistoryAsync(summaries);
 
-            // A later summary has all that an earlier one knows.
-            if (summaries.OrderBy(one => (one.History, one.Changes)).LastOrDefault(IsLacking) is { } latest)
+            if (InOrder(summaries).LastOrDefault(IsLacking) is { } latest)
                 await ApplyAsync(latest);
         }
         finally
@@ -68,7 +83,17 @@ internal sealed class RevocationRecovery(IInstanceBook store, string cluster, In
 
         bool NeedsHistory(InstanceState state) =>
             (StoreHistory.Of(state) is { } history ? history.Cluster != cluster : wasRestored)
-            || summaries.Any(summary => IsAhead(summary, state));
+            || summaries.Any(summary => BeginsHistory(summary, state));
+    }
+
+    /// <summary>Stores a <see cref="DigestKey"/>, unless the store has one.</summary>
+    public async Task AddDigestKeyAsync()
+    {
+        while (await ReadAsync(new ReadConfiguration(DigestKey.Row, null)) is { Values.IsEmpty: true } read)
+        {
+            var key = DigestKey.Create(await ReadSigningKeysAsync());
+            await WriteAsync(read.Version, Revision.None.AndRow(DigestKey.Row, key).Rows);
+        }
     }
 
     /// <summary>Returns the signing keys, or null if the store has none.</summary>
@@ -79,18 +104,47 @@ internal sealed class RevocationRecovery(IInstanceBook store, string cluster, In
 
     private static EosException NoResponse() => new(Errno.TryAgain, "the metadata store does not respond");
 
-    /// <summary>Checks whether the store was rolled back under its id, as by a snapshot of the machine.</summary>
-    private bool IsAhead(AccountSummary summary, InstanceState state) =>
-        summary.Cluster == cluster && summary.Position.IsAfter(HistoryPosition.Of(state));
+    /// <summary>A backup of format 9 may be restored in an instance whose upgrade was finished later.</summary>
+    private static bool KeepsHistory(InstanceState state, IEnumerable<AccountSummary> summaries) =>
+        state.Format >= Levels.SafeDefaultsFormat
+        || StoreHistory.Of(state) is not null
+        || summaries.Any(summary => summary.Entitlements is not null);
+
+    /// <summary>Sorts summaries so that each has all that an earlier one knows.</summary>
+    private static IEnumerable<AccountSummary> InOrder(IEnumerable<AccountSummary> summaries) =>
+        summaries.OrderBy(one => (one.History, one.Entitlements is not null, one.Changes));
+
+    private bool IsUndone(AccountSummary summary, InstanceState state) =>
+        summary.Cluster != cluster || summary.Changes > state.Changes;
+
+    /// <summary>
+    /// Checks whether a summary shows a restore that the store has not recorded: one at format 9, or a rollback under
+    /// the same id, as by a snapshot of the machine.
+    /// </summary>
+    private bool BeginsHistory(AccountSummary summary, InstanceState state) =>
+        summary.Cluster == cluster
+            ? summary.Position.IsAfter(HistoryPosition.Of(state))
+            : summary.Entitlements is not null && StoreHistory.Of(state) is null;
 
     private bool IsLacking(AccountSummary summary) => StoreHistory.Of(_state!)?.Lacks(summary) == true;
 
     /// <summary>Records what the backup has. If several nodes do that at once, they write the same rows.</summary>
-    private async Task BeginHistoryAsync(InstanceState backup, IReadOnlyList<AccountSummary> summaries)
+    private async Task BeginHistoryAsync(IReadOnlyList<AccountSummary> summaries)
     {
-        var rows = Entitlements
-            .In(backup)
-            .Concat(Entitlements.Of(await ReadSigningKeysAsync()))
+        var earlier = StoreHistory.Of(_state!);
+        await AddDigestKeyAsync();
+        var backup = await ReadStateAsync();
+        if (StoreHistory.Of(backup) != earlier)
+            return;
+
+        var position = HistoryPosition.Of(backup);
+        HashSet<string> digests = [.. Entitlements.In(backup), .. Entitlements.Of(await ReadSigningKeysAsync())];
+        var latest = InOrder(summaries).LastOrDefault(summary => summary.Position.IsAfter(position));
+        var unrestored = latest?.Entitlements?.Except(digests) ?? [];
+        await RecordUnrestoredAsync(backup, unrestored);
+
+        var rows = digests
+            .Concat(unrestored)
             .Order(StringComparer.Ordinal)
             .Chunk(DigestsPerRow)
             .Index()
@@ -98,7 +152,6 @@ internal sealed class RevocationRecovery(IInstanceBook store, string cluster, In
         foreach (var key in rows.Keys.Union((await ReadRowsAsync(RestoredRows)).Keys))
             await WriteAsync(null, Revision.None.AndRow(key, rows.GetValueOrDefault(key)).Rows);
 
-        var position = HistoryPosition.Of(backup);
         var lastId = summaries.Select(summary => summary.History).Append(position.History).Max();
         var id = Math.Max(clock.Now.Nanoseconds, lastId + 1);
         var history = new StoreHistory(cluster, id, position, Revocations.TokenGenerationIn(backup).Value);
@@ -107,6 +160,30 @@ internal sealed class RevocationRecovery(IInstanceBook store, string cluster, In
                 ? history.Store(Revision.None with { Note = "the metadata was restored" })
                 : Revision.None
         );
+    }
+
+    /// <summary>Writes no change, since an interrupted run must find the backup's position again.</summary>
+    private async Task RecordUnrestoredAsync(InstanceState backup, IEnumerable<string> digests)
+    {
+        var batch = Revision.None;
+        var size = 0;
+        foreach (var entry in digests.GroupBy(digest => digest[..UnrestoredRows.KeyLength]))
+        {
+            var stored = backup[AccountSections.Unrestored, entry.Key]?.Split(' ') ?? [];
+            var value = string.Join(' ', stored.Concat(entry).Order(StringComparer.Ordinal));
+            var row = InstanceRows.RowOf(AccountSections.Unrestored, entry.Key);
+            batch = batch.AndRow(row, value);
+            size += row.Length + value.Length;
+            if (size < MaxCharactersPerChange)
+                continue;
+
+            await WriteAsync(null, batch.Rows);
+            batch = Revision.None;
+            size = 0;
+        }
+
+        if (size > 0)
+            await WriteAsync(null, batch.Rows);
     }
 
     /// <summary>Marks the summary as applied only in the last step, so that an interrupted run is repeated.</summary>
@@ -118,7 +195,7 @@ internal sealed class RevocationRecovery(IInstanceBook store, string cluster, In
         while (IsLacking(summary) && Revocations.MissingFrom(_state!, summary).Any())
             await ChangeForAsync(summary, now => RepeatRevocations(now, summary));
 
-        // The summaries of earlier releases list no entitlements.
+        // The summaries of format 9 list no entitlements.
         var revoked = summary.Entitlements is { } kept ? restored.Except(kept).ToHashSet() : [];
         await RevokeAsync(summary, revoked);
         while (IsLacking(summary))
@@ -148,7 +225,9 @@ internal sealed class RevocationRecovery(IInstanceBook store, string cluster, In
         var state = _state!;
         var rows = Entitlements
             .RowsIn(state)
-            .Where(row => Entitlements.Of(row.Section, row.Key, state[row.Section, row.Key]).Exists(revoked.Contains));
+            .Where(row =>
+                Entitlements.Of(state, row.Section, row.Key, state[row.Section, row.Key]).Exists(revoked.Contains)
+            );
         List<(string Section, string Key)> batch = [];
         var size = 0;
         foreach (var row in rows)
@@ -167,7 +246,7 @@ internal sealed class RevocationRecovery(IInstanceBook store, string cluster, In
 
         Revision RevokeBatch(InstanceState now) => batch.Aggregate(Revision.None, (all, row) =>
             {
-                var one = Entitlements.Revoke(row.Section, row.Key, now[row.Section, row.Key], revoked.Contains);
+                var one = Entitlements.Revoke(now, row.Section, row.Key, now[row.Section, row.Key], revoked.Contains);
                 if (one.Values.IsEmpty)
                     return all;
 
@@ -223,11 +302,14 @@ internal sealed class RevocationRecovery(IInstanceBook store, string cluster, In
     }
 
     /// <summary>Returns false if the store has changed since the state was read.</summary>
+    /// <remarks>Unlike other changes, these supersede no <see cref="UnrestoredRows"/>.</remarks>
     private async Task<bool> TryWriteAsync(InstanceState state, Revision revision)
     {
-        var change = new InstanceProtocol.Change(_ops.Next(), _ => revision);
-        var (_, rows) = InstanceRows.Plan(state, change, clock.Now, (ulong)settings.LogSize);
-        return rows.IsEmpty || await WriteAsync(state.Version, rows);
+        if (InstanceRows.Effective(state, revision) is not { } effective)
+            return true;
+
+        var rows = InstanceRows.Write(state, effective, _ops.Next(), clock.Now, (ulong)settings.LogSize);
+        return await WriteAsync(state.Version, rows);
     }
 
     private async Task<bool> WriteAsync(ulong? version, ImmutableSortedDictionary<string, string?> rows) =>

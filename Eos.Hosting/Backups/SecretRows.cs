@@ -42,13 +42,14 @@ internal static class SecretRows
         setting.Section switch
         {
             PasswordRow.Section
+            or DigestKey.Section
             or ConsoleSession.Section
             or AccountTable.LoginSection
             or Lineage.OriginSection
             or MirrorSettings.TokenSection
             or NotificationSettings.TokenSection
             or NotificationSettings.WebhookSection => true,
-            VidBook.Section => setting.Key.Contains("\"key:", StringComparison.Ordinal),
+            VidBook.Section => UnrestoredRows.HasSecretName(InstanceRows.RowOf(setting.Section, setting.Key)),
             _ => setting.Key.EndsWith("s3credentials", StringComparison.Ordinal),
         };
 }

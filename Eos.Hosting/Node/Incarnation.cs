@@ -131,6 +131,8 @@ internal sealed class Incarnation
             var admin = new TaskCompletionSource<NodeAdmin>(TaskCreationOptions.RunContinuationsAsynchronously);
             NodeAdmin.Listen(_system, _roster.Self.Address, admin.Task);
             Runtime.StartActors(group, TicketKeys.Of(_roster.Signing));
+            if (_uplink is null)
+                RevocationBarrier.Start(_system, Runtime.Handles.Instance, _roster);
             if (_options.Roles.Contains(EosNode.Mgm))
             {
                 DrainedStop.WaitForPendingRequests(_system, Runtime.PortClient, () => _roster.IsDrained);
@@ -232,7 +234,16 @@ internal sealed class Incarnation
     private async Task StartAdminAsync()
     {
         var admin = new NodeAdmin(
-            new(_system, _folder, _roster!, $"{_settings.Host}:{Ports.Mgm}", _started, Runtime.Root, Runtime.Disks),
+            new(
+                _system,
+                _folder,
+                _roster!,
+                $"{_settings.Host}:{Ports.Mgm}",
+                _started,
+                Runtime.Root,
+                Runtime.Disks,
+                Runtime.Handles.Instance
+            ),
             _ended.Token
         );
         admin.Start();

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using Eos.Client;
+using Eos.Instance;
 using Eos.Journal;
 using Eos.Kernel;
 using Eos.Kv;
@@ -18,6 +19,7 @@ namespace Eos.Host;
 /// <param name="Member">The node's Raft member, or null if it has none.</param>
 /// <param name="Root">A gateway client with root rights.</param>
 /// <param name="Disks">The node's disks, or null without the fst role.</param>
+/// <param name="Instance">The actor that tracks the instance configuration.</param>
 internal sealed record NodeAdminDependencies(
     ActorSystem System,
     DataFolder Folder,
@@ -25,7 +27,8 @@ internal sealed record NodeAdminDependencies(
     string HttpAddress,
     QdbMember.Started? Member,
     EosClient Root,
-    NodeDisks? Disks
+    NodeDisks? Disks,
+    IActorRef Instance
 );
 
 /// <summary>
@@ -33,7 +36,8 @@ internal sealed record NodeAdminDependencies(
 /// </summary>
 internal sealed class NodeAdmin
 {
-    private static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(1),
+        AccountPollInterval = TimeSpan.FromMinutes(1);
 
     private readonly NodeAdminDependencies _dependencies;
     private readonly MachineSettings _settings;
@@ -44,6 +48,9 @@ internal sealed class NodeAdmin
     private readonly Backups? _backups;
     private readonly BackupReceiver? _backupReceiver;
     private readonly CancellationToken _ended;
+
+    /// <summary>A disk-only node starts its writer only when it is asked to store a summary.</summary>
+    private readonly Lazy<IActorRef> _summaryWriter;
     private string[] _membersKnown = [];
 
     public NodeAdmin(NodeAdminDependencies parts, CancellationToken ended)
@@ -52,6 +59,7 @@ internal sealed class NodeAdmin
         var clock = SystemClock.Instance;
         _dependencies = parts;
         _ended = ended;
+        _summaryWriter = new(StartSummaryWriter);
         _settings = MachineSettings.From(new Settings(config, "eos"));
         _names = new NodeNames(parts.Roster);
         _rows = new GroupRows(KvGroup.Get(parts.System).Client);
@@ -95,14 +103,8 @@ internal sealed class NodeAdmin
 
     public void Start()
     {
-        _dependencies.System.ActorOf(
-            AccountSummaryWriter.Props(
-                _dependencies.Folder.Path,
-                _dependencies.Disks,
-                _dependencies.Roster.Signing.Keys
-            ),
-            AccountSummaryWriter.Name
-        );
+        if (!Self.HasUplink)
+            _ = _summaryWriter.Value;
         _ = RepeatAsync(_members.AdvanceAsync);
         if (_dependencies.Member is not null)
             _ = RepeatAsync(() => _members.LeadAtHomeAsync(Self.Address));
@@ -178,10 +180,43 @@ internal sealed class NodeAdmin
                 ? await TokenAsync([], order.Option("host"))
                 : throw new EosException(Errno.NotSupported, "only a node with an HTTP port can issue a join token"),
             ("node", "replace") when order.IsFirst => await ReplaceAsync(order.Argument(0)),
+            (RevocationBarrier.Noun, _) when Digits.Parse<ulong>(order.Argument(0)) is { } changes =>
+                await StoreSummaryAsync(changes),
             ("backup", BackupReceiver.Verb) => await Task.Run(() => _backupReceiver?.Receive(order)),
             ("backup", _) when _backups is not null && await IsForBackupAsync(order) => await _backups.RunAsync(order),
             _ => null,
         };
+
+    private IActorRef StartSummaryWriter()
+    {
+        var (system, instance) = (_dependencies.System, _dependencies.Instance);
+        if (Self.HasUplink)
+        {
+            // The uplink carries no accounts, so they are read from the metadata store.
+            var given = InstanceSettings.From(new Settings(system.Settings.Config, "eos.configuration"));
+            var settings = new InstanceSettings(AccountPollInterval, given.ChangeTimeout, given.LogSize);
+            var store = new GroupBook(KvGroup.Get(system).Client);
+            instance = system.ActorOf(InstanceActor.Props(store, settings, SystemClock.Instance, ActorRefs.Nobody));
+        }
+
+        var keys = _dependencies.Roster.Signing.Keys;
+        return system.ActorOf(
+            AccountSummaryWriter.Props(instance, _dependencies.Folder.Path, _dependencies.Disks, keys),
+            AccountSummaryWriter.Name
+        );
+    }
+
+    private async Task<Answer> StoreSummaryAsync(ulong changes)
+    {
+        var stored = _summaryWriter.Value.Ask<bool>(
+            new AccountSummaryWriter.Store(changes),
+            RevocationBarrier.TimeoutForAny
+        );
+        await ((Task)stored).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return stored.IsCompletedSuccessfully && await stored
+            ? new Answer(Self.Address, [], [])
+            : throw new EosException(Errno.InputOutput, "the summary of the accounts was not stored");
+    }
 
     /// <summary>Checks whether to run a backup here: on the named node, else the contacted one or the leader.</summary>
     private async Task<bool> IsForBackupAsync(Order order)

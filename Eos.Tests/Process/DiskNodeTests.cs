@@ -84,6 +84,23 @@ public sealed class DiskNodeTests(ITestOutputHelper output) : IAsyncLifetime
         await Eventually.Is(() => SucceedsAsync("cat /eos/dev/e/f"), text => text == "in stripes", "it is read");
     }
 
+    [Fact]
+    public async Task A_revocation_is_on_the_disks_of_a_disk_only_node_when_it_is_acknowledged()
+    {
+        var (_, disk) = (Add("qdb,mgm"), Add("fst"));
+        await Task.WhenAll(StartAsync(First), StartAsync(disk));
+        await SeeOnlineAsync([First], 1);
+        await SucceedsAsync("user add ann");
+
+        await SucceedsAsync("user disable ann");
+
+        await Task.WhenAll(First.KillAsync(), disk.KillAsync());
+        var onDisk = Directory.GetDirectories(disk.Data, Host.DiskBackups.FolderName, SearchOption.AllDirectories);
+        Assert.All([First.Data, Assert.Single(onDisk)], folder =>
+            Assert.Contains(Identity.AccountTable.FirstId, Host.AccountSummaryFiles.Read(folder)!.Disabled.ToArray())
+        );
+    }
+
     private async Task AssertNotClusterMembersAsync(EosProcess[] disks)
     {
         using var system = SimulatedDiskNode.CreateStoreClient(First.Keytab, [First.Status.Remoting]);

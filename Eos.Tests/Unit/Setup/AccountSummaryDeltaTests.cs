@@ -11,7 +11,7 @@ public sealed class AccountSummaryDeltaTests
     [Fact]
     public void A_summary_with_its_delta_undoes_a_restore_as_a_new_summary_does() => Seeds.ForAll(50, random =>
         {
-            var state = InstanceState.Empty;
+            var state = InstanceState.Empty.With(DigestKey.Section, "current", "key");
             List<InstanceState> backups = [];
             var summary = AccountSummary.Of(state, "first", Instant.Epoch);
             var delta = AccountSummaryDelta.EmptyFor(summary);

@@ -2,53 +2,14 @@ using Eos.Fst;
 using Eos.Host;
 using Eos.Identity;
 using Eos.Instance;
-using Eos.Journal;
 using Eos.Kernel;
-using Eos.Tests.Support;
-using Eos.Tests.Unit.SignOn;
-using static Eos.Kv.SystemProtocol;
 using static Eos.Tests.Support.LabInMemory;
-using Backup = System.Collections.Immutable.ImmutableSortedDictionary<string, string>;
 
 namespace Eos.Tests.Unit.Setup;
 
 /// <summary>Tests that a restore of the metadata revives nothing that a summary knows to be revoked.</summary>
-public sealed class RevocationRecoveryTests : IInstanceBook
+public sealed class RevocationRecoveryTests : RestoreLab
 {
-    private const string Secret = "--secret=0123456789abcdef",
-        Generation = "/config/eosdev/space/default#token.generation";
-
-    private static readonly string Digest = new('a', 64),
-        PasswordId = new('b', Api.Passwords.IdLength);
-
-    private readonly SignOnLab _lab = new();
-    private string _cluster = "first";
-    private int _writesLeft = int.MaxValue;
-
-    public RevocationRecoveryTests()
-    {
-        _lab.SignOn(SignOnLab.Person("mia"));
-        _lab.Admin("user add chief --admin");
-        _lab.Admin($"s3 key add --user=ann --id=own {Secret}");
-        _lab.Admin($"s3 key add --team=lab --id=shared {Secret}");
-        _lab.Admin($"password new laptop --user=bob --id={PasswordId} --digest={Digest}");
-        _lab.Admin("s3 trust add jobs --issuer=https://issuer.example --audience=eos --subject=job --user=cem");
-        _lab.Admin("team link lab physics optics");
-        _lab.Admin($"login accept --code={_lab.Invite("bob")} --hash=first");
-        _lab.Admin($"login begin bob --credential={Accounts.User(Bob)!.PasswordId()} --id=pc --digest={Digest}");
-        _lab.Admin(
-            $"login begin bob --credential={Accounts.User(Bob)!.PasswordId()} --id=tab --digest={Digest} --console"
-        );
-        Store.Set(VidBook.Section, $"{Cem}:gids", "100,200");
-        Store.Set(VidBook.Section, "krb5:\"cem\":uid", $"{Cem}");
-        Store.Set("global", Generation, "1");
-        WriteRows(Revision.None.AndRow(CapabilityKeyBook.Key, CapabilityKeyText.Write(CapabilityKeyText.Next(null))));
-    }
-
-    private InstanceInMemory Store => _lab.Eos.Instance;
-
-    private AccountTable Accounts => _lab.Accounts;
-
     [Theory]
     [InlineData("s3 key rm own")]
     [InlineData("s3 key rotate own --secret=fedcba9876543210")]
@@ -69,22 +30,22 @@ public sealed class RevocationRecoveryTests : IInstanceBook
     public async Task A_restore_keeps_exactly_the_entitlements_that_were_not_revoked(string command)
     {
         var (backup, before) = (BackUp(), Entitlements.In(Store.State).ToHashSet());
-        _lab.Admin(command.Replace("PASSWORD", PasswordId).Replace("CURRENT", Accounts.User(Bob)!.PasswordId()));
+        Lab.Admin(command.Replace("PASSWORD", PasswordId).Replace("CURRENT", Accounts.User(Bob)!.PasswordId()));
         var kept = before.Intersect(Entitlements.In(Store.State)).Order().ToList();
         Assert.NotEqual(before.Count, kept.Count);
 
         await RestoreAsync(backup, Summarize());
 
-        Assert.Equal(kept, Entitlements.In(Store.State).Order());
+        Assert.Equal(kept, Live());
     }
 
     [Fact]
     public async Task Keys_passwords_members_and_roles_stay_removed()
     {
         var backup = BackUp();
-        _lab.Admin("s3 key rm own");
-        _lab.Admin($"login change bob --credential={Accounts.User(Bob)!.PasswordId()} --hash=second");
-        _lab.Admin("team leave lab ann");
+        Lab.Admin("s3 key rm own");
+        Lab.Admin($"login change bob --credential={Accounts.User(Bob)!.PasswordId()} --hash=second");
+        Lab.Admin("team leave lab ann");
         Store.Set(VidBook.Section, $"{Accounts.User("chief")!.Uid}:root", null);
         Store.Set(VidBook.Section, $"{Cem}:gids", "200");
         Store.Set(VidBook.Section, "krb5:\"cem\":uid", null);
@@ -105,12 +66,12 @@ public sealed class RevocationRecoveryTests : IInstanceBook
     public async Task Tokens_stay_revoked_however_they_were_ended()
     {
         var backup = BackUp();
-        _lab.Admin("user add dan");
+        Lab.Admin("user add dan");
         var dan = Accounts.User("dan")!.Uid;
-        _lab.Admin("user disable dan");
-        _lab.Admin("user revoke ann --all");
-        _lab.Admin("user revoke bob --id=login:pc");
-        _lab.Admin("access ban user cem");
+        Lab.Admin("user disable dan");
+        Lab.Admin("user revoke ann --all");
+        Lab.Admin("user revoke bob --id=login:pc");
+        Lab.Admin("access ban user cem");
         Store.Set("global", Generation, "7");
 
         await RestoreAsync(backup, Summarize());
@@ -141,19 +102,19 @@ public sealed class RevocationRecoveryTests : IInstanceBook
         Assert.Equal(isBackupOfRotation, digest == Entitlements.DigestOf(both.Current));
 
         void StoreKeys(CapabilityKeys keys) =>
-            _lab.Change(_ => Revision.None.AndRow(CapabilityKeyBook.Key, CapabilityKeyText.Write(keys)));
+            Lab.Change(_ => Revision.None.AndRow(CapabilityKeyBook.Key, CapabilityKeyText.Write(keys)));
     }
 
     [Fact]
     public async Task A_node_that_returns_late_revokes_what_it_knows_and_leaves_newer_entitlements()
     {
         var backup = BackUp();
-        _lab.Admin("s3 key rm own");
+        Lab.Admin("s3 key rm own");
         Store.Set("global", Generation, "2");
         var late = Summarize();
         await RestoreAsync(backup);
-        _lab.Admin($"s3 key add --user=cem --id=new {Secret}");
-        _lab.Admin("team join lab cem");
+        Lab.Admin($"s3 key add --user=cem --id=new {Secret}");
+        Lab.Admin("team join lab cem");
         Store.Set("global", Generation, "9");
 
         await StartNodeAsync(late);
@@ -166,10 +127,10 @@ public sealed class RevocationRecoveryTests : IInstanceBook
     [Fact]
     public async Task A_summary_that_is_older_than_the_backup_changes_nothing()
     {
-        _lab.Admin("user disable ann");
+        Lab.Admin("user disable ann");
         var outdated = Summarize();
-        _lab.Admin("user enable ann");
-        _lab.Admin("team join lab cem");
+        Lab.Admin("user enable ann");
+        Lab.Admin("team join lab cem");
         Store.Set("global", Generation, "2");
         var before = Store.State.Sections;
 
@@ -181,9 +142,9 @@ public sealed class RevocationRecoveryTests : IInstanceBook
     [Fact]
     public async Task An_outdated_summary_changes_nothing_without_a_restore()
     {
-        _lab.Admin("user disable ann");
+        Lab.Admin("user disable ann");
         var outdated = Summarize();
-        _lab.Admin("user enable ann");
+        Lab.Admin("user enable ann");
         var changes = Store.State.Changes;
 
         await StartNodeAsync(outdated);
@@ -195,12 +156,12 @@ public sealed class RevocationRecoveryTests : IInstanceBook
     public async Task A_summary_is_applied_once_so_that_access_can_be_given_again()
     {
         var backup = BackUp();
-        _lab.Admin("team leave lab ann");
-        _lab.Admin("user disable bob");
+        Lab.Admin("team leave lab ann");
+        Lab.Admin("user disable bob");
         var summary = Summarize();
         await RestoreAsync(backup, summary);
-        _lab.Admin("team join lab ann");
-        _lab.Admin("user enable bob");
+        Lab.Admin("team join lab ann");
+        Lab.Admin("user enable bob");
         var changes = Store.State.Changes;
 
         await StartNodeAsync(summary, Summarize());
@@ -212,7 +173,7 @@ public sealed class RevocationRecoveryTests : IInstanceBook
     public async Task A_store_that_was_rolled_back_under_its_id_is_treated_as_restored()
     {
         var backup = BackUp();
-        _lab.Admin("s3 key rm own");
+        Lab.Admin("s3 key rm own");
         var summary = Summarize();
         RollBack(backup);
 
@@ -225,12 +186,12 @@ public sealed class RevocationRecoveryTests : IInstanceBook
     public async Task A_second_restore_repeats_the_revocations_of_both_histories()
     {
         var oldest = BackUp();
-        _lab.Admin("s3 key rm own");
+        Lab.Admin("s3 key rm own");
         for (var change = 0; change < 20; change++)
-            _lab.Admin("user invite cem");
+            Lab.Admin("user invite cem");
         var newer = BackUp();
         await RestoreAsync(oldest, Summarize());
-        _lab.Admin("s3 key rm shared");
+        Lab.Admin("s3 key rm shared");
 
         await RestoreAsync(newer, Summarize());
 
@@ -241,14 +202,14 @@ public sealed class RevocationRecoveryTests : IInstanceBook
     public async Task A_node_that_fails_at_any_write_finishes_at_its_next_start()
     {
         var backup = BackUp();
-        _lab.Admin("user revoke ann --all");
-        _lab.Admin("user disable bob");
+        Lab.Admin("user revoke ann --all");
+        Lab.Admin("user disable bob");
         var summary = Summarize();
         for (var writes = 0; writes < 6; writes++)
         {
-            _writesLeft = writes;
+            WritesLeft = writes;
             await Assert.ThrowsAsync<EosException>(() => RestoreAsync(backup, summary));
-            _writesLeft = int.MaxValue;
+            WritesLeft = int.MaxValue;
 
             await StartNodeAsync(summary);
 
@@ -278,52 +239,13 @@ public sealed class RevocationRecoveryTests : IInstanceBook
         var before = Summarize();
         for (var key = 0; key < 20; key++)
         {
-            _lab.Admin($"s3 key add --user=ann --id=key{key} {Secret}");
-            _lab.Admin($"s3 key rm key{key}");
+            Lab.Admin($"s3 key add --user=ann --id=key{key} {Secret}");
+            Lab.Admin($"s3 key rm key{key}");
         }
 
         var after = Summarize();
         Assert.Equal(before.Entitlements!.Order(), after.Entitlements!.Order());
         Assert.Empty(after.Revoked);
         Assert.DoesNotMatch($"0123456789abcdef|{Digest}", System.Text.Encoding.UTF8.GetString(after.Encode()));
-    }
-
-    Task<IAnswer> IInstanceBook.ReadAsync(ReadConfiguration question, TimeSpan within) =>
-        Task.FromResult(Store.Configuration.Read(question));
-
-    Task<IAnswer> IInstanceBook.WriteAsync(SetConfiguration entry, TimeSpan within) =>
-        Task.FromResult(_writesLeft-- > 0 ? Store.Configuration.Set(entry, default) : new KvClient.Unknown("offline"));
-
-    private Backup BackUp() => ((ConfigurationRead)Store.Configuration.Read(new("", null))).Values!;
-
-    private CapabilityKeys SigningKeys() => CapabilityKeyText.Read(BackUp()[CapabilityKeyBook.Key])!;
-
-    private AccountSummary Summarize() =>
-        AccountSummary.Decode(
-            AccountSummary.Of(Store.State, _cluster, _lab.Eos.Now, Entitlements.Of(SigningKeys())).Encode()
-        )!;
-
-    private void WriteRows(Revision revision) =>
-        Store.Answer(new InstanceProtocol.WriteRows(revision.Rows), _lab.Eos.Now);
-
-    private void RollBack(Backup backup) =>
-        WriteRows(
-            BackUp()
-                .Keys.Union(backup.Keys)
-                .Aggregate(Revision.None, (all, key) => all.AndRow(key, backup.GetValueOrDefault(key)))
-        );
-
-    private Task RestoreAsync(Backup backup, params AccountSummary[] summaries)
-    {
-        RollBack(backup);
-        _cluster += "-restored";
-        return StartNodeAsync(summaries);
-    }
-
-    private async Task StartNodeAsync(params AccountSummary[] summaries)
-    {
-        var settings = new InstanceSettings(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1), 1000);
-        await new RevocationRecovery(this, _cluster, settings, _lab.Eos).RunAsync(summaries, _cluster != "first");
-        RollBack(BackUp()); // The gateway reads the result.
     }
 }
