@@ -15,7 +15,7 @@ namespace Eos.Host;
 /// <summary>
 /// Repeats the revocations that a restore of the metadata has undone. An entitlement of the backup stays only if every
 /// later <see cref="AccountSummary"/> has it too. The store lists the backup's entitlements, so that a node that
-/// returns late leaves newer ones alone. Those rows begin with format 10, which either the store or a summary must have.
+/// returns late leaves newer ones alone. Those rows begin with format 10, in the store or in a summary.
 /// Before that, a summary knows only of users and shares, and is applied until its node has replaced it.
 /// </summary>
 /// <remarks>Methods throw EAGAIN if the store does not respond, and are safe to repeat on any node.</remarks>

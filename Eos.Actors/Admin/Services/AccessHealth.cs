@@ -21,7 +21,7 @@ internal static class AccessHealth
                 HealthLevel.Ok,
                 "settings",
                 $"the trust rule {rule.Name} accepts the tokens of every client of {rule.Issuer}",
-                $"Run 'eos s3 trust rm {rule.Name}', and add the rule again with the application's client id as --audience."
+                $"Run 'eos s3 trust rm {rule.Name}', and add it again with a client id as --audience."
             );
     }
 }
