@@ -24,6 +24,8 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
     /// <param name="Existing">The entry that already has the new name, if any and if relevant.</param>
     private sealed record Target(EosPath Path, DirectoryRecord Directory, DirectoryEntry? Existing);
 
+    private MoveOutCheck MoveOut => field ??= new(Session);
+
     protected override async Task<IFinal> RunAsync()
     {
         if (request.IsExchange)
@@ -42,7 +44,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         if (missing is not null)
             return missing;
         if (found.Earlier is DirectoryProtocol.Done)
-            return await FinishEarlierAsync(from, to, found.Self);
+            return await FinishEarlierAsync(from, to, source, found);
         if (found.Entry is not { } moved)
             return Refuse(Errno.NoEntry, $"{from}: no such file or directory");
         if (moved is FileEntry && from.MustBeDirectory)
@@ -69,7 +71,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
                 is { } notShared
         )
             return Refuse(notShared);
-        if (await new MoveOutCheck(Session).RunAsync(source, found, target.Path) is { } unreadable)
+        if (await MoveOut.RunAsync(source, found, target.Path) is { } unreadable)
             return Refuse(unreadable);
         if (request.IsTrial)
             return new Done(Op);
@@ -123,9 +125,10 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         var order = new MoveOrder(from, found.Directory, from.Name, target.Directory.Id, name, request.Overwrite)
         {
             Seen = found,
+            IsMoveOut = MoveOut.IsMoveOut,
         };
         var answer = found.Entry is ChildEntry tree
-            ? await MoveTreeAsync(order, tree, found.Self, target)
+            ? await MoveTreeAsync(order, source, tree, target)
             : await MoveFileAsync(order, source, (FileEntry)found.Entry!, target);
         return answer is Done done
             ? await FinishAsync(done, source, target.Path, found.Self, target.Directory)
@@ -133,18 +136,20 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
     }
 
     /// <summary>Completes a rename that an earlier attempt has committed. The directories finish the move.</summary>
-    private async Task<IFinal> FinishEarlierAsync(EosPath from, EosPath to, DirectoryRecord source)
+    private async Task<IFinal> FinishEarlierAsync(EosPath from, EosPath to, EosPath source, DirectoryProtocol.Found old)
     {
-        var done = new Done(Op);
-        if (!TeamDirectory.Is(source) && !await IsForTeamAsync(to))
-            return done;
+        EosPath[] targets = request is { Overwrite: true, IsExact: false } ? [to.Child(from.Name), to] : [to];
+        if (old.Entry is ChildEntry && await MoveOut.CheckRetryAsync(source, old, targets) is { } undone)
+            return Refuse(undone);
 
-        EosPath[] candidates = request is { Overwrite: true, IsExact: false } ? [to.Child(from.Name), to] : [to];
-        foreach (var candidate in candidates.Where(one => !one.IsRoot))
+        var done = new Done(Op);
+        if (!TeamDirectory.Is(old.Self) && !await IsForTeamAsync(to))
+            return done;
+        foreach (var candidate in targets.Where(one => !one.IsRoot))
         {
             var ((path, found), end) = await LookUpInParentAsync(candidate);
             if (end is null && found.Entry is not null)
-                return await FinishAsync(done, from, path, source, found.Self);
+                return await FinishAsync(done, from, path, old.Self, found.Self);
         }
         return done;
     }
@@ -172,7 +177,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
             ? Authorize(EntryAction.MoveTreeIn, directory, record)
             : null;
 
-    private async Task<IFinal> MoveTreeAsync(MoveOrder order, ChildEntry tree, DirectoryRecord parent, Target target)
+    private async Task<IFinal> MoveTreeAsync(MoveOrder order, EosPath source, ChildEntry tree, Target target)
     {
         if (request.Overwrite && target.Existing is ChildEntry empty && empty.Id != tree.Id)
         {
@@ -188,8 +193,13 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         if (await Saves.PrepareTreeMoveAsync(order, tree) is { } failed)
             return failed;
         var done = await MoveEntryAsync(order, Call);
-        if (done is Done)
-            await new MovedTree(Facts, Context).AdaptAsync(target.Path, tree.Id, parent, target.Directory, Caller.Uid);
+        if (done is not Done)
+            return done;
+        if (await MoveOut.ConfirmAsync(order, source, target.Path) is { } undone)
+            return Refuse(undone);
+
+        var parent = order.Seen!.Self;
+        await new MovedTree(Facts, Context).AdaptAsync(target.Path, tree.Id, parent, target.Directory, Caller.Uid);
         return done;
     }
 

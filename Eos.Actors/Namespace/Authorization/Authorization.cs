@@ -15,6 +15,13 @@ internal static class Authorization
     /// <summary>The error for a change in a snapshot.</summary>
     public static Kernel.Refusal SnapshotError => TreeSnapshotAccessRules.ReadOnlyError;
 
+    /// <summary>The error for an entry that fails <see cref="MayCarryOff"/>.</summary>
+    public static Kernel.Refusal MoveOutError =>
+        new(
+            Kernel.Errno.NotPermitted,
+            "you cannot read it, so you cannot move it out of its team or share; ask its owner to open or move it"
+        );
+
     /// <summary>Applies allow lists, bans, stalls and rate limits. Returns null if the request is admitted.</summary>
     public static AccessVerdict? Admit(AccessBook book, AccessQuestion question) =>
         AdmissionRules.Check(book, question);
@@ -73,6 +80,7 @@ internal static class Authorization
             ?? BucketAccessRules.CheckGrant(request)
             ?? TreeSnapshotAccessRules.Check(request)
             ?? ShareRules.CheckLimit(request)
+            ?? StagedUploadRules.Check(request)
             ?? CheckPermission(request);
         if (!verdict.IsAllowed)
             return verdict;
@@ -114,6 +122,13 @@ internal static class Authorization
     public static bool IsRecipient(Caller caller, DirectoryRecord directory) =>
         caller.ShareIn(directory.Id) is { } scope
         && (scope.IsExclusive || !PermissionRules.Check(new(caller, EntryAction.Create, directory, null)).IsAllowed);
+
+    /// <summary>Checks whether a move out of a team or share may take an entry along.</summary>
+    /// <param name="file">The file, or null for the directory itself.</param>
+    public static bool MayCarryOff(Caller caller, DirectoryRecord directory, FileEntry? file) =>
+        file is { File.IsLink: true }
+        || (caller is { Token: null, IsLent: false } && caller.Uid == (file?.File.Owner ?? directory.Owner).Uid)
+        || Authorize(new(caller, file is null ? EntryAction.List : EntryAction.Inspect, directory, file)).IsAllowed;
 
     /// <summary>A share counts only where the caller's own permissions are not enough.</summary>
     private static Verdict CheckPermission(in AccessRequest request) =>

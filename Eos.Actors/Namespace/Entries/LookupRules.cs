@@ -47,6 +47,7 @@ public static class LookupRules
         {
             Counts = s.Counts,
             Tree = s.TreeCounts,
+            Uploads = q is { IncludesUploads: true, After: "" } ? [.. PosixCreation.PredictUploads(s)] : [],
         };
     }
 

@@ -146,6 +146,8 @@ public static class MoveRules
         if (refusal is not null)
             return Abort(c, refusal, facts);
         var entry = s.Entries.Find(c.Name)!;
+        if (c.IsMoveOut && entry is FileEntry file && !Authorization.MayCarryOff(c.Call.Caller, s.Self!, file))
+            return Abort(c, Authorization.MoveOutError, facts);
         if (HardLinkRules.IsShared(entry))
             return HardLinkRules.MoveToNewHome(s, c, (FileEntry)entry, facts);
         var moved = Decision.Accept(

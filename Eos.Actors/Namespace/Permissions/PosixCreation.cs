@@ -65,6 +65,29 @@ internal static class PosixCreation
         return PosixRules.ModeApplies(directory, old) ? file with { Owner = old.Owner, Mode = old.Mode } : file;
     }
 
+    /// <summary>
+    /// Returns one file for each set of permissions that running uploads will store. An upload that keeps the
+    /// permissions of an existing file is left out.
+    /// </summary>
+    public static IEnumerable<FileEntry> PredictUploads(DirectoryState s) =>
+        (
+            from open in s.Opens.Values
+            let headers = open.Plan.Headers ?? ImmutableSortedDictionary<string, string>.Empty
+            where !open.IsIdle && (s.Entries.Find(open.Name) is null || headers.ContainsKey(PosixRules.Key))
+            orderby open.File.Value
+            let content = new Content(0, Checksum.None, open.Plan.Layout, [])
+            let empty = new FileRecord(open.File, open.Id, open.Owner, open.Mode, default, content, headers)
+            let file = Committed(s.Self!, null, empty, open.Plan)
+            select new FileEntry(open.Name, open.Plan.Settings?.ApplyTo(file) ?? file)
+        ).DistinctBy(entry =>
+            (
+                entry.File.Owner,
+                entry.File.Mode,
+                entry.File.Attributes.GetValueOrDefault(PosixAcl.AccessKey),
+                EntryRoles.OfName(entry.Name)
+            )
+        );
+
     /// <summary>Returns the events that set a staged upload's owner, mode and ACLs before its rename.</summary>
     public static ImmutableArray<IEvent> Publish(
         DirectoryRecord directory,

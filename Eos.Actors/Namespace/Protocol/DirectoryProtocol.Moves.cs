@@ -66,6 +66,10 @@ public static partial class DirectoryProtocol
         [Field(7, As = nameof(EntryShapes.Entry))]
         internal DirectoryEntry? Incoming { get; init; }
 
+        /// <summary>Whether a file leaves a team or share, so that the caller must own it or may read it.</summary>
+        [Field(8)]
+        internal bool IsMoveOut { get; init; }
+
         IEnumerable<string> ICommand.NamesIn(DirectoryState directory) => [Name];
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => MoveRules.CommitMove(directory, this, facts);

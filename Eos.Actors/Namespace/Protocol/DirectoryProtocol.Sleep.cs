@@ -24,7 +24,11 @@ public static partial class DirectoryProtocol
         : IQuery,
             ISleepQuery
     {
-        public ReadPage Question => new(Directory, Op, After, Limit);
+        /// <inheritdoc cref="ReadPage.IncludesUploads"/>
+        [Field(5)]
+        internal bool IncludesUploads { get; init; }
+
+        public ReadPage Question => new(Directory, Op, After, Limit) { IncludesUploads = IncludesUploads };
 
         bool ISleepQuery.InSleep => true;
 

@@ -158,6 +158,10 @@ public static partial class DirectoryProtocol
         [Field(4)] uint Limit
     ) : IQuery
     {
+        /// <summary>Whether to fill <see cref="Page.Uploads"/>.</summary>
+        [Field(5)]
+        internal bool IncludesUploads { get; init; }
+
         IEnumerable<string> IQuery.NamesIn(DirectoryState directory) => LookupRules.HeldNamesOnPage(directory, this);
 
         IReply IQuery.Answer(DirectoryState directory) => LookupRules.ReadPage(directory, this);
@@ -252,6 +256,10 @@ public static partial class DirectoryProtocol
         /// <summary>The directory's <see cref="DirectoryRecord.Snapshots"/> in the reply to a query, or 0.</summary>
         [Field(3)]
         internal DirectoryId Snapshots { get; init; }
+
+        /// <summary>The directory's last record in the reply to a <see cref="Lookup"/> of itself, or null.</summary>
+        [Field(4)]
+        internal DirectoryRecord? Last { get; init; }
     }
 
     /// <summary>Carries the result of a name lookup, with the directory's own record and counts.</summary>
@@ -319,6 +327,10 @@ public static partial class DirectoryProtocol
         /// <summary>The totals of the whole tree, as last reported to the directory.</summary>
         [Field(7)]
         public TreeCounts Tree { get; init; }
+
+        /// <summary>On a first page, one file for each set of permissions that running uploads will store.</summary>
+        [Field(8, As = nameof(EntryShapes.Entry))]
+        internal ImmutableArray<DirectoryEntry> Uploads { get; init; } = [];
     }
 
     // Events. Fields may be appended, but their meaning must never change.

@@ -123,6 +123,8 @@ public class DirectoryClient
 
         /// <summary>The result of a fresh lookup of the name and this call in the source, or null to do one.</summary>
         public DirectoryProtocol.Found? Seen { get; init; }
+
+        internal bool IsMoveOut { get; init; }
     }
 
     /// <inheritdoc cref="PathParser.PathsOfIds"/>

@@ -116,6 +116,9 @@ internal sealed class EntryMover(DirectorySession session)
                 Displaces = order.Displaces,
             },
             new DirectoryProtocol.CommitMove(order.Source, call, order.Name, order.Target, order.NewName, default)
+            {
+                IsMoveOut = order.IsMoveOut,
+            }
         );
         if (file.File.IsHardLink)
             await SharedFiles.Of(session).RelocateStrandedAsync(order.Source, file.File.Link);

@@ -18,7 +18,7 @@ internal sealed class ExchangeOperation(Head head, Rename request, VirtualIdenti
         if ((end ?? otherEnd) is { } failed)
             return failed;
         if (one.Found.Earlier is DirectoryProtocol.Done)
-            return new Done(Op);
+            return await FinishEarlierAsync(one, other);
         var trial = request with { IsExchange = false, IsTrial = true, IsExact = true, Overwrite = true };
         foreach (var rename in (Rename[])[trial, trial with { From = request.To, To = request.From }])
             if (await new RenameOperation(rename, Who, Facts).RunAsync(Context) is not Done and var refused)
@@ -41,6 +41,14 @@ internal sealed class ExchangeOperation(Head head, Rename request, VirtualIdenti
         }
 
         return done;
+    }
+
+    private async Task<IFinal> FinishEarlierAsync(Side one, Side other)
+    {
+        var check = new MoveOutCheck(Session);
+        var undone = await check.CheckRetryAsync(one.Path, one.Found, [other.Path])
+            ?? await check.CheckRetryAsync(other.Path, other.Found, [one.Path]);
+        return undone is null ? new Done(Op) : Refuse(undone);
     }
 
     private async Task<Result<Side>> FindAsync(string text)
@@ -78,18 +86,21 @@ internal sealed class ExchangeOperation(Head head, Rename request, VirtualIdenti
                 return Refuse(error, path);
         }
 
-        var move = new DirectoryMove(
-            one.Found.Directory,
-            one.Path.Name,
-            one.Child,
-            other.Found.Directory,
-            other.Path.Name
-        )
-        {
-            Exchanges = new(other.Child, one.Path.Name),
-        };
-        if (await MoveAsync(move, one, other) is { } refusal)
+        var check = new MoveOutCheck(Session);
+        var leaves = await check.LeavesAsync(one.Path, one.Found, other.Path);
+        var otherLeaves = await check.LeavesAsync(other.Path, other.Found, one.Path);
+        if (await MoveAsync(one, other, Call) is { } refusal)
             return Refuse(refusal, one.Path);
+
+        var unreadable = leaves ? await FindUnreadableAsync(one, other) : null;
+        unreadable ??= otherLeaves ? await FindUnreadableAsync(other, one) : null;
+        if (unreadable is not null)
+            return Refuse(
+                await UndoAsync(one, other) is { } failure
+                    ? MoveOutCheck.CreateUndoError(unreadable, failure)
+                    : unreadable
+            );
+
         var warnings = (string?[])[await AfterMoveAsync(one, other), await AfterMoveAsync(other, one)];
         foreach (var (from, to) in ((Side, Side)[])[(one, other), (other, one)])
         {
@@ -104,17 +115,49 @@ internal sealed class ExchangeOperation(Head head, Rename request, VirtualIdenti
         return new Done(Op) { Warning = warnings[0] ?? warnings[1] ?? "" };
     }
 
+    /// <summary>Checks an entry again after it has left a team or share, like <see cref="MoveOutCheck"/>.</summary>
+    private async Task<Refusal?> FindUnreadableAsync(Side from, Side to) =>
+        await LookUpAgainAsync(to) is { } now
+            ? await new UnreadableEntryFinder(Session, from.Path, to.Path).RunAsync(from.Found.Self, now.Found)
+            : null;
+
     /// <returns>The error, or null.</returns>
-    private async Task<Refusal?> MoveAsync(DirectoryMove move, Side one, Side other)
+    private async Task<Refusal?> UndoAsync(Side one, Side other) =>
+        (await LookUpAgainAsync(one), await LookUpAgainAsync(other)) is ({ } first, { } second)
+        && (first.Child, second.Child) == (other.Child, one.Child)
+            ? await Facts.OwnIds.UseAsync(Caller.Root, call => MoveAsync(first, second, call))
+            : new(Errno.NoEntry, "one of the entries was moved concurrently");
+
+    /// <returns>Null if the name's directory no longer exists.</returns>
+    private async Task<Side?> LookUpAgainAsync(Side side)
+    {
+        Facts.Cache.Forget(side.Found.Directory, side.Path.Name);
+        return await AskAsync(Lookup(side.Found.Directory, side.Path.Name)) is DirectoryProtocol.Found found
+            ? new(side.Path, found)
+            : null;
+    }
+
+    /// <returns>The error, or null.</returns>
+    private async Task<Refusal?> MoveAsync(Side one, Side other, DirectoryProtocol.Call call)
     {
         if (one.Found.Entry is not { } leaving || other.Found.Entry is not { } arriving)
             return new(Errno.NoEntry, "no such file or directory");
 
+        var move = new DirectoryMove(
+            one.Found.Directory,
+            one.Path.Name,
+            one.Child,
+            other.Found.Directory,
+            other.Path.Name
+        )
+        {
+            Exchanges = new(other.Child, one.Path.Name),
+        };
         var forth = new ExclusionBorder(leaving, Facts, Context);
         var back = new ExclusionBorder(arriving, Facts, Context);
         var error = await forth.PrepareAsync(one.Found.Self, new(other.Found.Directory, other.Path.Name));
         error ??= await back.PrepareAsync(other.Found.Self, new(one.Found.Directory, one.Path.Name));
-        if (error is null && await Context.MoveDirectoryAsync(new(Call, move)) is MoverProtocol.NotMoved refused)
+        if (error is null && await Context.MoveDirectoryAsync(new(call, move)) is MoverProtocol.NotMoved refused)
             error = new(refused.Why, refused.Text);
         await forth.FinishAsync();
         await back.FinishAsync();

@@ -8,60 +8,90 @@ namespace Eos.Operations;
 
 /// <summary>
 /// Keeps a move out of a team or share from carrying off an entry that the mover cannot read. Its owner would lose it,
-/// and find it in no bin. A private directory inside counts as outside. The lookups and the walk run as root.
+/// and find it in no bin. A private directory inside counts as outside. The lookups run as root, and all paths have
+/// their symbolic links resolved.
+/// <para>
+/// Others can change a directory until it has left. So it is checked again at its new place, and moved back if that
+/// check fails. A single file is checked again by its directory, in the decision that moves it.
+/// </para>
 /// </summary>
 internal sealed class MoveOutCheck(DirectorySession mover)
-    : DirectoryClient(new Head(mover.Facts.NewOp(), 0, Claim.Nobody), RecycleBin.Keeper, mover.Facts, mover.Context),
-        ITreeVisitor
+    : DirectoryClient(new Head(mover.Facts.NewOp(), 0, Claim.Nobody), RecycleBin.Keeper, mover.Facts, mover.Context)
 {
-    /// <summary>The hard links that the walk has met, whose files it has yet to look up.</summary>
-    private readonly Queue<(TreeNode Directory, FileEntry Link)> _hardLinks = [];
+    /// <summary>Whether <see cref="RunAsync"/> has found that the move leaves a team or share.</summary>
+    public bool IsMoveOut { get; private set; }
 
-    private Refusal? _error;
-
-    bool ITreeVisitor.HasEnough => _error is not null;
-
-    /// <summary>Returns an error if the move must not happen. The paths have their symbolic links resolved.</summary>
+    /// <summary>Returns an error if the move must not happen.</summary>
     /// <param name="found">The lookup of the moved entry.</param>
     public async Task<Refusal?> RunAsync(EosPath source, DirectoryProtocol.Found found, EosPath target)
     {
-        var staysInDirectory = source.Parent.Names.AsSpan().SequenceEqual(target.Parent.Names.AsSpan());
-        if (staysInDirectory || mover.Caller.IsRoot || source.Role.IsUnfinished())
-            return null;
-
-        var leavesTeam = await LeavesTeamAsync(source, found.Self, target);
-        if (!leavesTeam && !await LeavesShareAsync(source, target))
-            return null;
-
-        if (found.Entry is ChildEntry tree)
-        {
-            var walk = new TreeWalk(Context, this, () => Caller, Facts) { LearnAsync = mover.LearnLinkAsync };
-            await walk.RunAsync([new TreeNode($"{source}", 0, tree.Id, null, tree)]);
-            return _error;
-        }
-
-        var parent = new TreeNode($"{source.Parent}", 0, found.Directory, null, null) { Self = found.Self };
-        VisitFile(parent, (FileEntry)found.Entry!);
-        await CheckHardLinksAsync();
-        return _error;
+        IsMoveOut = await LeavesAsync(source, found, target);
+        return IsMoveOut ? await new UnreadableEntryFinder(mover, source, source).RunAsync(found.Self, found) : null;
     }
 
-    // Versions belong to their files, and unfinished uploads are not entries yet.
-    TreeStep ITreeVisitor.Plan(TreeNode directory) =>
-        EntryRoles.OfName(directory.Entry!.Name) is EntryRole.VersionDirectory or EntryRole.StagedUpload
-            ? TreeStep.Skip
-            : TreeStep.Descend;
+    /// <summary>Checks whether a move takes an entry out of a team or share.</summary>
+    public async Task<bool> LeavesAsync(EosPath source, DirectoryProtocol.Found found, EosPath target)
+    {
+        var staysInDirectory = source.Parent.Names.AsSpan().SequenceEqual(target.Parent.Names.AsSpan());
+        if (staysInDirectory || mover.Caller.IsRoot)
+            return false;
 
-    void ITreeVisitor.Enter(TreeNode directory) =>
-        Require(EntryAction.List, directory, null, directory.Self!.Owner, directory.Path);
+        // Only its uploader can move a staged file.
+        if (found.Entry is FileEntry && source.Role.IsUnfinished())
+            return false;
+        return await LeavesTeamAsync(source, found.Self, target) || await LeavesShareAsync(source, target);
+    }
 
-    void ITreeVisitor.File(TreeNode directory, FileEntry file) => VisitFile(directory, file);
+    /// <summary>Checks a directory that has moved, and moves it back if it fails. Returns the error, or null.</summary>
+    /// <param name="order">The move that has taken place.</param>
+    public async Task<Refusal?> ConfirmAsync(MoveOrder order, EosPath source, EosPath target)
+    {
+        if (!IsMoveOut)
+            return null;
+        var (before, tree) = (order.Seen!, (ChildEntry)order.Seen!.Entry!);
+        if (await new UnreadableEntryFinder(mover, source, target).RunAsync(before.Self, before) is not { } error)
+            return null;
 
-    void ITreeVisitor.Leave(TreeNode directory) { }
+        var failure = await MoveBackAsync(order, target, tree, order.Name);
+        if (failure is { Why: Errno.Exists or Errno.NotADirectory })
+            failure = await MoveBackAsync(order, target, tree, $"{order.Name}.{tree.Id.Value}");
+        return failure is null ? error : CreateUndoError(error, failure);
+    }
 
-    void ITreeVisitor.Fail(TreeNode directory, Refusal why) => _error ??= why.At(directory.Path);
+    /// <summary>
+    /// Returns the error for the retry of a move that was undone, or null. The source directory remembers such a move
+    /// as done.
+    /// </summary>
+    /// <param name="targets">The paths that the entry may have been given, of which the first valid one counts.</param>
+    public async Task<Refusal?> CheckRetryAsync(EosPath source, DirectoryProtocol.Found found, EosPath[] targets)
+    {
+        if (found.Entry is null)
+            return null;
+        foreach (var target in targets.Where(one => !one.IsRoot))
+        {
+            if (await LookUpInParentAsync(target) is (var (path, _), null))
+                return await RunAsync(source, found, path);
+        }
 
-    Task ITreeVisitor.PauseAsync() => CheckHardLinksAsync();
+        return null;
+    }
+
+    /// <summary>Returns the error for a move that has failed its second check, and could not be undone.</summary>
+    public static Refusal CreateUndoError(Refusal error, Refusal failure) =>
+        new(Errno.InputOutput, $"{error.Text}; it has been moved already, and cannot be moved back: {failure.Text}");
+
+    private async Task<Refusal?> MoveBackAsync(MoveOrder order, EosPath target, ChildEntry tree, string name)
+    {
+        var found = await AskAsync(Lookup(order.Target, order.NewName)) as DirectoryProtocol.Found;
+        if ((found?.Entry as ChildEntry)?.Id != tree.Id)
+            return new(Errno.NoEntry, $"{target}: was moved concurrently");
+
+        var back = new MoveOrder(target, order.Target, order.NewName, order.Source, name, Overwrite: false)
+        {
+            Seen = found,
+        };
+        return (await WithOwnIdAsync(call => MoveEntryAsync(back, call)) as Refused)?.Refusal;
+    }
 
     private async Task<bool> LeavesTeamAsync(EosPath source, DirectoryRecord parent, EosPath target)
     {
@@ -95,43 +125,5 @@ internal sealed class MoveOutCheck(DirectorySession mover)
         }
 
         return [.. AccessSite.SharesOf(ancestors, null, Facts).Select(share => share.Id)];
-    }
-
-    private void VisitFile(TreeNode directory, FileEntry entry)
-    {
-        if (entry.File.IsHardLink)
-            _hardLinks.Enqueue((directory, entry));
-        else if (!entry.File.IsLink && !EntryRoles.OfName(entry.Name).IsUnfinished())
-            RequireReadable(directory, entry);
-    }
-
-    /// <summary>Checks the file of each hard link, because the link may be its last name.</summary>
-    private async Task CheckHardLinksAsync()
-    {
-        while (_hardLinks.TryDequeue(out var next))
-        {
-            var (directory, link) = next;
-            var path = EosPath.ParseUnchecked(directory.PathOf(link.Name));
-            var (found, end) = await StatEntryAsync(path, follow: true);
-            if (found is FoundFile { Above: { } home } file)
-                RequireReadable(directory, new FileEntry(link.Name, PosixRules.Leaving(home, file.Record)));
-            else if (end is not Refused { Why: Errno.NoEntry })
-                _error ??= new(Errno.Busy, $"{path}: its permissions cannot be read; try again");
-        }
-    }
-
-    private void RequireReadable(TreeNode directory, FileEntry entry) =>
-        Require(EntryAction.Read.WithoutLocks, directory, entry, entry.File.Owner, directory.PathOf(entry.Name));
-
-    private void Require(EntryAction action, TreeNode directory, FileEntry? file, Owner owner, string path)
-    {
-        var caller = directory.CallerIn(mover.Caller);
-        var isOwn = caller is { Token: null, IsLent: false } && caller.Uid == owner.Uid;
-        if (!isOwn && Facts.AuthorizeWithoutPath(caller, action, directory.Self!, file) is not null)
-            _error ??= new(
-                Errno.NotPermitted,
-                $"{path}: you cannot read it, so you cannot move it out of its team or share; "
-                    + "ask its owner to open or move it"
-            );
     }
 }

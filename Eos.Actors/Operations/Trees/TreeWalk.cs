@@ -77,6 +77,9 @@ public sealed class TreeWalk(IOperationContext context, ITreeVisitor visitor, Fu
     /// <summary>Returns an error if the caller may not list a directory, whatever its permissions.</summary>
     public Func<TreeNode, Refusal?> Limit { get; init; } = _ => null;
 
+    /// <summary>Whether running uploads are visited too, as the files that they will store.</summary>
+    internal bool IncludesUploads { get; init; }
+
     /// <summary>The number of pages that are buffered or requested.</summary>
     public int Held => _reads.Count + _nodes.Count(n => n.HasPage);
 
@@ -201,7 +204,11 @@ public sealed class TreeWalk(IOperationContext context, ITreeVisitor visitor, Fu
         else if (page is null)
             node.SetEmptyPage();
         else
+        {
             node.SetPage(page);
+            foreach (var upload in page.Uploads)
+                Visit(node, upload);
+        }
     }
 
     /// <summary>Checks the entry of a snapshot, which carries the permissions of the directories above it.</summary>
@@ -274,7 +281,10 @@ public sealed class TreeWalk(IOperationContext context, ITreeVisitor visitor, Fu
     private void StartReading(DirectoryId directory, string after, TreeStep plan)
     {
         var limit = plan == TreeStep.Look ? 1u : EntryPages.MaxEntries;
-        var message = new DirectoryProtocol.Peek(directory, facts.NewOp(), after, limit);
+        var message = new DirectoryProtocol.Peek(directory, facts.NewOp(), after, limit)
+        {
+            IncludesUploads = IncludesUploads,
+        };
         _reads.Add(directory, context.AskDirectoryAsync(message));
     }
 }

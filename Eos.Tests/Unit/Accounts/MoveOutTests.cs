@@ -1,5 +1,6 @@
 using Eos.Api;
 using Eos.Kernel;
+using Eos.Namespace;
 using Eos.Tests.Support;
 using static Eos.Gateway.GatewayProtocol;
 using static Eos.Tests.Support.LabInMemory;
@@ -114,6 +115,99 @@ public sealed class MoveOutTests
 
         Assert.IsType<Done>(Move(Bob, $"{Shared}/sub", $"{BobsHome}/taken"));
     }
+
+    [Theory]
+    [InlineData(Folder, false, false)]
+    [InlineData(Folder, true, false)]
+    [InlineData(Review, false, false)]
+    [InlineData(Folder, false, true)]
+    [InlineData(Review, false, true)]
+    public void An_entry_that_becomes_private_after_the_check_stays_in_the_team(
+        string moved,
+        bool isNew,
+        bool isExchange
+    )
+    {
+        var (closed, target) = (isNew ? $"{Deep}/new" : Review, $"{BobsHome}/taken");
+        if (isExchange)
+            _lab.Mkdir(Bob, target);
+        var request = new Rename(Eos.HeadOfAnother(Bob), moved, target, isExchange)
+        {
+            IsExact = isExchange,
+            IsExchange = isExchange,
+        };
+        BeforeTheMove(() => _lab.Put(Ann, closed, "600"));
+
+        var (answer, retried) = (Eos.Do(request), Eos.Do(request));
+
+        Assert.StartsWith($"{closed}: you cannot read it", Assert.IsType<Refused>(answer).Text);
+        Assert.IsType<Refused>(retried);
+        Assert.True(_lab.Reads(Ann, closed));
+    }
+
+    [Fact]
+    public void A_folder_whose_name_was_taken_meanwhile_returns_under_another_name()
+    {
+        var id = new BucketsInMemory(Eos).RecordOf(Deep).Id;
+        BeforeTheMove(() =>
+        {
+            _lab.Chmod(Review, "600");
+            Before(message => message is DirectoryProtocol.Peek, () => _lab.Put(Ann, Deep));
+        });
+
+        Assert.IsType<Refused>(Move(Bob, Deep, $"{BobsHome}/taken"));
+
+        Assert.True(_lab.Reads(Ann, $"{Deep}.{id.Value}/review"));
+    }
+
+    [Theory]
+    [InlineData(Folder, "600", false)]
+    [InlineData(Review, "600", false)]
+    [InlineData(Folder, "660", true)]
+    [InlineData(Review, "660", true)]
+    public void The_versions_of_a_file_must_be_readable_too(string moved, string mode, bool moves)
+    {
+        _lab.Chmod(Review, mode);
+        Eos.Put(Review, Ann, versions: 5);
+        _lab.Chmod(Review, "660");
+
+        Assert.Equal(moves, Move(Bob, moved, $"{BobsHome}/taken") is Done);
+    }
+
+    [Theory]
+    [InlineData(Ann, false)]
+    [InlineData(Bob, true)]
+    public void A_staged_upload_leaves_only_with_its_uploader(uint uploader, bool moves)
+    {
+        _lab.Put(uploader, $"{Deep}/{HiddenNames.Atomic}draft");
+
+        Assert.Equal(moves, Move(Bob, Folder, $"{BobsHome}/taken") is Done);
+    }
+
+    [Theory]
+    [InlineData("600", false)]
+    [InlineData("664", true)]
+    public void A_running_upload_counts_as_the_file_that_it_will_store(string mode, bool moves)
+    {
+        var open = new OpenWrite(Eos.Head(Ann), $"{Deep}/new", 3, true, null)
+        {
+            Options = NoOptions.Add(CopyOptions.SourceMode, mode),
+        };
+        Assert.IsType<Redirect>(Eos.Do(open));
+
+        Assert.Equal(moves, Move(Bob, Folder, $"{BobsHome}/taken") is Done);
+    }
+
+    private void BeforeTheMove(Action act) => Before(message => message is DirectoryProtocol.PrepareMove, act);
+
+    private void Before(Predicate<IForDirectory> matches, Action act) =>
+        Eos.BeforeMessage = message =>
+        {
+            if (!matches(message))
+                return;
+            Eos.BeforeMessage = _ => { };
+            act();
+        };
 
     private void ShareWithCem()
     {
