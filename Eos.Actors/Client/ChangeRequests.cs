@@ -29,6 +29,21 @@ public static class ChangeRequests
         ).Page;
     }
 
+    /// <summary>Reads the next changes of a bucket that a <see cref="FeedProtocol.ReadChanges.Viewer"/> sees.</summary>
+    internal static async Task<ChangePage> ReadBucketChangesAsync(
+        this EosClient client,
+        string path,
+        string since,
+        uint viewer,
+        CancellationToken cancel
+    ) =>
+        (
+            await client.AskAsync<FeedProtocol.Changes>(
+                head => new FeedProtocol.ReadChanges(head, path, since) { Viewer = viewer },
+                cancel
+            )
+        ).Page;
+
     /// <summary>Reads the changes below a directory as they are committed, without end.</summary>
     /// <inheritdoc cref="ReadChangesAsync" path="/param"/>
     public static async IAsyncEnumerable<TreeChange> FollowChangesAsync(

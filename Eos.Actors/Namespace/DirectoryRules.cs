@@ -152,7 +152,13 @@ public static class DirectoryRules
             return Decision.Answer(new Unborn(q.Directory, q.Op));
         // A removed directory still serves queries about its removed files and former children.
         if (s.Life == Life.Gone && q is not (LookDetached or ReadReport))
-            return Decision.Answer(new Gone(q.Directory, q.Op) { Snapshots = s.Self?.Snapshots ?? default });
+            return Decision.Answer(
+                new Gone(q.Directory, q.Op)
+                {
+                    Snapshots = s.Self?.Snapshots ?? default,
+                    Last = q is Lookup { Name: "" } ? s.Self : null,
+                }
+            );
         if (MoveRules.AwaitNames(s, q, facts) is { } wait)
             return wait;
         var answer = q.Answer(s);

@@ -22,6 +22,13 @@ internal static partial class FeedProtocol
         [Field(4)]
         public bool WantsRows { get; init; }
 
+        /// <summary>
+        /// If set, the path is a bucket, and changes are left out in the folders that this user cannot list. A user who
+        /// is not in the bucket's team stands for its owner.
+        /// </summary>
+        [Field(5)]
+        public uint? Viewer { get; init; }
+
         string IRequest.Command => "Changes";
     }
 

@@ -19,6 +19,9 @@ internal sealed class ReadChangesOperation(ReadChanges request, VirtualIdentity 
 
     private readonly Dictionary<DirectoryId, string?> _paths = [];
 
+    /// <summary>The view that limits the changes, or null to return them all.</summary>
+    private BucketView? _view;
+
     protected override async Task<IFinal> RunAsync(DirectoryRecord directory, TreeSettings tree)
     {
         var (id, pause) = (directory.Tree, Facts.DeletionPause);
@@ -45,6 +48,8 @@ internal sealed class ReadChangesOperation(ReadChanges request, VirtualIdentity 
         if (since < last && (rows.IsEmpty || Feeds.NumberOf(rows[0]) != since + 1))
             return StaleCursorError();
 
+        if (request.Viewer is { } viewer && !rows.IsEmpty && !await IsOpenToOwnerAsync(directory))
+            _view = new(Session, directory, viewer);
         _paths[directory.Id] = request.Path.TrimEnd('/');
         var (changes, named, room) = (new List<TreeChange>(), new List<FeedRow>(), MaxPathChars);
         foreach (var stored in rows.TakeWhile(_ => room > 0))
@@ -67,6 +72,15 @@ internal sealed class ReadChangesOperation(ReadChanges request, VirtualIdentity 
                 tree.State == TreeState.Demoted
                 && (await TreeRows.ReadAsync<KeeperStatus>(Context, id, TreeRows.Keeper))?.Cursor == last,
         };
+    }
+
+    /// <summary>Checks for a bucket that is not a link. Its owner can list every folder in it.</summary>
+    private async Task<bool> IsOpenToOwnerAsync(DirectoryRecord bucket)
+    {
+        var (all, _) = await GetCachedDirectoryAsync(
+            EosPath.ParseUnchecked(ObjectNames.BucketsOf(Facts.Settings.Instance))
+        );
+        return all?.Directory == bucket.Parent && !bucket.IsOfTeam();
     }
 
     private Refused StaleCursorError() =>
@@ -107,8 +121,8 @@ internal sealed class ReadChangesOperation(ReadChanges request, VirtualIdentity 
     /// <summary>Returns null if the change is outside the requested directory or another row reports it.</summary>
     private async Task<TreeChange?> ToChangeAsync(DirectoryId tree, FeedRow row, string cursor)
     {
-        var to = await PathOfAsync(tree, row.At);
-        var from = row.From is { } old ? await PathOfAsync(tree, old) : null;
+        var to = await PathOfAsync(tree, row.At, EntryAction.List);
+        var from = row.From is { } old ? await PathOfAsync(tree, old, EntryAction.List) : null;
         if ((to ?? from) is not { } path || (row.IsSecondHalf && from is not null))
             return null;
         var kind =
@@ -142,8 +156,10 @@ internal sealed class ReadChangesOperation(ReadChanges request, VirtualIdentity 
         };
     }
 
-    private async Task<string?> PathOfAsync(DirectoryId tree, TreeName name) =>
+    /// <param name="action">What the viewer must be allowed in the name's directory.</param>
+    private async Task<string?> PathOfAsync(DirectoryId tree, TreeName name, EntryAction action) =>
         await PathOfAsync(tree, name.Directory) is not { } above ? null
+        : _view is not null && !await _view.MayAsync(action, name.Directory) ? null
         : name.Name.Length == 0 ? above
         : EntryRoles.OfName(name.Name).HasKey() ? $"{above}/{EntryRoles.VisibleName(name.Name)}"
         : null;
@@ -154,13 +170,16 @@ internal sealed class ReadChangesOperation(ReadChanges request, VirtualIdentity 
         if (!_paths.TryAdd(directory, null) || directory == tree)
             return _paths[directory];
         var current = await ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(directory));
-        if (current is { } spot && await PathOfAsync(tree, new TreeName(spot.Directory, spot.Name)) is { } path)
+        if (
+            current is { } spot
+            && await PathOfAsync(tree, new(spot.Directory, spot.Name), EntryAction.Enter) is { } path
+        )
             return _paths[directory] = path;
 
         var last = await Context.ReadRowsAsync(Feeds.Index, Feeds.LastLocationKey(tree, directory), default, 1);
         if (last is not { Rows: [var place] } || await IsInTreeAsync(tree, directory))
             return null;
-        return _paths[directory] = await PathOfAsync(tree, TreeName.Codec.Decode(place.Value));
+        return _paths[directory] = await PathOfAsync(tree, TreeName.Codec.Decode(place.Value), EntryAction.Enter);
     }
 
     /// <summary>Checks whether a directory is still in the tree; its old path must then not be shown.</summary>

@@ -79,12 +79,25 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
     }
 
     /// <summary>Returns the file's record, or null if it no longer exists.</summary>
-    public async Task<FileRecord?> FindFileAsync(FileId file)
+    public async Task<FileRecord?> FindFileAsync(FileId file) => (await LocateFileAsync(file))?.File;
+
+    /// <summary>Returns the record of a file that the bucket's owner or its team can read, or else null.</summary>
+    public async Task<FileRecord?> FindObjectAsync(DirectoryId bucket, FileId id)
+    {
+        if (await LocateFileAsync(id) is not var (directory, file))
+            return null;
+        if (await AskAsync(Lookup(bucket, "")) is not DirectoryProtocol.Found { Self: var top })
+            return null;
+        var view = new BucketView(Session, top, TeamBuckets.GuestUid);
+        return await view.MayAsync(EntryAction.Inspect, directory, file) ? file : null;
+    }
+
+    private async Task<(DirectoryId Directory, FileRecord File)?> LocateFileAsync(FileId file)
     {
         if (await ReadSpotAsync(NamespaceIndex.Files, NamespaceIndex.Key(file)) is not { } spot)
             return null;
         var reply = await AskAsync(new LookupFiles(spot.Directory, Facts.NewOp(), [file]));
-        return reply is FilesFound { Files: [var found] } ? found.File : null;
+        return reply is FilesFound { Files: [var found] } ? (spot.Directory, found.File) : null;
     }
 
     /// <summary>Checks whether a mount may have a file open.</summary>

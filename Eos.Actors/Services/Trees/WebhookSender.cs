@@ -10,7 +10,7 @@ namespace Eos.Services;
 /// <summary>Sends a bucket's events to one webhook in the background, at least once and in order per key.</summary>
 /// <remarks>
 /// Mounts and <c>root://</c> create an empty file before they write it. The event of an empty file is therefore held
-/// back, and dropped if the contents follow.
+/// back, and dropped if the contents follow. Events show only what the bucket's owner, or its whole team, can see.
 /// </remarks>
 /// <param name="cursor">The position in the feed at which to begin.</param>
 internal sealed class WebhookSender(
@@ -113,7 +113,7 @@ internal sealed class WebhookSender(
     /// <returns>Whether the feed has more changes.</returns>
     private async Task<bool> DeliverPageAsync(CancellationToken cancel)
     {
-        var page = await dependencies.Client.ReadChangesAsync(_path, _cursor, cancel);
+        var page = await dependencies.Client.ReadBucketChangesAsync(_path, _cursor, TeamBuckets.GuestUid, cancel);
 
         // The rules are read after the changes, so they are at least as new.
         var record = await dependencies.RunAsync(steps => steps.FindAsync(bucket), cancel);
@@ -167,7 +167,7 @@ internal sealed class WebhookSender(
         var rules = _rules.FindAll(rule => one.NameFor(rule) is not null);
         var file =
             rules.Count > 0 && one.IsCreation
-                ? await dependencies.RunAsync(steps => steps.FindFileAsync(new(one.Change.Id)), cancel)
+                ? await dependencies.RunAsync(steps => steps.FindObjectAsync(bucket, new(one.Change.Id)), cancel)
                 : null;
         foreach (var rule in rules)
         {

@@ -72,7 +72,11 @@ internal sealed class BucketListener(S3Call first, NotificationRule rule, Cancel
         var cursor = await BeginAsync(timer);
         while (true)
         {
-            var page = await Root.ReadChangesAsync(_call.Bucket.IdPath, cursor, cancel);
+            var page = await (
+                _call.Uid is { } uid and not 0
+                    ? Root.ReadBucketChangesAsync(_call.Bucket.IdPath, cursor, uid, cancel)
+                    : Root.ReadChangesAsync(_call.Bucket.IdPath, cursor, cancel)
+            );
             await SendAsync(page.Changes);
             cursor = page.Cursor;
             if (Now - _leasedAt >= LeaseInterval)
