@@ -282,6 +282,7 @@ public sealed class MirrorProperties
                     .Add(EntryAcl.SysKey, $"u:{uid}:rx,g:{gid}:!w,egroup:70001:r")
                     .Add(PosixAcl.AccessKey, $"u:{uid}:r--,g::---,g:{gid}:r--")
                     .Add(GrantRules.BucketKey, $"AllUsers:READ,{uid}:WRITE")
+                    .Add(ObjectAttributes.Origin, new ObjectOrigin(NotificationRule.Copy, uid).Text)
                     .Add(AttributeKeys.ShareOwner, $"{uid}")
                     .Add(RecipientEntries.Key, $"{uid}:{uid}")
                     .Add(

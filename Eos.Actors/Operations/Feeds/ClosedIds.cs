@@ -78,7 +78,7 @@ internal sealed class ClosedIds
     /// <summary>Describes the first few ids. Empty if there are none.</summary>
     public override string ToString() => Summarize([.. _uids.Values, .. _gids.Values]);
 
-    /// <summary>Translates the ids in an entry's owner, share owner, ACLs, S3 grants and bucket policy.</summary>
+    /// <summary>Translates the ids in an entry's owner, share owner, ACLs, S3 origin, grants and policy.</summary>
     public TreeEntry Translate(TreeEntry entry)
     {
         var properties = entry.Properties;
@@ -100,6 +100,12 @@ internal sealed class ClosedIds
             EntryAcl.SysKey or EntryAcl.UserKey or EntryAcl.OwnerKey or PosixAcl.AccessKey or PosixAcl.DefaultKey =>
                 AclId.Replace(value, id => Translate(id.Value, id.Groups["kind"].Value == "u" ? Uid : Gid)),
             ObjectAttributes.Grants or GrantRules.BucketKey => GrantId.Replace(value, id => Translate(id.Value, Uid)),
+            ObjectAttributes.Origin when ObjectOrigin.Parse(value) is { } origin => (
+                origin with
+                {
+                    Uid = Uid(origin.Uid),
+                }
+            ).Text,
             AttributeKeys.ShareOwner => Translate(value, Uid),
             RecipientEntries.Key => string.Join(':', value.Split(':').Select(id => Translate(id, Uid))),
             BucketPolicy.Key => Principals.Replace(value, list =>
