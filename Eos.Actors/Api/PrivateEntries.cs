@@ -31,7 +31,13 @@ internal static class PrivateEntries
 
     /// <summary>Checks whether a file's mode applies. Otherwise, only its directory's permissions do.</summary>
     public static bool HasOwnMode(DirectoryRecord directory, FileRecord file) =>
-        !file.IsLink && (AttributeKeys.IsPosix(directory.Attributes) || AttributeKeys.IsPosix(file.Attributes));
+        !file.IsLink && HasOwnMode(directory.Attributes, file.Attributes);
+
+    /// <summary>Checks whether a file's mode applies, by its attributes and those of its directory.</summary>
+    public static bool HasOwnMode(
+        ImmutableSortedDictionary<string, string> directory,
+        ImmutableSortedDictionary<string, string> file
+    ) => AttributeKeys.IsPosix(directory) || AttributeKeys.IsPosix(file);
 
     /// <summary>Checks whether others cannot read, and the group has less access than the owner.</summary>
     public static bool IsPrivate(uint mode)

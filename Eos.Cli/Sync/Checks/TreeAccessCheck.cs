@@ -80,8 +80,8 @@ internal sealed class TreeAccessCheck(ImportContext context, CancellationToken c
         ImmutableList<SourceRights> above
     )
     {
-        var isCopyPosix = AttributeKeys.IsPosix(copy.Attributes) || AttributeKeys.IsPosix(parent.Copy.Attributes);
-        if (AttributeKeys.IsPosix(file.Attributes) || AttributeKeys.IsPosix(parent.Source.Attributes))
+        var isCopyPosix = PrivateEntries.HasOwnMode(parent.Copy.Attributes, copy.Attributes);
+        if (PrivateEntries.HasOwnMode(parent.Source.Attributes, file.Attributes))
         {
             // Only Eos itself has such files, and their modes decide.
             if (isCopyPosix && (copy.Mode & ~file.Mode) == 0)

@@ -117,7 +117,7 @@ internal sealed class EosSource(EosCommands commands, CancellationToken cancel)
 
         var isHardLink = named.LinkedFile is not null;
         var attributes = await ReadAttributesAsync(isHardLink ? file.Address : path, file, parent);
-        var isPosix = AttributeKeys.IsPosix(attributes) || AttributeKeys.IsPosix(parent.Attributes);
+        var isPosix = PrivateEntries.HasOwnMode(parent.Attributes, attributes);
         var isOnlyName =
             file.Entry.Name.StartsWith(EosNames.Unnamed, StringComparison.Ordinal)
             && attributes.GetValueOrDefault("sys.eos.nlink") == "1";
