@@ -43,6 +43,9 @@ internal sealed record DirectoryAccess(Owner Owner, uint Mode, ImmutableSortedDi
     /// <summary>Stands for a directory whose permissions cannot be read.</summary>
     public static DirectoryAccess Closed { get; } = new(default, 0, ImmutableSortedDictionary<string, string>.Empty);
 
+    /// <summary>Whether the directory has <see cref="BucketDenials"/> for the tree that is copied.</summary>
+    public bool HasBucketDenials { get; init; }
+
     /// <summary>The attributes whose EOS ACLs are in effect.</summary>
     public IEnumerable<string> AclKeys =>
         Attributes.Keys.Where(key =>

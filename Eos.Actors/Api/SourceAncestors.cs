@@ -12,15 +12,25 @@ internal sealed class SourceAncestors(IReadOnlyCollection<DirectoryAccess> ances
     private readonly List<DirectoryAccess> _closed = [.. ancestors.Where(one => !one.AdmitsAll)];
 
     /// <summary>The rules by which the EOS ACLs of the directories deny entry.</summary>
-    public IEnumerable<SubjectRule> Denials =>
+    private IEnumerable<SubjectRule> Denials =>
         ancestors
             .SelectMany(one => one.Rules)
             .Where(rule => rule.DeniesEntry)
             .Select(rule => rule with { Flags = "!x" })
             .Distinct();
 
-    /// <summary>Removes the permissions of all who may be kept out above, except those of the top's owner.</summary>
-    public DirectoryAccess Narrow(DirectoryAccess top) => Narrow(top, null, []);
+    /// <summary>Whether an ACL or a bucket policy has a denial, which a mode cannot express.</summary>
+    public bool HasDenials => Denials.Any() || ancestors.Any(one => one.HasBucketDenials);
+
+    /// <summary>Removes the permissions of all who may be kept out above.</summary>
+    public DirectoryAccess Narrow(DirectoryAccess top) => Narrow(top, null, []) with { Owner = OwnerOf(top) };
+
+    /// <summary>
+    /// Returns the owner of the top's copy, who is root if its owner may be kept out above. Her only known group is
+    /// that of the top.
+    /// </summary>
+    public Owner OwnerOf(DirectoryAccess top) =>
+        Admit($"u:{top.Owner.Uid}", _ => [top.Owner.Gid]) ? top.Owner : top.Owner with { Uid = 0 };
 
     /// <summary>
     /// Narrows the top by known memberships. An owner who is kept out is replaced by root. Those who are admitted above

@@ -73,7 +73,8 @@ internal sealed class EosTree(EosClient client)
     public async Task<List<DirectoryAccess>> ListAncestorsAsync(string path, CancellationToken cancel)
     {
         var ancestors = new List<DirectoryAccess>();
-        foreach (var ancestor in RemotePath.Ancestors(await FindRealPathAsync(client, path, cancel)))
+        var real = await FindRealPathAsync(client, path, cancel);
+        foreach (var ancestor in RemotePath.Ancestors(real))
         {
             try
             {
@@ -82,7 +83,9 @@ internal sealed class EosTree(EosClient client)
                     await client.AttributesAsync(ancestor, cancel),
                     cancel
                 );
-                ancestors.Add(new(owner, mode, attributes));
+                var names = real[ancestor.Length..].Split('/', StringSplitOptions.RemoveEmptyEntries);
+                var isDenied = BucketDenials.Find(attributes, names).Any();
+                ancestors.Add(new(owner, mode, attributes) { HasBucketDenials = isDenied });
             }
             catch (EosException refusal) when (refusal.Why is Errno.AccessDenied or Errno.NotPermitted or Errno.NoEntry)
             {

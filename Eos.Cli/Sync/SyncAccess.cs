@@ -11,14 +11,19 @@ internal static class SyncAccess
         "is closed to the users whom the directories above its source keep out; use --widen to open it";
 
     /// <summary>Returns the top of a source with the restrictions of the directories above it.</summary>
-    public static SyncEntry LimitTop(SyncEntry top, SourceAncestors ancestors)
+    /// <param name="keepsOwners">Whether the copies get the owners of their originals.</param>
+    public static SyncEntry LimitTop(SyncEntry top, SourceAncestors ancestors, bool keepsOwners)
     {
         var narrowed = ancestors.Narrow(top.AsDirectory);
-        var limited = top with { Attributes = narrowed.Attributes.Remove(AttributeKeys.SysAcl) };
-        return ancestors.Denials.Any()
+        var limited = top with
+        {
+            Owner = keepsOwners ? narrowed.Owner : top.Owner,
+            Attributes = narrowed.Attributes.Remove(AttributeKeys.SysAcl),
+        };
+        return ancestors.HasDenials
             ? top with
             {
-                WideningReason = "the ACL of a directory above it has deny rules that a copy would lose",
+                WideningReason = "an ACL or a bucket policy above it has deny rules that a copy would lose",
             }
             : limited.WithMode(narrowed.Mode);
     }

@@ -35,7 +35,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
 
         var limited = options.Widens
             ? top
-            : SyncAccess.LimitTop(top, new(await source.ListAncestorsAsync(from, cancel)));
+            : SyncAccess.LimitTop(top, new(await source.ListAncestorsAsync(from, cancel)), target.Creator is null);
         if (!limited.HasAccessOf(top))
             report.Warn($"{target.PathOf(to)}: {SyncAccess.AncestorsWarning}");
 

@@ -94,9 +94,12 @@ internal sealed record PolicyCondition(string Operator, string Key, ImmutableArr
             : test;
     }
 
+    /// <summary>Whether requests of other protocols than S3 can meet the condition.</summary>
+    public bool AppliesToAllProtocols => CommonKeys.Contains(Key);
+
     public bool IsMetBy(PolicyRequest request)
     {
-        if (request.IsForeign && !CommonKeys.Contains(Key))
+        if (request.IsForeign && !AppliesToAllProtocols)
             return false;
         if (!request.Context.TryGetValue(Key, out var actual))
             return IsMetWithoutKey;

@@ -97,13 +97,17 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
         {
             if (await AskAsync(Lookup(at.Parent, "")) is not DirectoryProtocol.Found parent)
                 return new(null, Errno.TryAgain, "a directory above the tree cannot be read");
-            await LearnLinkAsync(parent.Self);
-            ancestors.Add(WithLinkedAttributes(parent.Self));
+            ancestors.Add(parent.Self with { Attributes = await EffectiveAsync(parent.Self) });
         }
 
         var described = WithLinkedAttributes(directory);
         if (ancestors.Count > 0)
-            described = MirroredTop.Narrow(described, ancestors, Facts.Users());
+        {
+            if (await AscendAsync(directory.Id, []) is not { } path)
+                return new(null, Errno.TryAgain, "the path of the tree cannot be read");
+            described = MirroredTop.Narrow(described, path, ancestors, Facts.Users());
+        }
+
         return new(EntryOf("", described) with { Settings = $"{await ReadSettingsAsync(directory)}" });
     }
 

@@ -22,13 +22,19 @@ internal sealed class TreeCheck(ImportContext context, EosCommands commands, Can
         await _report.TryAsync(CheckReport.Entries, async () =>
         {
             var ancestors = context.Options.Widens ? [] : await EosSource.ListAncestorsAsync(commands, top.From);
-            await CheckDirectoryAsync(top, [.. ancestors.Select(one => SourceRights.Of(one, _owners))]);
+            var rights = ancestors.Select(one => SourceRights.Of(one, _owners));
+            await CheckDirectoryAsync(top, [.. rights], new(ancestors.ConvertAll(one => one.AsDirectory)));
         });
         await _report.TryAsync(CheckReport.Access, () => _access.CheckSharesAsync(top.To));
     }
 
     /// <param name="above">The rights in the directories above, of which the parent is the last.</param>
-    private async Task CheckDirectoryAsync(ImportPaths at, ImmutableList<SourceRights> above)
+    /// <param name="ancestors">The directories above the top, or null for any other directory.</param>
+    private async Task CheckDirectoryAsync(
+        ImportPaths at,
+        ImmutableList<SourceRights> above,
+        SourceAncestors? ancestors = null
+    )
     {
         var found = await _probe.FindAsync(at.From);
         if (await PairAsync(at, found) is not { IsDirectory: true } copy)
@@ -36,7 +42,8 @@ internal sealed class TreeCheck(ImportContext context, EosCommands commands, Can
 
         var source = await _probe.WithAttributesAsync(at.From, found!);
         var rights = SourceRights.Of(source, _owners);
-        CompareProperties(at.To, source with { Mode = rights.Mode }, copy);
+        var owner = ancestors?.OwnerOf(source.AsDirectory) ?? source.Owner;
+        CompareProperties(at.To, source with { Owner = owner, Mode = rights.Mode }, copy);
         await _report.TryAsync(CheckReport.Access, () => _access.CheckDirectoryAsync(at.To, rights, copy, above));
 
         var folder = new Folder(at, found!.Path.TrimEnd('/'), source, copy, above.Add(rights));

@@ -121,8 +121,8 @@ internal sealed class EosImport
     {
         var ancestors = await EosSource.ListAncestorsAsync(_commands, at.From);
         var narrowed = new SourceAncestors(ancestors.ConvertAll(one => one.AsDirectory)).Narrow(top.AsDirectory);
-        var limited = top with { Mode = narrowed.Mode, Attributes = narrowed.Attributes };
-        if (limited.Mode != top.Mode || !limited.HasAttributesOf(top))
+        var limited = top with { Owner = narrowed.Owner, Mode = narrowed.Mode, Attributes = narrowed.Attributes };
+        if (!limited.HasAccessOf(top) || !limited.HasAttributesOf(top))
             _context.Report.Warn($"{at.To}: {SyncAccess.AncestorsWarning}");
         return limited;
     }

@@ -1,6 +1,7 @@
 using Eos.Api;
 using Eos.Cli.Sync;
 using Eos.Kernel;
+using Eos.Namespace;
 using Eos.Tests.Support;
 using static Eos.Gateway.GatewayProtocol;
 using static Eos.Tests.Support.LabInMemory;
@@ -32,7 +33,12 @@ public sealed class SourceAncestorTests
                 ? new SourceAncestors(ancestors).Narrow(top, uid => [.. members.GetValueOrDefault(uid, [])])
                 : new SourceAncestors(ancestors).Narrow(top);
 
-            foreach (var (uid, gids) in members.Where(user => knowsMembers || user.Key != top.Owner.Uid))
+            // Without memberships, the owner is taken to be in the group of her directory.
+            foreach (
+                var (uid, gids) in members.Where(user =>
+                    knowsMembers || user.Key != top.Owner.Uid || user.Value.SequenceEqual([top.Owner.Gid])
+                )
+            )
             {
                 var user = new TrialUser(uid, [.. gids], []);
                 var before = ancestors.All(one => (one.ByMode.BitsOf(user) & 1) != 0) ? top.ByMode.BitsOf(user) : 0;
@@ -62,23 +68,73 @@ public sealed class SourceAncestorTests
         lab.Eos.Must(head => new ChangeOwner(head, Top, $"{Cem}", $"{Cem}", false));
         new SnapshotsInMemory(lab.Eos, Top).AddTree();
 
-        var closed = DescribeTop();
+        var closed = DescribeTop(lab).ByMode;
         lab.Chmod(Outer, "711");
-        var open = DescribeTop();
+        var open = DescribeTop(lab).ByMode;
 
         Assert.Equal((0u, 5u), (closed.BitsOf(new(Cem, [Cem], [])), closed.BitsOf(new(Bob, [Gid], []))));
         Assert.Equal((7u, 5u), (open.BitsOf(new(Cem, [Cem], [])), open.BitsOf(new(4711, [], []))));
+    }
 
-        ModeAccess DescribeTop()
-        {
-            var answer = lab.Eos.Do(head => new FeedProtocol.Describe(
-                head,
-                Top,
-                [new(new BucketsInMemory(lab.Eos).RecordOf(Top).Id, "")]
-            ));
-            var top = Assert.IsType<FeedProtocol.Described>(answer).Entries[0].Entry!.Properties;
-            return new(top.Owner!.Value, top.Mode, top.Attributes);
-        }
+    [Theory]
+    [InlineData("Principal", "bob", "middle/*", "", "ann cem")]
+    [InlineData("Principal", "bob", "other/*", "", "ann bob cem")]
+    [InlineData("Principal", "*", "*.key", "", "")]
+    [InlineData("Principal", "*", "${aws:username}/*", "", "")]
+    [InlineData("NotPrincipal", "ann", "*", "", "ann")]
+    [InlineData("Principal", "*", "*", ""","Condition":{"Bool":{"aws:SecureTransport":"false"}}""", "ann bob cem")]
+    public void A_mirror_keeps_out_those_whom_a_bucket_above_denies_reading(
+        string field,
+        string user,
+        string keys,
+        string condition,
+        string readers
+    )
+    {
+        var lab = CreateLab();
+        lab.Chmod(Outer, "755");
+        lab.SetPolicy(Outer, DenyReading(field, user, keys) + condition);
+        new SnapshotsInMemory(lab.Eos, Top).AddTree();
+
+        Assert.Equal(readers, ReadersOfMirror(lab));
+    }
+
+    [Fact]
+    public void A_mirror_keeps_out_those_whom_the_space_of_a_directory_above_denies_entry()
+    {
+        var lab = CreateLab();
+        lab.Chmod(Outer, "755");
+        lab.Run(Root, $"space config default space.attr.sys.acl=>u:{Bob}:!x");
+        new SnapshotsInMemory(lab.Eos, Top).AddTree();
+
+        Assert.Equal("ann cem", ReadersOfMirror(lab));
+    }
+
+    [Theory]
+    [InlineData("middle/*", false)]
+    [InlineData("other/*", true)]
+    public async Task A_sync_skips_a_source_that_a_bucket_above_denies_to_somebody(string keys, bool isCopied)
+    {
+        var lab = CreateLab();
+        lab.SetPolicy(Outer, DenyReading("Principal", "bob", keys));
+        lab.Put(Root, $"{Top}/f", "644");
+
+        await SyncInMemory.RunAsync(new(lab.Eos, Top), Root, Top, "/eos/dev/copy");
+
+        Assert.Equal(isCopied, lab.Reads(Root, "/eos/dev/copy/f"));
+    }
+
+    [Theory]
+    [InlineData(Cem, Cem, Root)]
+    [InlineData(Bob, Gid, Bob)]
+    public async Task A_sync_gives_the_top_to_root_if_its_owner_is_kept_out_above(uint uid, uint gid, uint owner)
+    {
+        var lab = CreateLab();
+        lab.Eos.Must(head => new ChangeOwner(head, Top, $"{uid}", $"{gid}", false));
+
+        await SyncInMemory.RunAsync(new(lab.Eos, Top), Root, Top, "/eos/dev/copy");
+
+        Assert.Equal(owner, lab.OwnerOf("/eos/dev/copy").Uid);
     }
 
     [Fact]
@@ -108,10 +164,36 @@ public sealed class SourceAncestorTests
 
         var top = SyncAccess.LimitTop(
             (await source.DescribeAsync(".", default))!,
-            new(await source.ListAncestorsAsync(".", default))
+            new(await source.ListAncestorsAsync(".", default)),
+            keepsOwners: true
         );
 
         Assert.Equal(Modes.Parse(expected), top.Mode);
+    }
+
+    private static string DenyReading(string field, string user, string keys) =>
+        $$"""
+            "Effect":"Deny","{{field}}":{"AWS":"{{(user == "*" ? user : $"arn:aws:iam:::user/{user}")}}"},
+            "Action":"s3:GetObject","Resource":"arn:aws:s3:::outer/{{keys}}"
+            """;
+
+    private static DirectoryAccess DescribeTop(LabInMemory lab)
+    {
+        var id = new BucketsInMemory(lab.Eos).RecordOf(Top).Id;
+        var answer = lab.Eos.Do(head => new FeedProtocol.Describe(head, Top, [new(id, "")]));
+        var top = Assert.IsType<FeedProtocol.Described>(answer).Entries[0].Entry!.Properties;
+        return new(top.Owner!.Value, top.Mode, top.Attributes);
+    }
+
+    /// <summary>Names the users who can list a directory with the permissions that a mirror gives its top.</summary>
+    private static string ReadersOfMirror(LabInMemory lab)
+    {
+        var (owner, mode, attributes) = DescribeTop(lab);
+        var copy = new DirectoryRecord(new(1), default, owner, mode, default, attributes);
+        var readers = new[] { Ann, Bob, Cem }.Where(uid =>
+            Authorization.Authorize(new(uid, uid), EntryAction.List, copy, null).IsAllowed
+        );
+        return string.Join(' ', readers.Select(lab.Eos.Facts.Users().User));
     }
 
     /// <summary>Creates an open directory below one that only the team can enter.</summary>
