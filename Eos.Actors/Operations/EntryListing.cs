@@ -52,6 +52,7 @@ internal static class EntryListing
             IsOnTape = file.IsOnTape(),
             IsReport = file.IsReport(),
             Origin = file.Origin,
+            SnapshotEpoch = file.InSnapshot?.Epoch ?? 0,
             OtherLinks = (ulong)Math.Max(0, (file.InSnapshot?.Links ?? SharedNames.CountIn(file)) - 1),
             IsSpread = SharedNames.HasRemoteLinks(file),
             IsDelegated = file.Opened?.Delegation is not null,
@@ -76,6 +77,7 @@ internal static class EntryListing
         )
         {
             SetIds = directory.SetIds,
+            SnapshotEpoch = directory.InSnapshot?.Epoch ?? 0,
             IsOfTeam = TeamDirectory.Is(directory),
             IsModeInherited = directory.Attributes.ContainsKey(PrivateEntries.InheritedKey),
             HasPrivateAcl = PrivateEntries.IsHiddenByMask(directory.Mode, directory.Attributes),

@@ -34,8 +34,9 @@ internal sealed class Node(ulong id, Entry stored)
 
     public ulong Id => id;
 
-    /// <summary>Distinguishes the node in file handles from an entry with the same id in another instance.</summary>
-    public uint Generation { get; init; } = id == NodeTable.RootId ? 0 : (uint)stored.Attributes.Times.Born.Nanoseconds;
+    /// <summary>Distinguishes the node in file handles from the same id in another instance or snapshot.</summary>
+    public uint Generation { get; init; } =
+        id == NodeTable.RootId ? 0 : (uint)stored.Attributes.Times.Born.Nanoseconds ^ (uint)stored.SnapshotEpoch;
 
     /// <summary>The last entry received from the server.</summary>
     public Entry Stored
@@ -173,6 +174,11 @@ internal sealed class Node(ulong id, Entry stored)
     /// <summary>Returns an odd inode for a file and an even one for a directory, since their ids overlap.</summary>
     public static ulong InodeOf(Entry entry) =>
         entry.Kind == EntryKind.Directory ? entry.Id * 2 : InodeOfFile(FileInodeOf(entry));
+
+    /// <summary>Checks whether an entry is this node's, and not that of a later snapshot with the same inode.</summary>
+    public bool Matches(Entry entry) =>
+        InodeOf(entry) == InodeOf(Stored)
+        && (entry.SnapshotEpoch == Stored.SnapshotEpoch || entry.SnapshotEpoch == 0 || Stored.SnapshotEpoch == 0);
 
     /// <param name="inode">The file's <see cref="FileInodeOf"/>.</param>
     public static ulong InodeOfFile(ulong inode) => (inode * 2) + 1;

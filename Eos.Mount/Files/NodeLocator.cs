@@ -192,8 +192,10 @@ internal sealed class NodeLocator(NodeTable nodes, Leases leases, TopFolderCache
         if (await FindAsync(client, path, needs) is not { } found)
             return null;
 
-        var isSame = Node.InodeOf(found.Entry) == Node.InodeOf(node.Stored);
-        if (!isSame && !(found.Entry.Kind == EntryKind.File && found.Entry.Id == node.Successor?.Value))
+        if (
+            !node.Matches(found.Entry)
+            && !(found.Entry.Kind == EntryKind.File && found.Entry.Id == node.Successor?.Value)
+        )
             return null;
 
         nodes.Update(node, found.Entry, asked.Tick);

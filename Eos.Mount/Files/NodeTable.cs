@@ -85,9 +85,11 @@ internal sealed class NodeTable
 
     public Node? Find(Node parent, string name) => _byName.GetValueOrDefault((parent, name));
 
-    public Node? Find(Entry entry) => _byInode.GetValueOrDefault(Node.InodeOf(entry));
+    public Node? Find(Entry entry) =>
+        _byInode.GetValueOrDefault(Node.InodeOf(entry)) is { } node && node.Matches(entry) ? node : null;
 
-    public Node? FindDirectory(ulong id) => id == Root.Stored.Id ? Root : Find(Root.Stored with { Id = id });
+    public Node? FindDirectory(ulong id) =>
+        id == Root.Stored.Id ? Root : Find(Root.Stored with { Id = id, SnapshotEpoch = 0 });
 
     /// <summary>Adds or updates the node for an entry that is about to be returned to the kernel.</summary>
     public Node Add(Node parent, string name, Entry entry, long askedAt)
@@ -103,8 +105,7 @@ internal sealed class NodeTable
     /// <summary>Adds or updates the node for an entry that was found without its name.</summary>
     public Node Add(Status found, long askedAt)
     {
-        var node =
-            Node.InodeOf(found.Entry) == Node.InodeOf(Root.Stored) ? Root : Find(found.Entry) ?? Create(found.Entry);
+        var node = Root.Matches(found.Entry) ? Root : Find(found.Entry) ?? Create(found.Entry);
         MarkRestored(node);
         Update(node, found.Entry, askedAt);
         if (PathOf(node) is null)

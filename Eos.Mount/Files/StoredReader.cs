@@ -41,7 +41,7 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
         try
         {
             var redirect = await OpenAsync(client.Suspects.Current, new Address(Address.Of(node).Path, null));
-            if (redirect.Entry is not { } entry || Node.InodeOf(entry) != Node.InodeOf(node.Stored))
+            if (redirect.Entry is not { } entry || !node.Matches(entry))
                 return null;
 
             (_version, _redirect) = (entry, redirect);

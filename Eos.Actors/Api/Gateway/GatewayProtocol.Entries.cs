@@ -132,6 +132,13 @@ public static partial class GatewayProtocol
         [Field(48)]
         internal ImmutableArray<ulong> AccessPath { get; init; } = [];
 
+        /// <summary>
+        /// The epoch of the snapshot that shows the entry, or 0 if there is none or it is unknown. Later snapshots
+        /// reuse the virtual ids of removed ones, but never an epoch.
+        /// </summary>
+        [Field(49)]
+        internal ulong SnapshotEpoch { get; init; }
+
         /// <summary>Whether a mount must open the file before it serves cached data.</summary>
         [Field(43)]
         internal bool NeedsOpen { get; init; }

@@ -10,6 +10,9 @@ namespace Eos.Api;
 /// <param name="Mark">The mark of the snapshot's tree.</param>
 internal sealed record TreeSnapshotItem(DirectoryId Mark)
 {
+    /// <summary>The epoch of the snapshot, or 0 for <c>.snap</c> itself.</summary>
+    public ulong Epoch { get; init; }
+
     /// <summary>
     /// The directories that must allow the same action: today's, and the home of a hard link's target.
     /// </summary>

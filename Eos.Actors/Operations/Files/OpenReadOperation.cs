@@ -171,6 +171,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
                     ? entry with
                     {
                         Id = shown.Id.Value,
+                        SnapshotEpoch = item.Epoch,
                         OtherLinks = (ulong)Math.Max(0, item.Links - 1),
                     }
                     : null,

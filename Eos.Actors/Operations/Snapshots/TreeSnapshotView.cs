@@ -20,7 +20,7 @@ internal sealed class TreeSnapshotView(
 {
     private readonly TreeSnapshotReader _reader = new(mark, settings, snapshot.Epoch, facts, context);
     private readonly LastPermissions _last = new(mark, new(settings.Top), snapshot.Epoch, facts, context);
-    private readonly TreeSnapshotItem _item = new(mark);
+    private readonly TreeSnapshotItem _item = new(mark) { Epoch = snapshot.Epoch };
 
     /// <summary>Returns the view of a tree's snapshot, or null if no snapshot has the slot.</summary>
     public static TreeSnapshotView? Of(DirectoryId mark, int slot, OperationFacts facts, IOperationContext context) =>

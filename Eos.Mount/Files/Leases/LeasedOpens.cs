@@ -76,7 +76,7 @@ internal sealed class LeasedOpens(MountContext mount)
                 || batch.Stamp?.ForName(name).ForAccessTo(file.Entry!) is not { } asked
                 || !mount.Leases.CoversPrefetch(directory, asked, handle.Client)
                 || !batch.Files.Remove(name)
-                || Node.InodeOf(file.Entry!) != Node.InodeOf(node.Stored)
+                || !node.Matches(file.Entry!)
             )
                 return false;
 
