@@ -6,7 +6,7 @@ using static Eos.Tests.Support.Application;
 
 namespace Eos.Tests.Cluster;
 
-/// <summary>Tests the rule for paths on two embedded nodes that have a shared database instead of Raft.</summary>
+/// <summary>Tests paths and repair on two embedded nodes that have a shared database instead of Raft.</summary>
 public sealed class SharedDatabaseNameTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
@@ -34,6 +34,37 @@ public sealed class SharedDatabaseNameTests : IDisposable
             Assert.Equal($"late{round}", await RunAsync(mover, "ls /eos/dev/out"));
             Assert.DoesNotContain($"late{round}", await RunAsync(mover, $"ls /eos/dev/old{round}"));
         }
+    }
+
+    [Fact]
+    public async Task A_file_gets_a_replica_on_a_new_node_which_is_rebuilt_after_it_is_damaged()
+    {
+        const string path = "/eos/dev/f";
+        var text = string.Concat(Enumerable.Range(0, 300_000));
+        await using var one = await StartAsync(akka => Share(akka, "one"));
+        await WriteTextAsync(one.Files, path, text);
+        await using var two = await StartAsync(akka => Share(Join(akka, one), "two"));
+        await Eventually.Is(() => two.Files.StatAsync(path), file => file.Replicas == 2, "the file has two replicas");
+        Assert.Equal([text], ReplicasOn("two").Select(File.ReadAllText));
+
+        using (var replica = File.OpenWrite(ReplicasOn("two").Single()))
+            replica.Write("damage"u8);
+
+        await Eventually.Is(
+            async () =>
+            {
+                Assert.Equal(text, await ReadTextAsync(two.Files, path));
+                return ReplicasOn("two").Select(File.ReadAllText).SequenceEqual([text]);
+            },
+            isRebuilt => isRebuilt,
+            "a read finds the damage, and the replica is rebuilt"
+        );
+
+        IEnumerable<string> ReplicasOn(string node) =>
+            new DirectoryInfo(_folder.Of(node))
+                .EnumerateFiles("*", SearchOption.AllDirectories)
+                .Where(file => file is { Extension: "", Exists: true } && file.Length == text.Length)
+                .Select(file => file.FullName);
     }
 
     private AkkaConfigurationBuilder Share(AkkaConfigurationBuilder akka, string node) =>
