@@ -208,6 +208,14 @@ public static partial class FstProtocol
         [Field(13)]
         internal Instant? LastFullScan { get; init; }
 
+        /// <summary>An id that is equal for filesystems that share their space, or 0 if it is unknown.</summary>
+        [Field(14)]
+        internal ulong Volume { get; init; }
+
+        /// <summary>An id that is equal for filesystems on the same hardware, or 0 if it is unknown.</summary>
+        [Field(15)]
+        internal ulong Device { get; init; }
+
         public ulong Used => Capacity - Math.Min(Free, Capacity);
     }
 

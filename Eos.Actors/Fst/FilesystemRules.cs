@@ -198,6 +198,8 @@ public static class FilesystemRules
                 Faults = s.Faults,
                 Unsummed = s.Unsummed,
                 Dead = s.Space.Dead,
+                Volume = s.Space.Volume,
+                Device = s.Space.Device,
             },
             load with
             {

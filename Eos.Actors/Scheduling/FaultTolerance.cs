@@ -11,6 +11,10 @@ internal readonly record struct FaultTolerance(int Nodes, int Disks)
     /// <summary>The name under which files with this tolerance are counted.</summary>
     public string Key => string.Create(CultureInfo.InvariantCulture, $"{KeyPrefix}:{Nodes}:{Disks}");
 
+    /// <summary>Returns the tolerance of a file. The replicas on one device of a node count as one.</summary>
+    public static FaultTolerance OfCopies(LayoutId layout, IEnumerable<CopyLocation> copies) =>
+        Of(layout, (layout.IsCoded ? copies : copies.DistinctBy(copy => copy.DeviceKey)).Select(copy => copy.Node));
+
     /// <param name="nodes">The node of each copy.</param>
     public static FaultTolerance Of(LayoutId layout, IEnumerable<string> nodes)
     {

@@ -62,6 +62,11 @@ public sealed record Candidate(
 
     /// <summary>The extent of the filesystem's space.</summary>
     internal SpaceExtent Extent { get; init; }
+
+    /// <summary>An id that is equal for filesystems on the same hardware, or 0 if it is unknown.</summary>
+    internal ulong Device { get; init; }
+
+    internal bool SharesDeviceWith(Candidate other) => Device != 0 && Device == other.Device && Node == other.Node;
 }
 
 /// <summary>A request for a number of filesystems in one group, each on a different node.</summary>
@@ -237,7 +242,8 @@ public static class Placement
         others.TrueForAll(other => request.FailureDomainOf(other) != request.FailureDomainOf(c));
 
     /// <summary>
-    /// Picks filesystems one by one, in distinct failure domains, by placement policy and then by the space's strategy.
+    /// Picks filesystems one by one, in distinct failure domains and if possible on distinct devices, by placement
+    /// policy and then by the space's strategy.
     /// </summary>
     private static IEnumerable<FsId> Spread(List<Candidate> fitting, List<Candidate> there, PlacementRequest request)
     {
@@ -247,6 +253,8 @@ public static class Placement
             var fresh = fitting.FindAll(c => IsApart(c, taken, request));
             if (fresh.Exists(c => !c.IsSuspect))
                 fresh.RemoveAll(c => c.IsSuspect);
+            if (request.FitsOneNode(fresh[0]) && fresh.Exists(c => !taken.Exists(c.SharesDeviceWith)))
+                fresh.RemoveAll(c => taken.Exists(c.SharesDeviceWith));
             var best = fresh.Max(c => Score(c, taken, request, n));
             fresh.RemoveAll(c => Score(c, taken, request, n) < best);
             var next = Strategies.Choose(fresh, request.Turn, request.Round, n);

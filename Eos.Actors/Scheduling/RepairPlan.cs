@@ -116,12 +116,15 @@ internal static class RepairPlan
         return q.Health.Good.Any(place => place.Node == node) ? [] : copies;
     }
 
-    /// <summary>Checks whether moving a copy to a node preserves the file's tolerance of node loss.</summary>
-    public static bool KeepsSpread(FileHealth health, CopyLocation from, string node)
+    /// <summary>Checks whether moving a copy preserves the file's tolerance of node and device loss.</summary>
+    public static bool KeepsSpread(FileHealth health, CopyLocation from, string node, ulong device)
     {
+        if (node == from.Node)
+            return device == from.Device || !health.HasOtherReplicaOn(from, device);
+
         var there = health.All.Count(place => place.Node == node && place != from);
         var allowed = health.Layout.IsCoded ? health.Layout.Parities : 1;
-        return node == from.Node || there < allowed || there + 1 < health.All.Count(place => place.Node == from.Node);
+        return there < allowed || there + 1 < health.All.Count(place => place.Node == from.Node);
     }
 
     /// <summary>Returns EIO for a lost file, or ENETUNREACH if its filesystems may come back online.</summary>
@@ -171,14 +174,16 @@ internal static class RepairPlan
             where
                 other.Group == given.Group
                 && near.OnNode <= limit.OnNode
+                && near.OnDevice <= limit.OnDevice
                 && near.Sum <= limit.Sum
                 && near.Max <= limit.Max
             select other;
 
-        (int OnNode, int Sum, int Max) Nearness(Candidate c)
+        (int OnNode, int OnDevice, int Sum, int Max) Nearness(Candidate c)
         {
             var common = there.ConvertAll(copy => Geotags.Common(copy.Geotag, c.Geotag));
-            return (there.Count(copy => copy.Node == c.Node), common.Sum(), common.DefaultIfEmpty().Max());
+            var onNode = there.Count(copy => copy.Node == c.Node);
+            return (onNode, there.Count(c.SharesDeviceWith), common.Sum(), common.DefaultIfEmpty().Max());
         }
     }
 
@@ -217,7 +222,7 @@ internal static class RepairPlan
 
     private static bool CanRepair(RepairContext q, CopyLocation bad) => bad.IsWritable && !q.Excluded.Contains(bad.Fs);
 
-    /// <summary>Plans the move of a misplaced copy, but only to a node that has fewer copies.</summary>
+    /// <summary>Plans the move of a misplaced copy, but only to a node or device that has fewer copies.</summary>
     private static RepairStep Spread(RepairContext q)
     {
         var health = q.Health;
@@ -228,8 +233,8 @@ internal static class RepairPlan
         )
             return new RepairStep.None();
 
-        var node = q.Candidates.First(candidate => candidate.Fs == copy.Target).Node;
-        return health.SpreadsBetter(misplaced.Node, node) ? copy : new RepairStep.None();
+        var target = q.Candidates.First(candidate => candidate.Fs == copy.Target);
+        return health.SpreadsBetter(misplaced, target.Node, target.Device) ? copy : new RepairStep.None();
     }
 
     private static RepairStep CopyFor(RepairContext q, CopyLocation? replaced)
@@ -237,7 +242,7 @@ internal static class RepairPlan
         var health = q.Health;
         var staying = health.All.Except(health.Dead).Where(place => place != replaced).ToList();
         var home = health.All.First();
-        if (q.Candidates.FirstOrDefault(candidate => candidate.Fs == home.Fs) is not { Space: var space })
+        if (q.Candidates.FirstOrDefault(candidate => candidate.Fs == home.Fs) is not { Space: var space } known)
             return new RepairStep.Stuck(new Refusal(Errno.TryAgain, $"filesystem {home.Fs} is not in any group"));
 
         var wanted = PlacementRequest.For(space, health.Layout, q.Size, q.Turn) with
@@ -253,11 +258,16 @@ internal static class RepairPlan
         // The failure is temporary if a node that is down could take the copy after it restarts.
         var later = q.Candidates.Select(candidate => candidate.AsIfUp());
         var mayPass = Placement.Choose(wanted, [.. later]).Refusal is null;
-        var where = health.Layout.IsCoded ? "" : " on another node";
+        var isSingleServer = wanted.FitsOneNode(known);
+        var where = health.Layout.IsCoded || isSingleServer ? "" : " on another node";
+        var remedy =
+            isSingleServer && q.MoveOff is not null && staying.Count > 0
+                ? "; add a disk, or give up the second replica with 'eos config replicas 1'"
+                : "";
         return new RepairStep.Stuck(
             new Refusal(
                 mayPass ? Errno.NetworkUnreachable : Errno.NoSpace,
-                $"group {home.Group} has no further writable filesystem{where} with enough free space"
+                $"group {home.Group} has no further writable filesystem{where} with enough free space{remedy}"
             )
         );
     }

@@ -24,6 +24,12 @@ internal sealed record CopyLocation(FsId Fs, Presence Presence)
 
     public string Group { get; init; } = "";
 
+    /// <inheritdoc cref="Candidate.Device"/>
+    public ulong Device { get; init; }
+
+    /// <summary>A key that is equal for the copies on one device of a node.</summary>
+    public (string Node, ulong Device, FsId Fs) DeviceKey => (Node, Device, Device == 0 ? Fs : default);
+
     public bool IsWritable { get; init; }
 
     public bool IsDraining { get; init; }
@@ -56,7 +62,7 @@ internal enum FileState
     /// <summary>The file is readable, but has fewer good copies online than it should have.</summary>
     Degraded = 3,
 
-    /// <summary>The file has all copies, but too many on one node although the group has other nodes.</summary>
+    /// <summary>The file has all copies, but too many on one node or device although the group has others.</summary>
     Crowded = 4,
 
     /// <summary>The file has all its copies, and extra locations.</summary>
@@ -120,9 +126,17 @@ internal sealed record FileHealth(
             .MaxBy(node => node.Count())
             ?.Last();
 
-    /// <summary>Checks whether a move between two nodes spreads the copies more evenly.</summary>
-    public bool SpreadsBetter(string fromNode, string toNode) =>
-        Good.Count(place => place.Node == toNode) + 1 < Good.Count(place => place.Node == fromNode);
+    /// <summary>Checks whether moving a copy to a device of a node spreads the copies more evenly.</summary>
+    public bool SpreadsBetter(CopyLocation from, string node, ulong device) =>
+        node == from.Node
+            ? HasOtherReplicaOn(from, from.Device) && !HasOtherReplicaOn(from, device)
+            : Good.Count(place => place.Node == node) + 1 < Good.Count(place => place.Node == from.Node);
+
+    /// <summary>Checks whether a device of a replica's node has another good replica.</summary>
+    public bool HasOtherReplicaOn(CopyLocation replica, ulong device) =>
+        !Layout.IsCoded
+        && device != 0
+        && Good.Any(other => other.Fs != replica.Fs && other.Node == replica.Node && other.Device == device);
 }
 
 /// <summary>Classifies the copies of a file. This is the only rule for which copies count as good.</summary>
@@ -155,14 +169,21 @@ internal static class ReplicaHealth
         };
     }
 
-    /// <summary>Orders copies best first: not draining, one per node, writable, on emptier disks.</summary>
-    private static List<CopyLocation> BestFirst(IEnumerable<CopyLocation> places) =>
-        [
-            .. places
-                .OrderBy(place => (place.IsDraining, !place.IsWritable, place.Filled))
-                .GroupBy(place => place.Node)
-                .SelectMany(node => node.Select((place, rank) => (Place: place, Rank: rank)))
-                .OrderBy(x => (x.Place.IsDraining, x.Rank, !x.Place.IsWritable, x.Place.Filled))
-                .Select(x => x.Place),
-        ];
+    /// <summary>Orders copies best first: not draining, one per node and device, writable, on emptier disks.</summary>
+    private static List<CopyLocation> BestFirst(IEnumerable<CopyLocation> places)
+    {
+        var sorted = places.OrderBy(place => (place.IsDraining, !place.IsWritable, place.Filled));
+        return [.. Interleave(Interleave(sorted, place => place.DeviceKey), place => place.Node)];
+    }
+
+    /// <summary>Puts the first copy of every failure domain before the second copy of any.</summary>
+    private static IEnumerable<CopyLocation> Interleave<TKey>(
+        IEnumerable<CopyLocation> places,
+        Func<CopyLocation, TKey> domainOf
+    ) =>
+        places
+            .GroupBy(domainOf)
+            .SelectMany(domain => domain.Select((place, rank) => (Place: place, Rank: rank)))
+            .OrderBy(x => (x.Place.IsDraining, x.Rank, !x.Place.IsWritable, x.Place.Filled))
+            .Select(x => x.Place);
 }

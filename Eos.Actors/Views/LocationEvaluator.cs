@@ -50,6 +50,7 @@ internal sealed record LocationEvaluator(ViewState View, Instant Now, TimeSpan O
         {
             Node = report.Identity.Node,
             Group = report.Identity.Group,
+            Device = report.Usage.Device,
             IsWritable = ViewRules.IsWritable(heard, Now, OfflineAfter),
             IsDraining = report.Status is FstProtocol.ConfigStatus.Drain or FstProtocol.ConfigStatus.GroupDrain,
             IsSuspect = report.Health.IsSuspect,
@@ -89,8 +90,8 @@ internal sealed record LocationEvaluator(ViewState View, Instant Now, TimeSpan O
     public bool CanSpread(FileHealth health) => health.BetterLocations.Any(IsWritable);
 
     /// <summary>
-    /// Checks whether one node holds more copies of a file than the file can afford to lose, although its group has
-    /// disks on other nodes. Ignores whether the filesystems are online.
+    /// Checks whether one node or device holds more copies of a file than the file can afford to lose, although its
+    /// group has others. Ignores whether the filesystems are online.
     /// </summary>
     public bool IsCrowded(Content content) => !WithBetterLocations(EvaluateAsOnline(content)).BetterLocations.IsEmpty;
 
@@ -99,7 +100,7 @@ internal sealed record LocationEvaluator(ViewState View, Instant Now, TimeSpan O
 
     /// <summary>
     /// Returns the number of copies that a file should have. A single server keeps one replica if only one disk of the
-    /// group is to stay, so that its last but one disk can be replaced or retired.
+    /// group counts.
     /// </summary>
     private int CountWanted(Content content)
     {
@@ -107,16 +108,22 @@ internal sealed record LocationEvaluator(ViewState View, Instant Now, TimeSpan O
             return content.Layout.Stripes;
 
         var disks = GroupOf(content.Locations[0]).Union(content.Locations);
-        return !disks.Skip(1).Any() || disks.Where(IsStaying).Take(2).Count() == 1 ? 1 : content.Layout.Stripes;
+        return !disks.Skip(1).Any() || disks.Where(CountsAsDisk).Take(2).Count() == 1 ? 1 : content.Layout.Stripes;
     }
 
-    private bool IsStaying(FsId fs) =>
-        View.Filesystems[fs].Report.Status
-            is not (
-                FstProtocol.ConfigStatus.Drain
-                or FstProtocol.ConfigStatus.DrainDead
-                or FstProtocol.ConfigStatus.Empty
-            );
+    /// <summary>
+    /// A disk counts until it is drained, so that no drain costs a replica. The exceptions are a disk that has a
+    /// replacement, and an instance that asks for one replica.
+    /// </summary>
+    private bool CountsAsDisk(FsId fs) =>
+        View.Filesystems[fs] switch
+        {
+            { Report.Status: FstProtocol.ConfigStatus.Empty } => false,
+            { Report.Status: FstProtocol.ConfigStatus.Drain or FstProtocol.ConfigStatus.DrainDead } leaving =>
+                View.Configuration.Replicas is not { Count: 1 }
+                    && leaving.Configured[DrainStatus.RetiresKey] != DrainStatus.Replaced,
+            _ => true,
+        };
 
     private IEnumerable<FsId> GroupOf(FsId fs) =>
         View.Filesystems.GetValueOrDefault(fs)?.Report.Identity is { } identity
@@ -135,10 +142,13 @@ internal sealed record LocationEvaluator(ViewState View, Instant Now, TimeSpan O
         if (health.Good.Length < 2 || health.Misplaced is not { } misplaced)
             return health;
 
+        // Only a single server places a replica on the node that has the other one.
         var better =
             from fs in View.Filesystems.Values
             let identity = fs.Report.Identity
-            where identity.Group == misplaced.Group && health.SpreadsBetter(misplaced.Node, identity.Node)
+            where identity.Group == misplaced.Group
+            where health.SpreadsBetter(misplaced, identity.Node, fs.Report.Usage.Device)
+            where identity.Node != misplaced.Node || View.ExtentOf(identity.Space) == SpaceExtent.OneNode
             where fs.Report.Status is FstProtocol.ConfigStatus.Off or >= FstProtocol.ConfigStatus.ReadOnly
             where health.All.All(place => place.Fs != identity.Id)
             select identity.Id;

@@ -26,7 +26,8 @@ internal readonly record struct PlacementEntry(
     bool IsBooting,
     Suspicion Suspicion,
     uint PendingCalls,
-    bool IsHere
+    bool IsHere,
+    ulong Device
 )
 {
     public static PlacementEntry Of(ViewState.Heard fs)
@@ -46,7 +47,8 @@ internal readonly record struct PlacementEntry(
             IsBooting: fs.Report.Health.Boot == FstProtocol.BootStatus.Booting,
             fs.Report.Health.Suspicion,
             PendingCalls: fs.Report.Load.Running + fs.Report.Load.Queued,
-            fs.IsHere
+            fs.IsHere,
+            usage.Device
         );
     }
 
@@ -86,6 +88,7 @@ internal sealed class CandidateRules(ViewState view, Instant now, TimeSpan offli
             IsSuspect = seat.Suspicion != Suspicion.None,
             PendingCalls = seat.PendingCalls,
             IsHere = seat.IsHere,
+            Device = seat.Device,
             Strategy = _last.Strategy,
             Extent = _last.Extent,
         };

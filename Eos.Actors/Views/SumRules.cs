@@ -6,6 +6,13 @@ namespace Eos.Views;
 /// <summary>Computes totals over a set of filesystems for node, group and space listings.</summary>
 internal static class SumRules
 {
+    /// <summary>Returns the total size of filesystems, in bytes. Space that several share counts once.</summary>
+    internal static ulong CapacityOf(IEnumerable<ViewState.Heard> filesystems) =>
+        filesystems
+            .Select(fs => fs.Report)
+            .DistinctBy(report => (report.Usage.Volume, report.Usage.Volume == 0 ? report.Identity.Id : default))
+            .Aggregate(0ul, (sum, report) => sum + report.Usage.Capacity);
+
     public static ViewSums Sum(IReadOnlyList<ViewState.Heard> members, Func<ViewState.Heard, bool> isWritable)
     {
         var usages = members.Select(h => h.Report.Usage).ToList();

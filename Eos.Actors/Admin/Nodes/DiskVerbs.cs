@@ -28,8 +28,9 @@ internal static class DiskVerbs
         var id = fs.Report.Identity.Id;
         var isOnline = ViewRules.Serves(fs, f.Now, f.Settings.OfflineAfter);
         var status = isOnline && !f.Has("dead") ? "drain" : "draindead";
+        var retires = f.Has("replaced") ? DrainStatus.Replaced : "1";
         return Change(
-            _ => FsKeys.Set(fs, FsConfiguration.StatusKey, status).With(id, DrainStatus.RetiresKey, 1),
+            _ => FsKeys.Set(fs, FsConfiguration.StatusKey, status).With(id, DrainStatus.RetiresKey, retires),
             $"success: filesystem {id} is set to {status} and will be removed once its files have been moved"
         );
     }
@@ -91,7 +92,7 @@ internal static class DiskVerbs
                 revision = revision
                     .WithoutDrain(lost)
                     .With(lost, FsConfiguration.StatusKey, "draindead")
-                    .With(lost, DrainStatus.RetiresKey, 1)
+                    .With(lost, DrainStatus.RetiresKey, DrainStatus.Replaced)
                     .With(assigned, FsConfiguration.GroupKey, keys[FsConfiguration.GroupKey]);
             return revision;
         }

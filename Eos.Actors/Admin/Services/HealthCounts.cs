@@ -17,11 +17,7 @@ internal static class HealthCounts
     /// <summary>Returns the keys of the counters that a file increments; none for a healthy file.</summary>
     public static string[] KeysOf(FileSource source, SourceItem item, LocationEvaluator places) =>
         DegradedFiles.HealthOf(source, item, places) is { } health
-            ?
-            [
-                DegradedFiles.StateName(health.State),
-                FaultTolerance.Of(health.Layout, health.Good.Select(copy => copy.Node)).Key,
-            ]
+            ? [DegradedFiles.StateName(health.State), FaultTolerance.OfCopies(health.Layout, health.Good).Key]
             : [];
 
     /// <summary>Returns the counter keys of the last census and of the one in progress.</summary>

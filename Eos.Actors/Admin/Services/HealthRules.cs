@@ -84,8 +84,8 @@ internal static class HealthRules
             yield return new(
                 HealthLevel.Warning,
                 "files",
-                $"{Files(crowded)} crowded on one node",
-                "The repair spreads their copies once another node accepts files; see 'eos health files crowded'."
+                $"{Files(crowded)} crowded on one node or device",
+                "The repair spreads their copies once another one accepts files; see 'eos health files crowded'."
             );
         if (repair?.State == "off")
             yield return new(

@@ -20,6 +20,9 @@ public sealed record DrainStatus(string State, Instant Started, ulong Total, ulo
     /// <summary>The key that, if set, causes the filesystem to be removed once it is drained.</summary>
     internal const string RetiresKey = "local.drain.retires";
 
+    /// <summary>The value of <see cref="RetiresKey"/> if a new disk takes the place of the filesystem.</summary>
+    internal const string Replaced = "replaced";
+
     internal const string NoDrain = "nodrain",
         Prepare = "prepare",
         Waiting = "waiting",

@@ -284,6 +284,12 @@ public readonly record struct DiskSpace(ulong Capacity, ulong Free, ulong Inodes
 
     /// <inheritdoc cref="FstProtocol.FsUsage.Dead"/>
     internal ulong Dead { get; init; }
+
+    /// <inheritdoc cref="FstProtocol.FsUsage.Volume"/>
+    internal ulong Volume { get; init; }
+
+    /// <inheritdoc cref="FstProtocol.FsUsage.Device"/>
+    internal ulong Device { get; init; }
 }
 
 /// <summary>The contents of one folder of a mount.</summary>

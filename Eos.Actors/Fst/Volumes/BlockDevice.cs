@@ -34,6 +34,25 @@ internal sealed class BlockDevice(string folder, string udev)
             : TimeSpan.Zero;
     }
 
+    /// <summary>Returns the names of the whole disks below this device, or none without a device.</summary>
+    public IEnumerable<string> FindDisks()
+    {
+        if (!Directory.Exists(folder))
+            return [];
+
+        var real = Directory.ResolveLinkTarget(folder, true)?.FullName ?? folder;
+        return File.Exists($"{folder}/partition")
+            ? new BlockDevice(Path.GetDirectoryName(real)!, udev).FindDisks()
+            : FindDisksOfAll($"{folder}/slaves").DefaultIfEmpty(Path.GetFileName(real));
+    }
+
+    /// <summary>Returns the sorted names of the whole disks below the devices to which a folder has links.</summary>
+    public static IEnumerable<string> FindDisksOfAll(string links) =>
+        ListDevices(links)
+            .SelectMany(device => new BlockDevice(device, UdevDatabase).FindDisks())
+            .Distinct()
+            .Order(StringComparer.Ordinal);
+
     /// <summary>Returns the weakest encryption on the paths from this device to the hardware.</summary>
     public EncryptionKind DetectEncryption()
     {
@@ -52,8 +71,7 @@ internal sealed class BlockDevice(string folder, string udev)
     /// <summary>Returns the weakest encryption of the devices to which a folder has links.</summary>
     public static EncryptionKind DetectEncryptionOfAll(string links, string udev = UdevDatabase)
     {
-        var devices = Directory.Exists(links) ? Directory.GetFileSystemEntries(RealPathOf(links)) : [];
-        var kinds = Array.ConvertAll(devices, device => new BlockDevice(device, udev).DetectEncryption());
+        var kinds = Array.ConvertAll(ListDevices(links), device => new BlockDevice(device, udev).DetectEncryption());
         if (kinds.Length == 0 || kinds.Contains(EncryptionKind.None))
             return EncryptionKind.None;
         return kinds.Contains(EncryptionKind.Unverified) ? EncryptionKind.Unverified : EncryptionKind.DmCrypt;
@@ -75,6 +93,9 @@ internal sealed class BlockDevice(string folder, string udev)
         static bool Encrypts(string target) =>
             target.StartsWith("crypt=", StringComparison.Ordinal) && !target.Contains("null", StringComparison.Ordinal);
     }
+
+    private static string[] ListDevices(string links) =>
+        Directory.Exists(links) ? Directory.GetFileSystemEntries(RealPathOf(links)) : [];
 
     /// <summary>Resolves a link to a folder's parent, because .NET resolves relative links by their text.</summary>
     private static string RealPathOf(string path) =>

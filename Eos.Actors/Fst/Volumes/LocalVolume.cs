@@ -106,10 +106,13 @@ internal sealed class LocalVolume : IVolume
         {
             var (unit, blocks, available, inodes, inodesFree, _, isReadOnly) = Posix.StatFilesystem(root);
             var busy = BlockDevice.Of(Posix.StatStorage(root).Device).ReadBusyTime();
+            var (volume, device) = DeviceProbe.Identify(root, Boot);
             return new DiskSpace(unit * blocks, unit * available, inodes, inodesFree, busy)
             {
                 IsReadOnly = isReadOnly,
                 Encryption = EncryptionProbe.Verify(root),
+                Volume = volume,
+                Device = device,
             };
         }
 

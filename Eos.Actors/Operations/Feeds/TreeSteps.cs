@@ -40,8 +40,7 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
     public UserBook Users => Facts.Users();
 
     /// <summary>The total size of this site's filesystems, in bytes.</summary>
-    public ulong Capacity =>
-        Facts.View().Filesystems.Values.Aggregate(0ul, (sum, fs) => sum + fs.Report.Usage.Capacity);
+    public ulong Capacity => Views.SumRules.CapacityOf(Facts.View().Filesystems.Values);
 
     public TreeSnapshotStore SnapshotStore(DirectoryId mark) => new(mark, Facts, Context);
 

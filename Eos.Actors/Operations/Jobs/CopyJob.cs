@@ -21,11 +21,12 @@ internal sealed class CopyJob(SourceItem item, FsId source, FsId target, bool mo
 
         var places = Places;
         var health = places.Evaluate(content);
+        var to = places.Of(target);
         if (
             IsOptional
             && (
                 health.State != FileState.Healthy
-                || !RepairPlan.KeepsSpread(health, places.Of(source), places.Of(target).Node)
+                || !RepairPlan.KeepsSpread(health, places.Of(source), to.Node, to.Device)
             )
         )
             return Ended();

@@ -227,7 +227,7 @@ internal sealed class QuotaCensus
     /// <summary>Returns the large bins to which neither an allowance nor a size applies.</summary>
     private List<string> FindUnlimited(RecyclePolicy policy, OperationFacts facts)
     {
-        var capacity = facts.View().Filesystems.Values.Aggregate(0ul, (sum, fs) => sum + fs.Report.Usage.Capacity);
+        var capacity = Views.SumRules.CapacityOf(facts.View().Filesystems.Values);
         if (policy.Size > 0 || capacity == 0)
             return [];
 

@@ -98,10 +98,9 @@ internal sealed class TreeSnapshotStore(DirectoryId mark, OperationFacts facts, 
         var usage = BinMeter.Sum((reply as QuotaProtocol.QuotaRead)?.Usage ?? []);
         var disks = Facts
             .View()
-            .Filesystems.Values.Select(fs => fs.Report)
-            .Where(report => report.Status >= FstProtocol.ConfigStatus.ReadOnly)
+            .Filesystems.Values.Where(fs => fs.Report.Status >= FstProtocol.ConfigStatus.ReadOnly)
             .ToList();
-        var capacity = disks.Aggregate(0ul, (sum, report) => sum + report.Usage.Capacity);
+        var capacity = Views.SumRules.CapacityOf(disks);
 
         // A single disk has one copy of a file, however many the file wants.
         return new(usage.Logical, disks.Count == 1 ? usage.Logical : usage.Physical, capacity);

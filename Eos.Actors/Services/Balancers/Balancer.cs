@@ -110,7 +110,12 @@ internal abstract class Balancer : IService
             .Locations.Where(fs => fs != source)
             .Select(fs => all.GetValueOrDefault(fs)?.Geotag ?? "")
             .ToList();
-        return RepairPlan.KeepsSpread(health, health.Good.First(place => place.Fs == source), target.Node)
+        return RepairPlan.KeepsSpread(
+                health,
+                health.Good.First(place => place.Fs == source),
+                target.Node,
+                target.Device
+            )
             && Nearness(target.Geotag) <= Nearness(all[source].Geotag);
 
         int Nearness(string geotag) => others.Sum(other => Geotags.Common(other, geotag));

@@ -62,7 +62,7 @@ internal sealed class HealthService : IService
     private static Job? CountPlacement(SourceItem item, ServiceContext facts, Tally tally)
     {
         if (item.Entry?.File.Content is { NeedsNoPlace: false, IsIrregular: false } content)
-            tally.Add(FaultTolerance.Of(content.Layout, content.Locations.Select(fs => facts.Places.Of(fs).Node)).Key);
+            tally.Add(FaultTolerance.OfCopies(content.Layout, content.Locations.Select(facts.Places.Of)).Key);
         return null;
     }
 }

@@ -115,11 +115,13 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
     private static IEnumerable<Source> AfterNewDisk(ServiceContext facts)
     {
         var filesystems = facts.View.Filesystems;
-        if (!filesystems.Values.DistinctBy(fs => fs.Report.Identity.Node).Skip(1).Any())
+        var hasSeveralNodes = filesystems.Values.DistinctBy(fs => fs.Report.Identity.Node).Skip(1).Any();
+        if (!hasSeveralNodes && !filesystems.Values.DistinctBy(fs => fs.Report.Usage.Device).Skip(1).Any())
             yield break;
 
         var newest = filesystems.Keys.Concat(facts.Absent).Max();
-        yield return new($"spread:{newest}", new FileSource.Walk(), TimeSpan.MaxValue, (item, now, _) =>
+        var name = hasSeveralNodes ? $"spread:{newest}" : $"spread:devices:{newest}";
+        yield return new(name, new FileSource.Walk(), TimeSpan.MaxValue, (item, now, _) =>
             item.Entry is { File.Content: var content } && now.Places.IsCrowded(content)
                 ? new Job("spread", start => new RepairJob(item, start) { RecordsCrowding = true })
                 : null

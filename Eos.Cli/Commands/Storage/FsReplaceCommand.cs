@@ -57,7 +57,7 @@ internal static class FsReplaceCommand
         Reports.Print(
             session,
             Form.Human,
-            await session.Client.AdministerAsync("fs", "retire", [$"{old.Id}"], null, cancel)
+            await session.Client.AdministerAsync("fs", "retire", [$"{old.Id}"], [new("replaced", "")], cancel)
         );
     }
 

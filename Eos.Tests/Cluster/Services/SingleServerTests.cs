@@ -1,3 +1,4 @@
+using Eos.Client;
 using Eos.Kernel;
 using Eos.Tests.Support;
 
@@ -78,13 +79,52 @@ public sealed class SingleServerTests(ServiceInstance instance) : ServiceTest(in
         var old = space.Filesystems[0];
 
         var replacement = (await space.AddAsync(0, [0]))[0];
-        await MustAsync($"fs config {old} configstatus=drain");
+        await Instance.Client.AdministerAsync("fs", "retire", [$"{old}"], [new("replaced", "")]);
 
-        await SaysAsync($" id={old} .*configstatus=empty", "fs ls -m");
+        await SaysAsync($"(?s)^(?!.* id={old} )", "fs ls -m");
         Assert.All(await space.RecordsAsync(), file =>
             Assert.Equal(replacement, Assert.Single(file.Content.Locations))
         );
         await space.VerifyContentsAsync();
+        await SaysAsync(Healthy, "health");
+    }
+
+    [Fact]
+    public async Task A_drain_keeps_both_replicas_until_there_is_another_disk()
+    {
+        var space = await NewSpaceAsync("replica", 0, 0);
+        await space.PutManyAsync(3);
+        var leaving = space.Filesystems[1];
+
+        await MustAsync($"fs config {leaving} configstatus=drain");
+
+        await SaysAsync($" id={leaving} .*drain=failed", "fs ls -m");
+        await SaysAsync("add a disk, or give up the second replica", "service status drain");
+        await SaysAsync("WARNING", "health");
+        Assert.All(await space.RecordsAsync(), file => Assert.Equal(2, file.Content.Locations.Length));
+
+        await space.AddAsync(0, [0]);
+        await MustAsync($"fs config {leaving} configstatus=drain");
+        await SaysAsync($" id={leaving} .*configstatus=empty", "fs ls -m");
+        await space.WaitForAllCopiesAsync();
+    }
+
+    [Fact]
+    public async Task A_replica_moves_from_a_shared_device_to_a_new_one()
+    {
+        var space = await NewSpaceAsync("replica", 0, 0);
+        foreach (var fs in space.Filesystems)
+            Instance.VolumeOf(fs).Device = 1;
+        await space.PutManyAsync(4);
+
+        var other = (await space.AddAsync(0, [0]))[0];
+
+        await Eventually.Is(
+            space.RecordsAsync,
+            files => files.All(file => file.Content.Locations.Contains(other)),
+            "each file has a replica on the other device"
+        );
+        await space.WaitForAllCopiesAsync();
         await SaysAsync(Healthy, "health");
     }
 

@@ -134,7 +134,7 @@ public sealed partial class NamespaceInMemory : IClock
     /// <summary>Adds a node <c>nodeN</c> with one filesystem in the group <c>default.0</c>.</summary>
     public void AddFilesystem(uint number) => AddFilesystem(number, node: number);
 
-    public void AddFilesystem(uint number, uint node) =>
+    public void AddFilesystem(uint number, uint node, ulong device = 0) =>
         View = View.Apply(
             new FstProtocol.FsReport(
                 new FstProtocol.FsIdentity(
@@ -149,7 +149,7 @@ public sealed partial class NamespaceInMemory : IClock
                 ),
                 FstProtocol.ConfigStatus.ReadWrite,
                 new FstProtocol.FsHealth(FstProtocol.BootStatus.Booted, Errno.None, ""),
-                new FstProtocol.FsUsage(1000, 1000, 0, 100, 100, 0),
+                new FstProtocol.FsUsage(1000, 1000, 0, 100, 100, 0) { Volume = device, Device = device },
                 FstProtocol.FsLoad.Idle,
                 1,
                 ++_reports,

@@ -28,6 +28,9 @@ internal sealed class SmallVolume() : ForwardingVolume(LocalVolume.Instance)
 
     public ulong FreeInodes { get; set; } = 1000;
 
+    /// <summary>The id of the device, or 0 for a device of its own.</summary>
+    public ulong Device { get; set; }
+
     /// <summary>All opens and measurements block while this event is not set.</summary>
     public ManualResetEventSlim Responsive { get; } = new(true);
 
@@ -48,13 +51,10 @@ internal sealed class SmallVolume() : ForwardingVolume(LocalVolume.Instance)
 
         var files = new DirectoryInfo(root).EnumerateFiles("*", SearchOption.AllDirectories);
         var used = files.Where(file => !file.Name.Contains('.', StringComparison.Ordinal)).Sum(LengthOf);
-        return new DiskSpace(
-            Capacity,
-            Capacity - (ulong)Math.Max(0, used - HoleBytes),
-            1000,
-            FreeInodes,
-            TimeSpan.Zero
-        );
+        return new DiskSpace(Capacity, Capacity - (ulong)Math.Max(0, used - HoleBytes), 1000, FreeInodes, TimeSpan.Zero)
+        {
+            Device = Device,
+        };
     }
 
     public override IVolumeFile Open(

@@ -44,6 +44,19 @@ public sealed class EncryptionProbeTests : IDisposable
     }
 
     [Fact]
+    public void Partitions_and_volumes_of_one_disk_have_the_same_disk()
+    {
+        var disk = Disk();
+
+        Assert.Single(DisksOf(disk));
+        Assert.Equal(DisksOf(disk), DisksOf(Mapping(Lvm, Mapping(Luks, Partition(disk)))));
+        Assert.NotEqual(DisksOf(disk), DisksOf(Partition(Disk())));
+
+        List<string> DisksOf(string device) =>
+            [.. BlockDevice.Of(new(8, (uint)_devices.IndexOf(device)), _sysfs.Path).FindDisks()];
+    }
+
+    [Fact]
     public void A_file_system_without_a_device_is_not_encrypted() =>
         Assert.Equal(EncryptionKind.None, BlockDevice.Of(new(0, 45), _sysfs.Path).DetectEncryption());
 

@@ -169,6 +169,22 @@ public sealed class DefaultReplicasTests
         }
     }
 
+    [Theory]
+    [InlineData("drain")]
+    [InlineData("draindead")]
+    public void A_drain_gives_up_the_second_replica_only_if_the_instance_asks_for_one(string status)
+    {
+        Run("config replicas 2");
+        Site.AddFilesystem(2, node: 1);
+        var content = Put("/eos/dev/f");
+
+        Run($"fs config 2 configstatus={status}");
+        Assert.Equal(2, Site.Facts.Places.Evaluate(content).Wanted);
+
+        Run("config replicas 1");
+        Assert.Equal(1, Site.Facts.Places.Evaluate(content).Wanted);
+    }
+
     private Report Run(string command) => _lab.Run(Root, command);
 
     private Content Put(string path)
