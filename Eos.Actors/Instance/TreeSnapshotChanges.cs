@@ -89,6 +89,7 @@ internal static class TreeSnapshotChanges
         var changed = tree with
         {
             Schedule = schedule,
+            StartsAt = 0,
             ScheduledAt = tree.HasSchedule && tree.Snapshots.Any(one => one.IsScheduled) ? tree.ScheduledAt : 0,
             Snapshots = [.. tree.Snapshots.Select(WithGrace)],
         };

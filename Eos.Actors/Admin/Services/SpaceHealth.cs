@@ -28,9 +28,9 @@ internal static class SpaceHealth
                     $"Remove files, or raise the limit with 'eos space config {name} space.nominalsize=SIZE'."
                 );
             else if (LacksFreeSpace(space, choice.Layout, places, 0))
-                yield return Full(HealthLevel.Fail, $"space {name} is full");
+                yield return Full(HealthLevel.Fail, $"space {name} is full", facts);
             else if (LacksFreeSpace(space, choice.Layout, places, NearlyFull))
-                yield return Full(HealthLevel.Warning, $"space {name} is nearly full");
+                yield return Full(HealthLevel.Warning, $"space {name} is nearly full", facts);
 
             var stuck = space.ByGroup.Values.SelectMany(group =>
                 FindIrreplaceable(group, space.Extent, choice.Layout, places)
@@ -125,6 +125,11 @@ internal static class SpaceHealth
             : [.. byFitness[false].Select(seat => seat.Fs).Where(fs => places.PresenceOf(fs) == Presence.Online)];
     }
 
-    private static HealthProblem Full(HealthLevel level, string text) =>
-        new(level, "placement", text, "See 'eos fs ls'; add filesystems, or remove files.");
+    private static HealthProblem Full(HealthLevel level, string text, OperationFacts facts)
+    {
+        var advice = "See 'eos fs ls'; add filesystems, or remove files.";
+        if (facts.Snapshots.Trees.Values.Any(tree => !tree.Snapshots.IsEmpty))
+            advice += " Snapshots keep removed files; see 'eos snapshot ls', and free them with 'eos snapshot rm'.";
+        return new(level, "placement", text, advice);
+    }
 }

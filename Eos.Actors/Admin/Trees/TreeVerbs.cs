@@ -108,7 +108,13 @@ internal static class TreeVerbs
     private static async Task<IFinal> AddAsync(TreeOperation operation)
     {
         var outer = operation.Top is { EnclosingTree: { Value: > 0 } id } ? await operation.PathOfAsync(id) : "";
-        return await operation.ChangeAsync((top, now) => Add(top with { EnclosingPath = outer }, now));
+        return await operation.ChangeAsync(
+            (top, now) =>
+                top.SettingsIn(now) is { IsUnread: true, IsClosed: true } tree
+                && !operation.AdminContext.Has("snapshots")
+                    ? top.Set(tree with { IsUnread = false })
+                    : Add(top with { EnclosingPath = outer }, now)
+        );
     }
 
     private static Revision RejectNesting(TreeTop top, TreeSettings outer) =>

@@ -84,6 +84,10 @@ internal sealed record TreeSnapshotSettings(ulong Top)
     /// <summary>The time of the last scheduled snapshot, in Unix seconds.</summary>
     public long ScheduledAt { get; init; }
 
+    /// <summary>The time before which no scheduled snapshot is due, in Unix seconds, or 0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long StartsAt { get; init; }
+
     /// <summary>The size of the preserved files at which no further snapshot is created, or 0 for no limit.</summary>
     public ulong MaxBytes { get; init; }
 
@@ -118,7 +122,7 @@ internal sealed record TreeSnapshotSettings(ulong Top)
 
     public static TreeSnapshotSettings Parse(string text) => JsonSerializer.Deserialize<TreeSnapshotSettings>(text)!;
 
-    public bool IsDue(long now) => PausedAt == 0 && Schedule.IsDue(ScheduledAt, now);
+    public bool IsDue(long now) => PausedAt == 0 && now >= StartsAt && Schedule.IsDue(ScheduledAt, now);
 
     public bool IsFull(HeldSpace held) =>
         (MaxBytes > 0 && held.Bytes >= MaxBytes) || (MaxPercent > 0 && held.Reaches(MaxPercent));

@@ -32,6 +32,9 @@ internal sealed record TreeSettings(TreeState State)
     /// <summary>Whether the tree's directory marks and feed rows are being removed.</summary>
     public bool IsEnding { get; init; }
 
+    /// <summary>Whether the tree exists for snapshots and its feed has had no reader, so it keeps no changes.</summary>
+    public bool IsUnread { get; init; }
+
     /// <summary>The tree's term, which increases with each failover.</summary>
     public ulong Term { get; init; }
 
@@ -58,11 +61,13 @@ internal sealed record TreeSettings(TreeState State)
             IsReady = fields.Contains("ready"),
             IsOpen = fields.Contains("open"),
             IsEnding = fields.Contains("ending"),
+            IsUnread = fields.Contains("unread"),
             WatchedUntil = fields is [.., "watched", var end] ? long.Parse(end, CultureInfo.InvariantCulture) : 0,
         };
     }
 
     public override string ToString() =>
         $"{State} {Term} {Number}{(IsReady ? " ready" : "")}{(IsOpen ? " open" : "")}{(IsEnding ? " ending" : "")}"
+        + (IsUnread ? " unread" : "")
         + (WatchedUntil > 0 ? $" watched {WatchedUntil}" : "");
 }

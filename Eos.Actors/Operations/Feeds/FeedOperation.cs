@@ -28,13 +28,25 @@ internal abstract class FeedOperation(IPathRequest request, VirtualIdentity who,
             )
         )
             return Refuse(Errno.AccessDenied, $"{path}: needs root, or a token from 'eos token --tree --owner root'");
-        return Facts.View().Configuration.Trees.GetValueOrDefault(directory.Tree) switch
+
+        // A bucket's own feed serves until the tree that absorbs it is ready.
+        var trees = Facts.View().Configuration.Trees;
+        if (trees.GetValueOrDefault(directory.Tree) is { IsReady: false } && FindAbsorbedTree(directory) is not null)
+            directory = directory with { Tree = directory.Id };
+        return trees.GetValueOrDefault(directory.Tree) switch
         {
             null or { IsEnding: true } => Refuse(Errno.NotSupported, $"{path}: is not in a tree; see 'eos tree add'"),
             { IsReady: false } => Refuse(Errno.TryAgain, $"{path}: its tree is not ready yet"),
             var tree => await RunAsync(directory, tree),
         };
     }
+
+    /// <summary>Returns the tree of a bucket that has become part of another tree, or null.</summary>
+    protected TreeSettings? FindAbsorbedTree(DirectoryRecord directory) =>
+        directory.Tree != directory.Id
+        && Facts.View().Configuration.Trees.GetValueOrDefault(directory.Id) is { IsOpen: true, IsEnding: false } own
+            ? own
+            : null;
 
     protected abstract Task<IFinal> RunAsync(DirectoryRecord directory, TreeSettings tree);
 }

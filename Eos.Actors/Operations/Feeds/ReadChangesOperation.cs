@@ -24,11 +24,47 @@ internal sealed class ReadChangesOperation(ReadChanges request, VirtualIdentity 
 
     protected override async Task<IFinal> RunAsync(DirectoryRecord directory, TreeSettings tree)
     {
-        var (id, pause) = (directory.Tree, Facts.DeletionPause);
-        if (pause.Check(DeletionKind.Cleanup) == PauseCause.Starting)
+        if (Facts.DeletionPause.Check(DeletionKind.Cleanup) == PauseCause.Starting)
             return new Unknown(Op, "the node is starting");
-        var store = $"{Store} {pause.Restores}";
-        var feed = MirrorKeys.Digest($"{store} {id} {tree.Number}")[..12];
+        if (tree.IsUnread && !await TryKeepChangesAsync(directory.Tree))
+            return new Unknown(Op, "the metadata store does not respond");
+        if (
+            FindAbsorbedTree(directory) is not { } own
+            || !request.Since.StartsWith(FeedOf(directory.Id, own), StringComparison.Ordinal)
+        )
+            return await ReadPageAsync(directory, tree);
+
+        // An absorbed feed gets no further changes, and continues at the start of the enclosing one.
+        var read = await ReadPageAsync(directory with { Tree = directory.Id }, own);
+        return read is Changes { Page: { HasMore: false } page } last
+            ? last with
+            {
+                Page = page with { Cursor = $"{FeedOf(directory.Tree, tree)}-0", HasMore = true },
+            }
+            : read;
+    }
+
+    private string RestoredStore => $"{Store} {Facts.DeletionPause.Restores}";
+
+    /// <summary>Returns the first part of a feed's cursors.</summary>
+    private string FeedOf(DirectoryId id, TreeSettings tree) =>
+        MirrorKeys.Digest($"{RestoredStore} {id} {tree.Number}")[..12];
+
+    private async Task<bool> TryKeepChangesAsync(DirectoryId tree)
+    {
+        var key = TreeSettings.KeyOf(tree);
+        var change = new InstanceProtocol.Change(Facts.NewOp(), now =>
+            now[TreeSettings.Section, key] is { } text && TreeSettings.Parse(text) is { IsUnread: true } unread
+                ? Revision.Set(TreeSettings.Section, key, $"{unread with { IsUnread = false }}")
+                : Revision.None
+        );
+        return await Context.AskInstanceAsync(change) is InstanceProtocol.Changed;
+    }
+
+    private async Task<IFinal> ReadPageAsync(DirectoryRecord directory, TreeSettings tree)
+    {
+        var id = directory.Tree;
+        var feed = FeedOf(id, tree);
         var last = await Context.ReadRowsAsync(Feeds.Index, Feeds.Key(id), default, 1)
             is { Rows: [{ Key.Length: sizeof(ulong) } head] }
             ? Keys.Number(head.Value.Span)
@@ -64,7 +100,7 @@ internal sealed class ReadChangesOperation(ReadChanges request, VirtualIdentity 
             }
         }
 
-        return new Changes(Op, new ChangePage([.. changes], $"{feed}-{since}", since < last), id, store)
+        return new Changes(Op, new ChangePage([.. changes], $"{feed}-{since}", since < last), id, RestoredStore)
         {
             Rows = [.. named],
             Term = tree.State == TreeState.Following ? 0 : tree.Term,

@@ -80,15 +80,21 @@ internal sealed class DefaultSnapshots(OperationFacts facts, IOperationContext c
         }
     }
 
-    /// <summary>The directory is still empty, so the first snapshot is due only at the next full hour.</summary>
+    /// <summary>The directory is still empty, so the first snapshot is due only after a whole hour.</summary>
     private Revision Schedule(InstanceState now, EosPath path, DirectoryId top, DirectoryId mark)
     {
-        var tree = new TreeSettings(TreeState.Writable) { Number = now.Changes + 1, IsReady = true };
+        var tree = new TreeSettings(TreeState.Writable)
+        {
+            Number = now.Changes + 1,
+            IsReady = true,
+            IsUnread = true,
+        };
         var snapshots = new TreeSnapshotSettings(top.Value)
         {
             State = TreeSnapshotState.Ready,
             Schedule = TreeSnapshotSchedule.Default,
             ScheduledAt = Facts.Now.Seconds,
+            StartsAt = (Facts.Now + TimeSpan.FromHours(1)).Seconds,
             MaxPercent = TreeSnapshotSettings.DefaultMaxPercent,
         };
         return TreeSnapshotTable

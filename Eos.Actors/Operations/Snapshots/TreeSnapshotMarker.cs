@@ -51,6 +51,12 @@ internal sealed class TreeSnapshotMarker(DirectoryId mark, OperationFacts facts,
             : OtherTreeError(entry.Name);
     }
 
+    /// <summary>Marks a whole tree, and leaves its tape directories out of the snapshots.</summary>
+    /// <inheritdoc cref="MarkAsync" path="/returns"/>
+    public async Task<Refusal?> MarkTreeAsync(string path, DirectoryId top) =>
+        (mark == default ? null : await new TapeExclusions(Facts, Context).ExcludeAsync(path, top))
+        ?? await MarkAsync(path, top);
+
     /// <summary>
     /// Walks the tree until all directories have the mark, because unmarked ones may get children meanwhile.
     /// </summary>

@@ -1,4 +1,5 @@
 using Eos.Api;
+using Eos.Client;
 using Eos.Instance;
 using Eos.Kernel;
 using Eos.Kv;
@@ -46,7 +47,8 @@ internal sealed class TreeMaintainer(TreeDependencies dependencies, DirectoryId 
             await FollowMovesAsync(cancel);
         if (dependencies.Now - _trimmedAt >= TrimInterval)
         {
-            await TrimAsync();
+            await TrimAsync(cancel);
+            await EndIfAbsorbedAsync(cancel);
             await EndIfTopIsRemovedAsync(cancel);
             if (settings.WatchedUntil > 0 && settings.WatchedUntil < dependencies.Now.Seconds)
                 await dependencies.ChangeInstanceAsync(now => EndWatch(top, settings, now), cancel);
@@ -92,7 +94,18 @@ internal sealed class TreeMaintainer(TreeDependencies dependencies, DirectoryId 
             return;
         var marker = new TreeMarker(dependencies, top, isArrival: false);
         await marker.MarkAsync(top, cancel);
-        if (await FindConflictAsync(marker, cancel) is { } conflict)
+        var conflict = await FindConflictAsync(marker, cancel);
+        if (conflict is null && !settings.IsOpen && marker.OpenTrees.ToList() is [_, ..] buckets)
+        {
+            // Buckets give up their own trees last, so that other conflicts leave them as they were.
+            if (buckets.Exists(bucket => dependencies.TreeOf(bucket) is { IsReady: false }))
+                return;
+            foreach (var bucket in buckets)
+                await marker.MarkAsync(bucket, cancel);
+            conflict = await FindConflictAsync(marker, cancel);
+        }
+
+        if (conflict is not null)
         {
             var path = await dependencies.RunAsync(steps => steps.PathOfAsync(new(conflict.Directory, "")), cancel);
             await SaveAsync(Status with { Error = $"{path} {conflict.Reason}" });
@@ -107,7 +120,7 @@ internal sealed class TreeMaintainer(TreeDependencies dependencies, DirectoryId 
         if (settings.IsOpen)
             return null;
         if (marker.OtherTree != default)
-            return new(marker.OtherTree, "is already a tree or a bucket with notifications or listeners");
+            return new(marker.OtherTree, "is already a tree");
         if (await marker.FindCrossingLinkAsync(cancel) is { } directory)
             return new(directory, "has a hard link to a file outside the tree");
         return null;
@@ -162,9 +175,10 @@ internal sealed class TreeMaintainer(TreeDependencies dependencies, DirectoryId 
         await SaveAsync(Status with { Marking = 0 });
     }
 
-    private async Task TrimAsync()
+    private async Task TrimAsync(CancellationToken cancel)
     {
         var oldest = dependencies.Pause.ExpiryTime(dependencies.Now) - dependencies.Feed.Keep;
+        var isUnread = await IsUnreadAsync(cancel);
         for (var limit = 1; ; limit = FeedProtocol.MaxNames)
         {
             var page = await dependencies.ScanAsync(Feeds.Index, Feeds.Changes(top), limit: limit);
@@ -172,7 +186,7 @@ internal sealed class TreeMaintainer(TreeDependencies dependencies, DirectoryId 
                 .Rows.Select(row => (row.Key, Number: Feeds.NumberOf(row), Row: FeedRow.Codec.Decode(row.Value)))
                 .TakeWhile(one =>
                     one.Number <= Status.Cursor
-                    && (one.Row.Time < oldest || Status.Cursor - one.Number >= dependencies.Feed.MaxRows)
+                    && (isUnread || one.Row.Time < oldest || Status.Cursor - one.Number >= dependencies.Feed.MaxRows)
                 )
                 .ToList();
             if (old.Count == 0)
@@ -189,6 +203,45 @@ internal sealed class TreeMaintainer(TreeDependencies dependencies, DirectoryId 
         }
 
         _trimmedAt = dependencies.Now;
+    }
+
+    /// <summary>
+    /// Reads the stored configuration. A first reader changes it before it gets a cursor, so that cursor is not older
+    /// than the maintainer's.
+    /// </summary>
+    private async Task<bool> IsUnreadAsync(CancellationToken cancel)
+    {
+        if (
+            !settings.IsUnread || (await dependencies.ScanAsync(Feeds.Index, Feeds.Changes(top), limit: 1)).Rows.IsEmpty
+        )
+            return false;
+
+        var stored = await dependencies.ChangeInstanceAsync(_ => Revision.None, cancel);
+        return stored[TreeSettings.Section, TreeSettings.KeyOf(top)] == $"{settings}";
+    }
+
+    /// <summary>Ends a bucket's tree that another has absorbed, once its webhooks read the feed of that tree.</summary>
+    private async Task EndIfAbsorbedAsync(CancellationToken cancel)
+    {
+        if (!settings.IsOpen)
+            return;
+        var record = await dependencies.RunAsync(steps => steps.FindAsync(top), cancel);
+        if (record is null || record.Tree == top || dependencies.TreeOf(record.Tree) is { IsReady: false })
+            return;
+        if (dependencies.TreeOf(record.Tree) is { IsEnding: false } && await HasWebhookOnOwnFeedAsync(cancel))
+            return;
+
+        await dependencies.ChangeAsync(top, settings.Number, tree => tree with { IsEnding = true }, cancel);
+    }
+
+    private async Task<bool> HasWebhookOnOwnFeedAsync(CancellationToken cancel)
+    {
+        if (await dependencies.ReadAsync<NotifierStatus>(TreeRows.Key(top, TreeRows.Notifier)) is not { } status)
+            return false;
+
+        var head = (await dependencies.Client.ReadChangesAsync($"cid:{top.Value}", "", cancel)).Cursor;
+        var cursors = status.Webhooks?.Values ?? [status.Cursor];
+        return cursors.Any(cursor => cursor.Split('-')[0] != head.Split('-')[0]);
     }
 
     private async Task EndIfTopIsRemovedAsync(CancellationToken cancel)

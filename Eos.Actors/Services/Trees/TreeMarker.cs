@@ -13,8 +13,11 @@ internal sealed class TreeMarker(TreeDependencies dependencies, DirectoryId tree
 
     private readonly List<TreeName> _links = [];
 
-    /// <summary>The root of a nested tree that was found and left unchanged, or 0.</summary>
+    /// <summary>The root of a nested closed tree that was found and left unchanged, or 0.</summary>
     public DirectoryId OtherTree { get; private set; }
+
+    /// <summary>The nested trees that exist only for the events of a bucket. They were left unchanged too.</summary>
+    public HashSet<DirectoryId> OpenTrees { get; } = [];
 
     public async Task MarkAsync(DirectoryId top, CancellationToken cancel)
     {
@@ -32,8 +35,13 @@ internal sealed class TreeMarker(TreeDependencies dependencies, DirectoryId tree
                 _links.AddRange(page.Links.Select(link => after with { Name = link }).Take(MaxLinks - _links.Count));
                 foreach (var child in page.Children)
                 {
-                    if (dependencies.TreeOf(child.Id) is null)
+                    if (
+                        dependencies.TreeOf(child.Id) is not { } nested
+                        || await IsAbsorbedAsync(child.Id, nested, cancel)
+                    )
                         waiting.Push(new(child.Id, ""));
+                    else if (nested.IsOpen)
+                        OpenTrees.Add(child.Id);
                     else
                         OtherTree = child.Id;
                 }
@@ -49,8 +57,14 @@ internal sealed class TreeMarker(TreeDependencies dependencies, DirectoryId tree
                 await dependencies.RunAsync(steps => steps.TreeOfHiddenFileAsync(link.Directory, link.Name), cancel)
                     is { } other
                 && other != tree
+                && !OpenTrees.Contains(other)
             )
                 return link.Directory;
         return null;
     }
+
+    private async Task<bool> IsAbsorbedAsync(DirectoryId root, TreeSettings nested, CancellationToken cancel) =>
+        nested is { IsOpen: true, IsReady: true }
+        && await dependencies.RunAsync(steps => steps.FindAsync(root), cancel) is { } record
+        && record.Tree != root;
 }

@@ -68,7 +68,7 @@ internal sealed class TreeSnapshotWorker(TreeDependencies dependencies, Director
             async steps =>
                 await steps
                     .SnapshotMarker(with)
-                    .MarkAsync(await steps.PathOfAsync(new(new(tree.Top), "")), new(tree.Top)),
+                    .MarkTreeAsync(await steps.PathOfAsync(new(new(tree.Top), "")), new(tree.Top)),
             cancel
         );
 

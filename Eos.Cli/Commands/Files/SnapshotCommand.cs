@@ -220,12 +220,24 @@ internal static class SnapshotCommand
         CancellationToken cancel
     )
     {
-        var path = await TreeCommand.AddAsync(session, directory, cancel);
-        await WaitWhileAsync(session, path, "ending", cancel);
+        var path = await TreeCommand.AddAsync(session, directory, cancel, forSnapshots: true);
+        var before = await WaitWhileAsync(session, path, "ending", cancel);
         await session.Client.AdministerAsync(Noun, "enable", [path], options, cancel);
-        return (await WaitWhileAsync(session, path, "marking", cancel))?.ValueOf("error") is { Length: > 0 } error
-            ? throw new EosException(Errno.Invalid, $"{path} cannot have snapshots: {error}")
-            : path;
+        if ((await WaitWhileAsync(session, path, "marking", cancel))?.ValueOf("error") is { Length: > 0 } error)
+            throw new EosException(Errno.Invalid, $"{path} cannot have snapshots: {error}");
+        if (before?.ValueOf("state") != "ready")
+            await WarnOfExclusionsAsync(session, path, cancel);
+        return path;
+    }
+
+    /// <summary>Names the excluded directories, because enabling snapshots excludes those of tape.</summary>
+    private static async Task WarnOfExclusionsAsync(Session session, string path, CancellationToken cancel)
+    {
+        var listing = await session.Client.AdministerAsync(Noun, "ls", [path], null, cancel);
+        foreach (var excluded in listing.Records.Select(row => row.ValueOf("excluded")).Where(one => one.Length > 0))
+            session.Terminal.Error.WriteLine(
+                $"warning: snapshots leave out the contents of {PlainText.Name(excluded)}"
+            );
     }
 
     /// <summary>

@@ -131,11 +131,17 @@ internal static class TreeCommand
     }
 
     /// <summary>Adds a tree, waits until all its directories are marked, and returns its absolute path.</summary>
-    public static async Task<string> AddAsync(Session session, string directory, CancellationToken cancel)
+    /// <param name="forSnapshots">Whether the caller needs only the tree, and not its feed.</param>
+    public static async Task<string> AddAsync(
+        Session session,
+        string directory,
+        CancellationToken cancel,
+        bool forSnapshots = false
+    )
     {
         var path = session.Path(directory);
         await WaitWhileEndingAsync(session, path, cancel);
-        await session.Client.AdministerAsync("tree", "add", [path], null, cancel);
+        await session.Client.AdministerAsync("tree", "add", [path], forSnapshots ? [new("snapshots", "")] : [], cancel);
         using var progress = new ProgressLine(session);
         while (
             (await session.Client.AdministerAsync("tree", "ls", [path], null, cancel)).Records is [var tree]

@@ -134,6 +134,27 @@ public sealed class FeedTests(MountedInstance eos)
         );
 
     [FuseFact("curl", "python3")]
+    public Task Snapshots_of_the_instance_absorb_the_tree_of_a_bucket_and_lose_none_of_its_events() =>
+        eos.RunAsync(
+            $$"""
+            {{S3Functions}}
+            python3 -u $REPOSITORY/Eos.Tests/Support/Site/webhook.py > events & trap "kill $!" EXIT; soon test -s events
+            eos webhook add absorbed "http://127.0.0.1:$(head -1 events)/"; s3 absorbed -X PUT; echo text > f
+            silent notify absorbed "<QueueConfiguration><Queue>arn:eos:sqs::absorbed:webhook</Queue>
+                <Event>s3:ObjectCreated:*</Event></QueueConfiguration>"
+            for tree in $(eos tree ls -m | grep border=closed | grep -oP 'path=\K\S+'); do eos tree rm $tree; done
+            touch refusing; s3 absorbed/d/before -T f; soon grep -q refused events
+
+            eos snapshot schedule /eos/dev hourly=24 daily=30
+            s3 absorbed/d/after -T f; rm refusing; soon grep -q after events
+            is "Put d/before 5|Put d/after 5" "$(grep ^absorbed events | uniq | cut -d: -f2 | paste -sd'|')"
+            soon lacks s3/absorbed eos tree ls -m
+            s3 absorbed/d/last -T f; soon grep -q last events; lacks 'absorbed' eos health
+            silent notify absorbed ""; eos webhook rm absorbed; eos tree rm --snapshots /eos/dev
+            """
+        );
+
+    [FuseFact("curl", "python3")]
     public Task A_bucket_notifies_its_webhook_at_least_once_and_does_not_block_renames() =>
         eos.RunAsync(
             $$"""

@@ -75,7 +75,7 @@ internal sealed class SnapshotsInMemory
         Assert.IsType<Report>(Try($"enable {_top} --limit=0"));
         Assert.Null(InStore(store => store.CreateAsync()));
         var (mark, top) = (Mark, Top);
-        Assert.Null(Eos.Do(context => new TreeSnapshotMarker(mark, Eos.Facts, context).MarkAsync(_top, top)));
+        Assert.Null(Eos.Do(context => new TreeSnapshotMarker(mark, Eos.Facts, context).MarkTreeAsync(_top, top)));
         Change(_ => TreeSnapshotTable.Set(mark, Settings with { State = TreeSnapshotState.Ready }, ""));
         return this;
     }

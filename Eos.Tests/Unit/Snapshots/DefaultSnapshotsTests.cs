@@ -42,6 +42,72 @@ public class DefaultSnapshotsTests
     }
 
     [Fact]
+    public void The_first_snapshot_is_due_an_hour_after_the_creation_at_any_time_of_day()
+    {
+        var eos = NewInstance();
+        eos.Now += TimeSpan.FromSeconds(3599 - (eos.Now.Seconds % 3600));
+        Start(eos);
+        var tree = Assert.Single(eos.Facts.Snapshots.Trees.Values);
+
+        Assert.False(tree.IsDue(eos.Now.Seconds + 3599));
+        Assert.True(tree.IsDue(eos.Now.Seconds + 3600));
+    }
+
+    [Fact]
+    public void The_feed_keeps_changes_from_its_first_reader_or_tree_add_on()
+    {
+        _lab.Run(Root, $"tree add {Top} --snapshots");
+        Assert.True(IsUnread(_eos));
+        _lab.Run(Root, $"tree add {Top}");
+        Assert.False(IsUnread(_eos));
+
+        var other = NewInstance();
+        Start(other);
+        Assert.IsType<FeedProtocol.Changes>(other.Do(head => new FeedProtocol.ReadChanges(head, Top, "")));
+        Assert.False(IsUnread(other));
+
+        static bool IsUnread(NamespaceInMemory eos) => Assert.Single(eos.View.Configuration.Trees.Values).IsUnread;
+    }
+
+    [Fact]
+    public void A_full_space_names_the_snapshots_that_keep_removed_files()
+    {
+        PassHour();
+        var report = _eos.View.Filesystems[new FsId(1)].Report;
+        var full = report with { Usage = report.Usage with { Free = 0 }, Sequence = report.Sequence + 1 };
+        _eos.View = _eos.View.Apply(full, _eos.Now);
+
+        Assert.Contains(SpaceHealth.Problems(_eos.Facts), problem => problem.Advice.Contains("eos snapshot rm"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Snapshots_of_an_existing_instance_leave_out_its_tape_directories(bool isLinked)
+    {
+        var eos = new NamespaceInMemory { HasRoster = true };
+        var lab = new LabInMemory(eos);
+        const string template = $"{Top}/template",
+            path = $"{Archive}/below/f";
+        lab.Mkdir(Root, template);
+        lab.Mkdir(Root, Archive);
+        eos.Must(head => new ChangeAttributes(head, template, NoOptions.Add(TapeKey, "proto"), "", false));
+        var tape = isLinked ? NoOptions.Add("sys.attr.link", template) : NoOptions.Add(TapeKey, "proto");
+        eos.Must(head => new ChangeAttributes(head, Archive, tape, "", false));
+        lab.Mkdir(Root, $"{Archive}/below");
+        eos.Put(path);
+        Evict(eos, path);
+
+        var tree = new SnapshotsInMemory(eos, Top).Enable();
+        tree.Create("s");
+
+        var excluded = tree.Must("ls").Records.SelectMany(row => row.Pairs).Where(pair => pair.Key == "excluded");
+        Assert.Equal([Archive, template], excluded.Select(pair => pair.Value));
+        eos.Put($"{Archive}/below/g");
+        Evict(eos, $"{Archive}/below/g");
+    }
+
+    [Fact]
     public void A_start_completes_a_creation_that_was_interrupted_at_any_step()
     {
         for (var steps = 0; ; steps++)
@@ -188,9 +254,7 @@ public class DefaultSnapshotsTests
         const string path = $"{Archive}/f";
         _eos.Put(path);
         PassHour();
-        var file = Assert.IsType<FileInformation>(_eos.Do(head => new Inform(head, path))).File;
-        _eos.Must(head => new WorkflowProtocol.CauseEvent(head, path, "default", "archived", TapeCopy.VersionOf(file)));
-        Assert.IsType<Status>(_eos.Do(head => new WorkflowProtocol.Prepare(head, path, TapeStep.EvictNow, "")));
+        Evict(_eos, path);
     }
 
     [Fact]
@@ -205,6 +269,13 @@ public class DefaultSnapshotsTests
         _eos.Do(head => new ChangeAttributes(head, Lab, tape, "", false) { Recursive = true }, Ann);
 
         Assert.Equal(0, ExcludedDirectories.Of(_eos.Instance.State).Count);
+    }
+
+    private static void Evict(NamespaceInMemory eos, string path)
+    {
+        var file = Assert.IsType<FileInformation>(eos.Do(head => new Inform(head, path))).File;
+        eos.Must(head => new WorkflowProtocol.CauseEvent(head, path, "default", "archived", TapeCopy.VersionOf(file)));
+        Assert.IsType<Status>(eos.Do(head => new WorkflowProtocol.Prepare(head, path, TapeStep.EvictNow, "")));
     }
 
     private static NamespaceInMemory NewInstance()
