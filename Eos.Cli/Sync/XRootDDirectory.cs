@@ -64,6 +64,28 @@ internal sealed class XRootDDirectory(XRootDDirectory.Server server, string path
         return (status.Id, status.Modified.ToUnixTimeSeconds());
     }
 
+    /// <summary>
+    /// Throws unless listings will show all files. A redirector does not know of data servers that are down, so only
+    /// the user can say how many there are. EOS lists from its own namespace.
+    /// </summary>
+    /// <param name="expected">The number of data servers, or null if the user has not given it.</param>
+    public async Task RequireAllServersAsync(int? expected, CancellationToken cancel)
+    {
+        var locator = await CallAsync("", _ => server.Locator.Value, cancel);
+        if (locator is null || await EosCommands.IsEosAsync(server, cancel))
+            return;
+
+        _dataServers = [.. await CallAsync("", _ => locator.Locate(path + server.Query), cancel)];
+        var found = $"{PathOf("")}: the redirector knows {_dataServers.Count} data servers";
+        if (expected is null)
+            throw new EosException(
+                Errno.Invalid,
+                $"{found}, but not those that are down; give the number of all with --data-servers"
+            );
+        if (_dataServers.Count != expected)
+            throw new EosException(Errno.TryAgain, $"{found}, but --data-servers is {expected}");
+    }
+
     public async Task<List<SyncEntry>> ListAsync(CancellationToken cancel)
     {
         await RejectCycleAsync(cancel);

@@ -63,6 +63,12 @@ internal static class SyncCommand
             Description = "Remove nothing, and fail, if --delete would remove more than this number of entries.",
             HelpName = "n",
         };
+        var dataServers = new Option<int?>("--data-servers")
+        {
+            Description =
+                "The number of data servers behind an XRootD redirector, which must all be up. Required there for --delete and --exit-code.",
+            HelpName = "n",
+        };
         var bandwidth = Value(
             "--bwlimit",
             "Limit the total rate, in bytes per second, such as 20M. A number without a unit means KiB.",
@@ -104,6 +110,7 @@ internal static class SyncCommand
             owner,
             exclude,
             maxDelete,
+            dataServers,
             bandwidth,
             exitCode,
             all,
@@ -146,6 +153,8 @@ internal static class SyncCommand
                     throw new EosException(Errno.Invalid, "--owner and --endpoint apply only to S3 and XRootD sources");
                 if (parsed.GetValue(opaqueETags) && !typed[0].StartsWith(S3Bucket.Scheme, StringComparison.Ordinal))
                     throw new EosException(Errno.Invalid, "--opaque-etags applies only to S3 sources");
+                if (parsed.GetValue(dataServers) is not null && !(isForeign && XRootDDirectory.IsUrl(typed[0])))
+                    throw new EosException(Errno.Invalid, "--data-servers applies only to XRootD sources");
                 if (!OperatingSystem.IsLinux())
                     throw new EosException(Errno.NotSupported, "sync is supported only on Linux");
                 if (parsed.GetValue(jobs) is < 1 or > 256)
@@ -220,6 +229,10 @@ internal static class SyncCommand
                 var (remote, local) = isImport ? (to.Path, from?.Path) : (from!.Path, to.Path);
                 if (typed[0] != S3Bucket.Scheme)
                     await Overlap.RejectAsync(session.Client, remote, sourceParent, local, options, cancel);
+                var servers = parsed.GetValue(dataServers);
+                var needsAllFiles = options.Deletes || parsed.GetValue(exitCode) || servers is not null;
+                if (needsAllFiles && sourceParent is XRootDDirectory cluster)
+                    await cluster.RequireAllServersAsync(servers, cancel);
 
                 using var report = new SyncReport(
                     session,

@@ -293,8 +293,17 @@ public sealed class SyncTests(MountedInstance eos)
             done
             soon grep -q 'service enabled' cmsd0.log; url=root://localhost:${ports[0]}//t
 
-            eos sync $url $E/t --delete; is "a b both/a both/b own/b" "$(cd $B/t; find * -type f | sort | xargs)"
-            chmod 0 2/t/both; fails 'on the data server' eos sync $url $E/t --delete; eos stat $E/t/both/b
+            eos sync $url $E/t --delete --data-servers 2
+            is "a b both/a both/b own/b" "$(cd $B/t; find * -type f | sort | xargs)"
+
+            # A third server, which holds this file, is down.
+            eos touch $E/t/c
+            fails 'not those that are down' eos sync $url $E/t --delete
+            fails 'not those that are down' eos sync $url $E/t --dry-run --exit-code
+            fails 'knows 2 data servers' eos sync $url $E/t --delete --data-servers 3; eos stat $E/t/c
+
+            chmod 0 2/t/both; fails 'on the data server' eos sync $url $E/t --delete --data-servers 2
+            eos stat $E/t/both/b
             """
         );
 }
