@@ -1,3 +1,4 @@
+using Eos.Fst;
 using Eos.Kernel;
 using Microsoft.Win32.SafeHandles;
 
@@ -62,7 +63,7 @@ internal sealed class Spools(
     {
         if (_free.Count < MaxFree && !spool.MayHaveName)
         {
-            RandomAccess.SetLength(spool.Handle, 0);
+            spool.Clear();
             _free.Push(spool);
             return;
         }
@@ -76,6 +77,7 @@ internal sealed class Spools(
 internal sealed class Spool(Spools all, MessageKind id, SafeFileHandle handle) : IDisposable
 {
     private string? _keptAs;
+    private WrittenRanges? _written;
 
     /// <summary>Whether the kept file is a copy, which misses later writes.</summary>
     private bool _isKeptAsCopy;
@@ -87,27 +89,47 @@ internal sealed class Spool(Spools all, MessageKind id, SafeFileHandle handle) :
 
     public SafeFileHandle Handle => handle;
 
+    /// <summary>The checksums of this worker's writes. Data from the previous worker has none.</summary>
+    private WrittenRanges Written => _written ??= new WrittenRanges(default, ReadUnchecked, ReadUnchecked);
+
     public void Write(long offset, ReadOnlySpan<byte> bytes)
     {
         try
         {
+            // The checksum follows the write, because the earlier data must stay readable if the disk is full.
+            Written.Forget(offset, offset + bytes.Length);
             RandomAccess.Write(Handle, bytes, offset);
+            Written.Add(bytes, offset);
         }
         catch (ArgumentOutOfRangeException)
         {
             throw new EosException(Errno.FileTooLarge, $"offset {offset} exceeds the max size of a spool file");
         }
+        catch (DiskFault)
+        {
+            throw MismatchError();
+        }
     }
 
     /// <summary>Reads a range that was written before.</summary>
+    /// <exception cref="IOException">The local disk has other bytes than were written.</exception>
     public void Read(long offset, Span<byte> into)
     {
-        for (int done = 0, read; done < into.Length; done += read)
+        try
         {
-            read = RandomAccess.Read(Handle, into[done..], offset + done);
-            if (read == 0)
-                throw new EndOfStreamException("unexpected end of a spool file");
+            for (var done = 0; done < into.Length; )
+                done += Written.Read(into[done..], offset + done);
         }
+        catch (DiskFault)
+        {
+            throw MismatchError();
+        }
+    }
+
+    public void Clear()
+    {
+        _written = null;
+        RandomAccess.SetLength(Handle, 0);
     }
 
     /// <summary>Makes the given ranges outlast the mount, at their offsets in a private file.</summary>
@@ -133,6 +155,13 @@ internal sealed class Spool(Spools all, MessageKind id, SafeFileHandle handle) :
 
     public void Dispose() => all.Free(this);
 
+    private static IOException MismatchError() => new("checksum mismatch in a spool file", (int)Errno.InputOutput);
+
+    private int ReadUnchecked(Span<byte> into, long offset) =>
+        RandomAccess.Read(Handle, into, offset) is > 0 and var count
+            ? count
+            : throw new EndOfStreamException("unexpected end of a spool file");
+
     /// <summary>Copies the data, for a spool on a file system without <c>O_TMPFILE</c>.</summary>
     private void CopyTo(string path, IEnumerable<(long Start, long End)> ranges)
     {
@@ -140,11 +169,11 @@ internal sealed class Spool(Spools all, MessageKind id, SafeFileHandle handle) :
         var buffer = new byte[1 << 20];
         foreach (var (start, end) in ranges)
         {
-            for (var at = start; at < end; at += buffer.Length)
+            for (var at = start; at < end; )
             {
-                var piece = buffer.AsSpan(0, (int)Math.Min(buffer.Length, end - at));
-                Read(at, piece);
-                RandomAccess.Write(copy, piece, at);
+                var count = ReadUnchecked(buffer.AsSpan(0, (int)Math.Min(buffer.Length, end - at)), at);
+                RandomAccess.Write(copy, buffer.AsSpan(0, count), at);
+                at += count;
             }
         }
 

@@ -46,6 +46,13 @@ internal sealed class WrittenRanges(FileId file, WrittenRanges.Reader readUnchec
         }
     }
 
+    /// <summary>Forgets a range before it is overwritten, so that <see cref="Add"/> can follow the write.</summary>
+    public void Forget(long start, long end)
+    {
+        for (var block = start / BlockSize; block * BlockSize < end; block++)
+            Remove(block, start, end);
+    }
+
     /// <summary>Forgets everything from an offset on. Call it before the data is truncated.</summary>
     public void CutAt(long length)
     {

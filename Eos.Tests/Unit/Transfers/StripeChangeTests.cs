@@ -99,6 +99,38 @@ public sealed class StripeChangeTests
     }
 
     [Fact]
+    public async Task A_bit_that_flips_in_a_running_update_fails_it_and_leaves_the_file_unchanged()
+    {
+        using var files = new StripedFiles("rs:2+1");
+        var bytes = HttpFiles.Bytes(1, 300_000);
+        var stored = await files.StoreAsync(bytes);
+        await using (var file = await files.OpenUpdateAsync(stored))
+        {
+            Assert.Null(await file.WriteAsync(0, new ReadOnlySequence<byte>(HttpFiles.Bytes(2, 3 << 20)), default));
+            var scratch = files
+                .Gates.Select(gate => Path.GetDirectoryName(((Eos.Fst.FolderDisk)gate.Disk).PathOf(stored.File))!)
+                .SelectMany(folder => Directory.GetFiles(folder, "*.part"));
+            using (
+                var handle = File.OpenHandle(
+                    Assert.Single(scratch),
+                    FileMode.Open,
+                    FileAccess.ReadWrite,
+                    FileShare.ReadWrite
+                )
+            )
+            {
+                var one = new byte[1];
+                Assert.Equal(1, RandomAccess.Read(handle, one, 100_000));
+                RandomAccess.Write(handle, [(byte)(one[0] ^ 1)], 100_000);
+            }
+
+            Assert.Equal(Errno.InputOutput, (await file.CloseAsync(default)).Refusal?.Why);
+        }
+
+        Assert.Equal(bytes, (await files.ReadAsync(stored, 0, 0, bytes.Length + 1)).Value);
+    }
+
+    [Fact]
     public async Task Stripes_of_different_generations_are_never_combined()
     {
         using var files = new StripedFiles("rs:2+1");
