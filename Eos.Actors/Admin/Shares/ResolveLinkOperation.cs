@@ -40,8 +40,9 @@ internal sealed class ResolveLinkOperation(AdminFacts admin, OperationFacts fact
         if (end is not (null or Refused { Why: Errno.NoEntry }))
             return end;
         var tree = (found as FoundDirectory)?.Tree ?? default;
+        var newFolders = 0ul;
         if (Admin.Option("folder") is { Length: > 0 } folder)
-            directory = await PlaceFolderAsync(folders, folder);
+            (directory, newFolders) = await PlaceFolderAsync(folders, folder);
 
         // Otherwise the link could refill all that was removed from the directory, on top of its limit.
         var usage = ShareLink.UsageOf(counts.Files + tree.Files + tree.Directories, counts.Bytes + tree.Bytes);
@@ -59,22 +60,27 @@ internal sealed class ResolveLinkOperation(AdminFacts admin, OperationFacts fact
         var record = AdminRecord
             .Empty.Add("path", path)
             .Add("token", ShareLinks.UploadTokenOf(share, path, Facts))
-            .Add("left", share.BytesLeft(usage));
+            .Add("left", share.BytesLeft(usage))
+            .Add("folders", newFolders);
         return new Report(Op, [record], []);
     }
 
     /// <summary>Gives a suffix to each name that a file has. It is the same for all files of the folder.</summary>
-    private async Task<EosPath> PlaceFolderAsync(EosPath path, string folder)
+    /// <returns>The folder's path, and the number of its directories that do not exist yet.</returns>
+    private async Task<(EosPath Path, ulong Missing)> PlaceFolderAsync(EosPath path, string folder)
     {
+        var missing = 0ul;
         foreach (var name in folder.Split('/'))
         {
             var (found, _) = await StatEntryAsync(path.Child(name));
+            if (found is not FoundDirectory)
+                missing++;
             path = path.Child(
                 found is FoundFile { Record: var file } ? $"{name}-{Passwords.DigestOf($"{file.Id}")[..8]}" : name
             );
         }
 
-        return path;
+        return (path, missing);
     }
 
     private Revision CountFrom(ulong usage, Share share, InstanceState instance)

@@ -51,12 +51,17 @@ internal sealed class LinkUploads
         RequireRoom(size, link.UploadLimit);
 
         // The reservation comes first, so that every other upload is either reserved or in the directory's usage.
-        var usage = ShareLink.UsageOf(1, size);
-        var reserved = _running.AddOrUpdate(link.Id, usage, (_, sum) => sum + usage) - usage;
+        var maxUsage = ShareLink.UsageOf((ulong)names.Length, size);
+        var reserved = _running.AddOrUpdate(link.Id, maxUsage, (_, sum) => sum + maxUsage) - maxUsage;
         try
         {
-            var (path, token, left) = await link.PlanUploadAsync(names);
-            RequireRoom(reserved + size, LimitByRecent(link, left));
+            var (path, token, left, newFolders) = await link.PlanUploadAsync(names);
+            var folderUsage = ShareLink.UsageOf(newFolders, 0);
+            left = LimitByRecent(link, left);
+            RequireRoom(reserved + folderUsage + size, left);
+            if (newFolders > 0) // The folders stay even if the upload fails.
+                RecordRecent(link, left, folderUsage);
+
             var (client, cancel) = (link.ClientFor(token), http.RequestAborted);
             if (names.Length > 1)
                 await client.MakeDirectoryAsync(NamespaceCall.ParentOf(path), parents: true, cancel: cancel);
@@ -69,11 +74,11 @@ internal sealed class LinkUploads
             RequireRoom(size, left);
             await file.CommitAsync(cancel);
             if (names.Length > 1 || _recent.ContainsKey(link.Id))
-                RecordRecent(link, left, usage);
+                RecordRecent(link, left, ShareLink.UsageOf(1, size));
         }
         finally
         {
-            _running.AddOrUpdate(link.Id, 0UL, (_, sum) => sum - usage);
+            _running.AddOrUpdate(link.Id, 0UL, (_, sum) => sum - maxUsage);
             _running.TryRemove(KeyValuePair.Create(link.Id, 0UL));
         }
 

@@ -41,7 +41,7 @@ internal sealed class OpenedLink(HttpContext http, ConsoleDependencies dependenc
 
     /// <summary>Returns an unused path for a file, the token that creates it, and the link's remaining bytes.</summary>
     /// <param name="names">The folders that the sender has put the file in, and then its name.</param>
-    public async Task<(string Path, string Token, ulong Left)> PlanUploadAsync(string[] names)
+    public async Task<(string Path, string Token, ulong Left, ulong NewFolders)> PlanUploadAsync(string[] names)
     {
         var folder = string.Join('/', names[..^1]);
         var plan = await ResolveAsync(
@@ -49,7 +49,7 @@ internal sealed class OpenedLink(HttpContext http, ConsoleDependencies dependenc
             dependencies,
             [new("code", code), new("name", names[^1]), new("folder", folder)]
         );
-        return (plan["path"]!, plan["token"]!, NumberOf(plan["left"]));
+        return (plan["path"]!, plan["token"]!, NumberOf(plan["left"]), NumberOf(plan["folders"]));
     }
 
     public EosClient ClientFor(string token)

@@ -67,6 +67,18 @@ public sealed class GuideLinkTests(GuideNode node) : IClassFixture<GuideNode>
         await AssertStatusAsync(413, $"-T big {link}/a/b/c/second", $"-T big {link}/third");
     }
 
+    [CurlFact]
+    public async Task New_folders_count_against_the_limit_at_once()
+    {
+        const string deep = "b/c/d/e/f/g/h/i/j/k/l/m/n/o/empty";
+        var link = await CreateAsync("deep", "--upload 100k");
+        await node.RunAsync(": > empty");
+
+        await AssertStatusAsync(201, $"-T empty {link}/first/{deep}");
+        await AssertStatusAsync(413, $"-T empty {link}/second/{deep}");
+        await AssertStatusAsync(201, $"-T empty {link}/first/{deep}");
+    }
+
     [ChromiumFact]
     public async Task A_browser_sends_a_folder_with_its_modification_times()
     {

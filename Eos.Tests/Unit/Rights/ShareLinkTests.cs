@@ -154,9 +154,10 @@ public sealed class ShareLinkTests
 
         var plan = Resolve($"{code} --name=f --folder=photos/day");
 
-        Assert.Equal($"{folder}/f", plan["path"]);
+        Assert.Equal(($"{folder}/f", "2"), (plan["path"], plan["folders"]));
         Assert.IsType<Done>(Eos.Do(new MakeDirectory(Bearing(plan["token"]!), folder, true, null)));
         Assert.IsType<Refused>(Eos.Do(new MakeDirectory(Bearing(plan["token"]!), $"{Top}/photos/day", true, null)));
+        Assert.Equal("1", Resolve($"{code} --name=f --folder=photos/night")["folders"]);
     }
 
     [Fact]
