@@ -115,9 +115,7 @@ public sealed class OpenedFile : IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// Discards the changes since the last sync and rejects further ones. Call it when your own code fails.
-    /// </summary>
+    /// <summary>Discards the changes since the last sync and rejects further ones.</summary>
     public async Task AbortAsync()
     {
         CallerContext.Leave();
@@ -126,15 +124,23 @@ public sealed class OpenedFile : IAsyncDisposable
     }
 
     /// <summary>
-    /// Syncs pending changes and throws if the sync fails. Nothing is committed if an earlier call failed. If the token
-    /// of the open or of a pending change is canceled, it discards the changes and throws
-    /// <see cref="OperationCanceledException"/>.
+    /// Closes the file. It never commits, because it cannot know whether an exception has interrupted the changes. Call
+    /// <see cref="SyncAsync"/> or <see cref="AbortAsync"/> first.
     /// </summary>
+    /// <exception cref="InvalidOperationException">Pending changes were discarded.</exception>
+    /// <exception cref="OperationCanceledException">The discarded changes were canceled.</exception>
     public async ValueTask DisposeAsync()
     {
         CallerContext.Leave();
-        if (_failure is null)
-            await SyncAsync(_tokens.FirstOrDefault(token => token.IsCancellationRequested));
+        if (_changes is null)
+            return;
+
+        var canceled = _tokens.FirstOrDefault(token => token.IsCancellationRequested);
+        await AbortAsync();
+        canceled.ThrowIfCancellationRequested();
+        throw new InvalidOperationException(
+            $"{_path}: changes were discarded, because the file was disposed without SyncAsync or AbortAsync"
+        );
     }
 
     private Task CommitAsync(CancellationToken cancel) =>

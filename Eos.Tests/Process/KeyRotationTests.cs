@@ -39,6 +39,7 @@ public sealed class KeyRotationTests
         await nodes.StartAsync(2);
         await users.WaitForProgressAsync();
         await open.WriteAsync("opened before the rotation"u8.ToArray(), 0);
+        await open.SyncAsync();
         await open.DisposeAsync();
         await nodes[2].StopAsync();
         await using (var administrator = new CommandLineInProcess([nodes.AddressOf(1)], newCopy))

@@ -33,7 +33,10 @@ public sealed class OpenFileTests(OneNode one) : IClassFixture<OneNode>, IAsyncL
             await file.SyncAsync();
             await file.WriteAsync("a"u8.ToArray(), 0);
             await using (var other = await _root.OpenAsync(first, OpenIntent.Update))
+            {
                 await other.WriteAsync("c"u8.ToArray(), 2);
+                await other.SyncAsync();
+            }
             await _root.RenameAsync(first, second);
             await _root.PutAsync(first, new MemoryStream("another"u8.ToArray()));
 
@@ -89,6 +92,7 @@ public sealed class OpenFileTests(OneNode one) : IClassFixture<OneNode>, IAsyncL
             await file.WriteAsync("a"u8.ToArray(), 0);
             await file.SyncAsync();
             await file.WriteAsync("b"u8.ToArray(), 1);
+            await file.SyncAsync();
         }
         Assert.Equal("ab", await CatAsync($"{folder}/f"));
         Assert.Equal(Errno.NotPermitted, await ErrnoOfAsync(user.OpenAsync($"{folder}/f", OpenIntent.Update)));

@@ -178,6 +178,7 @@ public sealed class ClientSetupTests(SharedInstance instance)
                     .OpenAsync($"{top}/new", OpenIntent.Create)
                     .ContinueWith(open => opened = open.Result, TaskScheduler.Default),
             () => opened.WriteAsync(bytes, 0),
+            () => opened.SyncAsync(),
             () => opened.DisposeAsync().AsTask(),
             () => files.DeleteDirectoryAsync(top, recursive: true),
             () => client.DisposeAsync().AsTask(),

@@ -225,7 +225,10 @@ public sealed class FilesInterfaceTests(SharedInstance instance)
         await Files.WriteAllBytesAsync(path, Bytes(Mebibyte));
         await using var input = await Files.OpenReadAsync(path);
         await using (var file = instance.Files.Open(path))
+        {
             await file.WriteAsync(Bytes(100, seed: 2), 0);
+            await file.SyncAsync();
+        }
 
         var error = Assert.Throws<IOException>(() => input.ReadByte());
 

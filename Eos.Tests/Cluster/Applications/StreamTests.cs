@@ -156,6 +156,7 @@ public sealed class StreamTests(SharedInstance instance)
         {
             await using var file = Files.Open(path);
             await file.WriteAsync(Bytes(100, seed: 2), change == "update" ? 2 * Mebibyte : bytes.Length);
+            await file.SyncAsync();
         }
         else
             await (

@@ -66,8 +66,30 @@ public sealed class AbortedWriteTests(ReplicaNodes nodes) : IClassFixture<Replic
 
         Assert.Equal(Old, await ReadAsync());
         await using (var again = await Client.OpenAsync(_path, OpenIntent.Update))
+        {
             await again.WriteAsync("O"u8.ToArray(), 0);
+            await again.SyncAsync();
+        }
         Assert.Equal("Old and whole", await ReadAsync());
+    }
+
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    public async Task Disposal_without_a_sync_commits_nothing_and_throws(bool replaces, bool callerFails)
+    {
+        var failure = await Record.ExceptionAsync(async () =>
+        {
+            await using var file = await Client.OpenAsync(_path, replaces ? OpenIntent.Replace : OpenIntent.Update);
+            await file.WriteAsync(Piece, 0);
+            if (callerFails)
+                throw new FormatException();
+        });
+
+        Assert.Equal(Old, await ReadAsync());
+        Assert.IsType<InvalidOperationException>(failure);
     }
 
     [Fact]

@@ -66,7 +66,10 @@ public sealed class DiskTests(ServiceInstance instance) : ServiceTest(instance)
         var path = space.OnDisk(fs, file);
         var old = new[] { path, path + ".rec" }.ToDictionary(name => name, File.ReadAllBytes);
         await using (var opened = await Instance.Client.OpenAsync(space.PathOf("f"), Eos.Client.OpenIntent.Update))
+        {
             await opened.WriteAsync("new"u8.ToArray(), 0);
+            await opened.SyncAsync();
+        }
         await Eventually.True(
             () => Directory.GetFiles(Path.GetDirectoryName(path)!).Length == 2 && IsNew(),
             "it is folded in"

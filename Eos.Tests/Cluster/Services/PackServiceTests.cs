@@ -119,7 +119,10 @@ public sealed class PackServiceTests(ServiceInstance instance) : ServiceTest(ins
         await space.WaitForAllCopiesAsync();
 
         await using (var file = await Instance.Client.OpenAsync(space.PathOf("f"), OpenIntent.Update))
+        {
             await file.WriteAsync(new byte[] { 1, 2 }, 4999);
+            await file.SyncAsync();
+        }
         var read = new MemoryStream();
         await Instance.Client.GetAsync(space.PathOf("f"), read);
         Assert.Equal([.. HttpFiles.Bytes(1, 5000)[..4999], 1, 2], read.ToArray());

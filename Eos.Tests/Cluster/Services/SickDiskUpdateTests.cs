@@ -88,6 +88,7 @@ public sealed class SickDiskUpdateTests(ServiceInstance instance)
             var client = Instance.Client;
             await using var opened = new OpenedFile(client, client.DataPorts, space.PathOf("f"), maxReplayed: 0);
             await opened.WriteAsync(new byte[] { 1, 2, 3 }, (long)file.Content.Size);
+            await opened.SyncAsync();
         }
     }
 

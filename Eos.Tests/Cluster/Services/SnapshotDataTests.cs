@@ -155,6 +155,7 @@ public sealed class SnapshotDataTests(ServiceInstance instance) : IClassFixture<
         await using var file = await instance.Client.OpenAsync(Live, OpenIntent.Update);
         foreach (var offset in offsets)
             await file.WriteAsync(new byte[] { 7 }, offset);
+        await file.SyncAsync();
     }
 
     private async Task<byte[]> ReadAsync(string path) =>

@@ -137,7 +137,10 @@ internal sealed class SteadyUsers : IAsyncDisposable
     {
         var (path, offset, bytes) = PlanChange("library", turn);
         await using (var file = await _client.OpenAsync(path, OpenIntent.Update))
+        {
             await file.WriteAsync(bytes, offset);
+            await file.SyncAsync();
+        }
         bytes.CopyTo(_stored[path], offset);
     }
 

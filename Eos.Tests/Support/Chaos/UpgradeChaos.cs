@@ -154,7 +154,10 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeCha
 
                 var change = HttpFiles.Bytes(-_files, 1000);
                 await using (var file = await client.OpenAsync(path, OpenIntent.Update))
+                {
                     await file.WriteAsync(change, 100);
+                    await file.SyncAsync();
+                }
                 change.CopyTo(bytes, 100);
                 await AssertThreeReplicasAsync(client, path, bytes);
             }

@@ -50,7 +50,10 @@ internal sealed class TestSpace(ServiceInstance eos, string name, bool hasPacks)
     {
         byte[] line = [1, 2, 3];
         await using (var opened = await eos.Client.OpenAsync(PathOf(file), Eos.Client.OpenIntent.Update))
+        {
             await opened.WriteAsync(line, _files[file].Length);
+            await opened.SyncAsync();
+        }
         _files[file] = [.. _files[file], .. line];
     }
 
