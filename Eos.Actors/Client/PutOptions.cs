@@ -70,6 +70,14 @@ public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, Check
     /// <summary>The id of the file to replace, or null for no check. A mismatch causes ESTALE.</summary>
     public FileId? Replaces { get; init; }
 
+    /// <inheritdoc cref="Publication.ReplacedTag"/>
+    internal string ReplacedTag { get; init; } = "";
+
+    /// <summary>Returns options that replace only the given file, and only while its contents are unchanged.</summary>
+    /// <param name="file">Null for no check.</param>
+    internal PutOptions Replacing(Entry? file) =>
+        file is null ? this : this with { Replaces = new FileId(file.Id), ReplacedTag = Api.ContentTags.Of(file) };
+
     /// <summary>Returns a request that leaves the running uploads of the path open.</summary>
     internal OpenWrite ToConcurrentRequest(
         Head head,
@@ -107,6 +115,7 @@ public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, Check
                 Parts = Parts,
                 Bucket = Bucket,
                 Key = Key,
+                ReplacedTag = ReplacedTag,
             },
         };
 }

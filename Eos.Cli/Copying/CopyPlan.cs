@@ -10,7 +10,7 @@ internal sealed record FileCopy(TransferPath From, TransferPath To, long? Size, 
     public uint? Mode { get; init; }
 
     /// <summary>The file in Eos whose contents an append repeats, or null if the copy is not such an append.</summary>
-    public FileId? Extends { get; init; }
+    public Gateway.GatewayProtocol.Entry? Extends { get; init; }
 }
 
 /// <summary>A target directory whose source is not readable by other users.</summary>

@@ -64,7 +64,27 @@ internal sealed class CopyPlanner(
                 _skipped.Add(problem); // Continue with the other sources.
             }
         }
-        return new(_directories, _files, _skipped) { Private = _private, WithinEos = _withinEos };
+        var files = sources.Count > 1 && intoDirectory ? SkipCollisions() : _files;
+        return new(_directories, files, _skipped) { Private = _private, WithinEos = _withinEos };
+    }
+
+    /// <summary>Returns the first file for each target, so that the copies do not overwrite each other.</summary>
+    private List<FileCopy> SkipCollisions()
+    {
+        var files = new List<FileCopy>();
+        var sourceOf = new Dictionary<string, TransferPath>(StringComparer.Ordinal);
+        foreach (var file in _files)
+        {
+            if (sourceOf.TryAdd(file.To.Path, file.From))
+                files.Add(file);
+            else if (
+                sourceOf[file.To.Path] is var first
+                && (first.Kind, first.Path) != (file.From.Kind, file.From.Path)
+            )
+                _skipped.Add(new(Errno.Exists, $"{file.From}: skipped because {first} is copied to {file.To} too"));
+        }
+
+        return files;
     }
 
     private Task Stream(TransferPath source, TransferPath target, bool intoDirectory)

@@ -60,11 +60,7 @@ internal sealed partial class FileCopier
             there.Checksum,
             null
         );
-        var whole = copy with
-        {
-            Size = copy.Size is { } more ? more + (long)there.Size : null,
-            Extends = new FileId(there.Id),
-        };
+        var whole = copy with { Size = copy.Size is { } more ? more + (long)there.Size : null, Extends = there };
         return await PipedAsync(
             whole,
             progress,

@@ -166,9 +166,9 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Fi
                 ? copy.To.Query.SetItem(GatewayProtocol.ModifiedOption, modified.ToString())
                 : copy.To.Query;
 
-        // An append must not replace a file that another client has stored meanwhile.
+        // An append must not replace a file that another client has stored or updated meanwhile.
         var overwrites = rules.Appends ? copy.Extends is not null : rules.Overwrite;
-        var options = new PutOptions((ulong?)copy.Size, overwrites) { Query = query, Replaces = copy.Extends };
+        var options = new PutOptions((ulong?)copy.Size, overwrites) { Query = query }.Replacing(copy.Extends);
         var stored = await WithParentsAsync(
             copy.To.Path,
             () => client.PutAsync(copy.To.Path, summing, options, progress, cancel),
@@ -208,21 +208,11 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Fi
         {
             CopyResult copied;
             var parts = ParallelDownload.PartCount(copy, rules.Streams);
+            var share = parts == 1 ? FileShare.None : FileShare.ReadWrite;
             await using (
-                var target = await OpenLocalAsync(part, () =>
-                    new FileStream(
-                        part,
-                        FileMode.Create,
-                        FileAccess.Write,
-                        parts == 1 ? FileShare.None : FileShare.ReadWrite,
-                        1,
-                        FileOptions.Asynchronous
-                    )
-                )
+                var target = await OpenLocalAsync(part, () => DownloadFile.Create(part, path, copy.Mode, share))
             )
             {
-                if ((copy.Mode & Modes.GroupAndOthers) == 0 && !OperatingSystem.IsWindows())
-                    File.SetUnixFileMode(target.SafeFileHandle, UnixFileMode.UserRead | UnixFileMode.UserWrite);
                 copied =
                     parts == 1
                         ? await GetAsync(copy, target, progress, cancel)

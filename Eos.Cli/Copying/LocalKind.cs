@@ -36,6 +36,11 @@ internal static partial class LocalKinds
     private const int InodeOffset = 32,
         DeviceOffset = 136;
 
+    /// <summary><c>STATX_UID</c> with <c>STATX_GID</c>, and the offsets of both ids.</summary>
+    private const uint StatxOwner = 0x18;
+    private const int UidOffset = 20,
+        GidOffset = 24;
+
     private const int MaxLinks = 40;
 
     /// <summary>Returns the file type. Throws ENOENT for a missing file or dangling link, ELOOP for a loop.</summary>
@@ -48,6 +53,15 @@ internal static partial class LocalKinds
             return (LocalKind)(MemoryMarshal.Read<ushort>(result[ModeOffset..]) >> Modes.TypeShift);
         var why = (Errno)Marshal.GetLastPInvokeError();
         throw new EosException(why, $"{path}: {why.Text()}");
+    }
+
+    /// <summary>Returns the owner of a file on Linux, or null if it is missing.</summary>
+    public static Api.Owner? OwnerOf(string path)
+    {
+        Span<byte> result = stackalloc byte[StatxSize];
+        return statx(AtFdCwd, path, 0, StatxOwner, ref MemoryMarshal.GetReference(result)) == 0
+            ? new(MemoryMarshal.Read<uint>(result[UidOffset..]), MemoryMarshal.Read<uint>(result[GidOffset..]))
+            : null;
     }
 
     /// <summary>Checks whether a path leads to this process's standard output, as <c>/dev/stdout</c> does.</summary>

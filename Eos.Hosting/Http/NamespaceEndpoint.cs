@@ -239,7 +239,8 @@ internal sealed class NamespaceEndpoint(
     private static async Task DeleteAsync(NamespaceCall call)
     {
         var (client, path) = (call.Client, call.Path);
-        var seen = await Preconditions.CheckAsync(call) ?? await SyncRequests.CheckDeletionAsync(call);
+        var matched = await Preconditions.CheckAsync(call);
+        var seen = matched is null ? await SyncRequests.CheckDeletionAsync(call) : new FileId(matched.Id);
         try
         {
             if (seen is { } file)

@@ -43,7 +43,7 @@ internal static class Preconditions
     /// Checks the preconditions of a modifying request, if any, and throws ESTALE if they fail. Returns the file that
     /// was checked, which is the only one that the request may then change.
     /// </summary>
-    public static async Task<FileId?> CheckAsync(NamespaceCall call)
+    public static async Task<GatewayProtocol.Entry?> CheckAsync(NamespaceCall call)
     {
         if (!ArePresent(call.Request))
             return null;
@@ -53,7 +53,7 @@ internal static class Preconditions
             ? await call.Client.StatStoredAsync(call.Path, call.Cancel)
             : await call.FindAsync(call.Path);
         IsNotModified(call.Http, entry is null ? null : Representation.Of(entry));
-        return entry is { Kind: GatewayProtocol.EntryKind.File } ? new FileId(entry.Id) : null;
+        return entry is { Kind: GatewayProtocol.EntryKind.File } ? entry : null;
     }
 
     /// <summary>Sets status 304 and returns true if the client's copy is current.</summary>

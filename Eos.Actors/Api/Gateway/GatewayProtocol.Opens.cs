@@ -47,7 +47,7 @@ public static partial class GatewayProtocol
         [Field(35, 36, 140)]
         internal EarlierUploads Earlier { get; init; } = new();
 
-        [Field(32, 33, 37, 120)]
+        [Field(32, 33, 37, 120, 170)]
         internal Publication Publication { get; init; } = new();
 
         internal static Refusal ResentError { get; } =
@@ -142,6 +142,12 @@ public static partial class GatewayProtocol
 
         /// <summary>The key in that bucket whose folders are created if they are missing; empty for none.</summary>
         public string Key { get; init; } = "";
+
+        /// <summary>
+        /// The <see cref="ContentTags">tag</see> that the replaced file must have, or empty for no check. ESTALE on a
+        /// mismatch. The commit needs no check, because an update ends the open.
+        /// </summary>
+        public string ReplacedTag { get; init; } = "";
     }
 
     /// <summary>The kind of process that has the data of an upload. New values may only be appended.</summary>

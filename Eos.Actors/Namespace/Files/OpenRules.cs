@@ -100,7 +100,9 @@ public static class OpenRules
     /// <summary>Checks whether new data may be written. <c>replaced</c> is null for a new file.</summary>
     private static Refusal? ValidateWriting(DirectoryState s, OpenFile c, FileEntry? replaced)
     {
-        if (IsUnexpectedFile(c.Plan, replaced) || (!c.Plan.IsInline && RewriteRules.ReusesId(c.Plan, replaced)))
+        var wasUpdated = replaced is not null && !ContentTags.Matches(c.ReplacedTag, replaced.File);
+        var reusesId = !c.Plan.IsInline && RewriteRules.ReusesId(c.Plan, replaced);
+        if (IsUnexpectedFile(c.Plan, replaced) || wasUpdated || reusesId)
             return new Refusal(Errno.Stale, $"'{c.Name}' was replaced or modified");
         if (KeyRules.ValidateNew(s, c.Name, c.Plan) is { } taken)
             return taken;

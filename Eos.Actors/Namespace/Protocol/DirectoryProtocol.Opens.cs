@@ -43,6 +43,10 @@ public static partial class DirectoryProtocol
         [Field(141)]
         internal FileId DraftOf { get; init; }
 
+        /// <inheritdoc cref="Gateway.GatewayProtocol.Publication.ReplacedTag"/>
+        [Field(170)]
+        internal string ReplacedTag { get; init; } = "";
+
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForNewEntries;
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => OpenRules.OpenFile(directory, this, facts);

@@ -171,6 +171,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
                 Inline = commit,
                 Resends = request.Earlier.Resends,
                 DraftOf = DraftOf,
+                ReplacedTag = request.Publication.ReplacedTag,
             },
             upload.At.Links
         );

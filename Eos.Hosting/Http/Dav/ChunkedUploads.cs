@@ -85,11 +85,8 @@ internal static partial class ChunkedUploads
             );
 
         // The verification takes time, so the conditions are checked after it.
-        var whole = new PutOptions(Overwrite: call.Request.Headers.IfNoneMatch != "*")
-        {
-            Query = query,
-            Replaces = await Preconditions.CheckAsync(call),
-        };
+        var whole = new PutOptions(Overwrite: call.Request.Headers.IfNoneMatch != "*") { Query = query };
+        whole = whole.Replacing(await Preconditions.CheckAsync(call));
         whole = await SyncRequests.KeepReplacedAsync(call, whole);
         var stored = await upload.JoinAsync(call.Path, parts, whole, call.Cancel);
 

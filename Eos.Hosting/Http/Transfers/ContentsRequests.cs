@@ -73,8 +73,8 @@ internal sealed class ContentsRequests(ContentsRelay relay, ResourceReport repor
         var options = new PutOptions(AnnouncedSize(request), !isForNew)
         {
             Query = ContentTypes.AddToOptions(query, call),
-            Replaces = isAllSaid ? null : await Preconditions.CheckAsync(call),
         };
+        options = options.Replacing(isAllSaid ? null : await Preconditions.CheckAsync(call));
         options = await SyncRequests.KeepReplacedAsync(call, options);
         if (!call.IsRelayed)
         {

@@ -58,6 +58,18 @@ public sealed class CopyPlanTests : IDisposable
     }
 
     [Fact]
+    public async Task A_second_source_with_the_same_name_is_skipped_with_an_error()
+    {
+        var local = _local.Of("file");
+        await File.WriteAllTextAsync(local, "12345");
+
+        var plan = await Plan(false, local, local, "/eos/dev/file", "/eos/dev/src");
+
+        Assert.Equal([$"{local} -> /eos/dev/src/file"], Moves(plan));
+        Assert.Equal(Errno.Exists, Assert.Single(plan.Skipped).Why);
+    }
+
+    [Fact]
     public async Task A_missing_target_becomes_the_copy_of_the_directory()
     {
         var plan = await Plan(true, "/eos/dev/src", _local.Of("new"));
