@@ -13,7 +13,7 @@ internal static class VacatedNames
         if (c is Rename rename)
         {
             var successor = (s.Entries.Find(rename.From) as FileEntry)?.File.Inode ?? 0;
-            var backup = EntryRoles.OfName(rename.To).IsListed() ? rename.To : "";
+            var backup = EntryRoles.OfName(rename.To).IsListed() && MayBeEditor(c.Call) ? rename.To : "";
             decision = Record(s, c, FindFile(s, rename.From), decision, facts, backup);
             return Record(s, c, FindFile(s, rename.To), decision, facts, successor: successor);
         }
@@ -78,4 +78,7 @@ internal static class VacatedNames
             return entry;
         return HardLinkRules.FindShared(s, entry.File.Link) is { } target ? new(name, target.File.Unshared()) : null;
     }
+
+    /// <summary>Editors use a mount or WebDAV. A file that any other client renames keeps its shares.</summary>
+    private static bool MayBeEditor(Call call) => call.Caller.HasNoModes || MountAuthor.Of(call.Op) != 0;
 }

@@ -16,6 +16,8 @@ public abstract class SaveScenario
 
     private protected LabInMemory World { get; } = new();
 
+    private readonly Guid _mount = new MountAuthor(77).Mark(Guid.Empty);
+
     protected SaveScenario()
     {
         World.Mkdir(Ann, Top);
@@ -27,7 +29,9 @@ public abstract class SaveScenario
 
     protected DirectoryId TopId => new(Assert.IsType<Status>(Eos.Do(h => new Stat(h, Top))).Entry.Id);
 
-    protected void Play(uint uid, string steps, bool hasNoModes = false)
+    /// <param name="hasNoModes">Whether the client uses WebDAV.</param>
+    /// <param name="isCommand">Whether the client is the <c>eos</c> command. By default, it is a mount.</param>
+    protected void Play(uint uid, string steps, bool hasNoModes = false, bool isCommand = false)
     {
         foreach (var step in steps.Split("; ").Select(one => one.Split(' ')))
         {
@@ -43,6 +47,8 @@ public abstract class SaveScenario
             Eos.Now += TimeSpan.FromMilliseconds(1);
 
             var head = Eos.Head(uid);
+            if (!hasNoModes && !isCommand)
+                head = head with { Op = head.Op with { Client = _mount } };
             var claim = head.Claim with { HasNoModes = hasNoModes };
             var answer = Eos.Do(RequestFor(head with { Claim = claim }, step));
             if (answer is Redirect upload)

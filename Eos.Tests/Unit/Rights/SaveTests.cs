@@ -106,6 +106,19 @@ public sealed class SaveTests : SaveScenario
     }
 
     [Theory]
+    [InlineData("mv doc old; put doc")]
+    [InlineData("mv doc old; create doc 644")]
+    [InlineData("put new; mv doc old; mv new doc")]
+    public void A_share_stays_with_a_file_that_a_command_renames(string steps)
+    {
+        World.Run(Ann, $"share add {Doc} --with=cem");
+
+        Play(Ann, steps, isCommand: true);
+
+        Assert.Equal((true, false), (World.Reads(Cem, $"{Top}/old"), World.Reads(Cem, Doc)));
+    }
+
+    [Theory]
     [InlineData(Bob, "444")]
     [InlineData(Ann, "644")]
     public void Only_a_writer_passes_a_share_on_and_only_to_his_own_file(uint creator, string mode)
