@@ -52,7 +52,10 @@ internal static class CredentialVerbs
     /// </summary>
     public static Revision RevokeAll(InstanceState now, uint uid, IEnumerable<Credential> all, Instant time)
     {
-        var revision = CredentialRules.RevokeAll(now, uid, all.Select(one => one.Id), time);
+        // A token has no row in the configuration, and a user may have very many.
+        var stored = all.Select(one => one.Id)
+            .Where(id => !id.StartsWith(CredentialIds.Token, StringComparison.Ordinal));
+        var revision = CredentialRules.RevokeAll(now, uid, stored, time);
         return AccountTable.Of(now).User(uid) is { } user
             ? AccountTable.Store(revision, user.WithoutCredentials())
             : revision;

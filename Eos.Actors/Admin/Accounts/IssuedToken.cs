@@ -17,8 +17,11 @@ internal sealed record IssuedToken(string Row, string Id, long Created, long Exp
 {
     public const string Rows = Kv.SystemConfiguration.TokenPrefix;
 
-    /// <summary>The max number of tokens listed per user. Those that expire first are dropped.</summary>
-    private const int MaxListed = 1000;
+    /// <summary>One id in 16 ends with this digit. Only issuing such a token reads the user's other records.</summary>
+    private const char CleanupDigit = '0';
+
+    /// <summary>The max number of expired records that one cleanup removes.</summary>
+    private const int MaxCleaned = 1000;
 
     private const int MaxLabel = 200;
 
@@ -82,7 +85,7 @@ internal sealed record IssuedToken(string Row, string Id, long Created, long Exp
         return (reply as InstanceProtocol.Rows)?.Values.Select(Parse);
     }
 
-    /// <summary>Stores a token's record and removes the records of expired tokens.</summary>
+    /// <summary>Stores a token's record, which stays until the token has expired.</summary>
     /// <returns>False if the metadata store does not respond.</returns>
     public static async Task<bool> RecordAsync(
         IOperationContext context,
@@ -92,7 +95,8 @@ internal sealed record IssuedToken(string Row, string Id, long Created, long Exp
     )
     {
         var now = facts.Now;
-        if (await ReadAsync(context, uid) is not { } others)
+        var id = IdOf(token);
+        if ((id.EndsWith(CleanupDigit) ? await ReadAsync(context, uid) : []) is not { } others)
             return false;
         var label = PlainText.OneLine($"{token.Permission} {string.Join(' ', token.Paths)}");
         label = string.Concat(label.EnumerateRunes().Take(MaxLabel));
@@ -101,9 +105,9 @@ internal sealed record IssuedToken(string Row, string Id, long Created, long Exp
         if (scope.Length <= MaxScope)
             text += $"\n{scope}";
         var change = others
-            .OrderByDescending(other => other.Expires)
-            .Where((other, index) => other.Expires <= now.Seconds || index >= MaxListed - 1)
-            .Aggregate(Revision.None.AndRow(RowsOf(uid) + IdOf(token), text), (all, old) => all.AndRow(old.Row, null));
+            .Where(other => other.Expires <= now.Seconds)
+            .Take(MaxCleaned)
+            .Aggregate(Revision.None.AndRow(RowsOf(uid) + id, text), (all, old) => all.AndRow(old.Row, null));
         return await context.AskInstanceAsync(new InstanceProtocol.WriteRows(change.Rows))
             is InstanceProtocol.RowWritten;
     }

@@ -55,6 +55,9 @@ internal sealed class OpenToSharesOperation(AdminFacts admin, OperationFacts fac
 /// </summary>
 internal sealed class CloseToSharesOperation(AdminFacts admin, OperationFacts facts) : ClosingOperation(admin, facts)
 {
+    /// <summary>The max number of a user's revocations after a close, since every node holds them in memory.</summary>
+    public const int MaxRevoked = 10_000;
+
     protected override async Task<IFinal> RunAsync()
     {
         var (probe, end) = await FindProbeAsync();
@@ -130,6 +133,13 @@ internal sealed class CloseToSharesOperation(AdminFacts admin, OperationFacts fa
         )
             return failed;
 
+        if (tokens.Count(token => IsRevocable(token, probe)) - revoked.Count is > 0 and var left)
+            return Refuse(
+                Errno.QuotaExceeded,
+                $"{probe.Real}: is private, but {left} tokens still open it, because their user has reached the limit "
+                    + $"of {MaxRevoked} revocations; end them with 'eos user revoke --all'"
+            );
+
         // This node may not have received the new configuration yet.
         var others = (await ListOthersAsync(probe)).FindAll(holder => holder.Share is null || !IsEnded(holder.Share));
         var below = await FindAllWithinAsync(probe, share => !IsEnded(share));
@@ -180,11 +190,13 @@ internal sealed class CloseToSharesOperation(AdminFacts admin, OperationFacts fa
         return
         [
             .. tokens
-                .Where(token => !token.CoversMore && IsOwn(token, probe))
+                .Where(token => IsRevocable(token, probe))
                 .GroupBy(token => token.Uid)
-                .SelectMany(ofUser => ofUser.Take(CredentialVerbs.MaxRevoked - earlier[ofUser.Key].Count())),
+                .SelectMany(ofUser => ofUser.Take(MaxRevoked - earlier[ofUser.Key].Count())),
         ];
     }
+
+    private bool IsRevocable(CoveringToken token, AccessProbe probe) => !token.CoversMore && IsOwn(token, probe);
 
     private IEnumerable<string> DescribeRemaining(AccessProbe probe, List<CoveringToken> tokens)
     {

@@ -157,6 +157,56 @@ public sealed class ClosingTests
     }
 
     [Fact]
+    public void Closing_revokes_a_token_however_many_others_its_owner_has()
+    {
+        var first = Issue(Paper);
+        Eos.Now += TimeSpan.FromSeconds(1);
+        var others = Enumerable.Range(0, 1010).Select(_ => Issue(Notes)).ToList();
+
+        _lab.Run(Ann, $"share close {Paper}");
+
+        Assert.False(IsAccepted(first));
+        Assert.True(IsAccepted(others[0]));
+    }
+
+    [Fact]
+    public void Closing_revokes_more_tokens_than_a_user_can_revoke_one_by_one()
+    {
+        var tokens = Enumerable.Range(0, CredentialVerbs.MaxRevoked + 10).Select(_ => Issue(Paper)).ToList();
+
+        _lab.Run(Ann, $"share close {Paper}");
+
+        Assert.DoesNotContain(tokens, IsAccepted);
+    }
+
+    [Fact]
+    public void Closing_fails_if_a_token_cannot_be_revoked()
+    {
+        var token = Issue(Paper);
+        var full = Enumerable
+            .Range(0, CloseToSharesOperation.MaxRevoked)
+            .Aggregate(Revision.None, (all, n) => all.And(Lineage.RevokedSection, $"token:{n}", $"{Ann}"));
+        Eos.Instance.Answer(new InstanceProtocol.Change(Eos.Head().Op, _ => full), Eos.Now);
+
+        Assert.Equal(Errno.QuotaExceeded, _lab.Fails(Ann, $"share close {Paper}"));
+        Assert.True(IsAccepted(token));
+    }
+
+    [Fact]
+    public void The_records_of_expired_tokens_are_removed()
+    {
+        var expired = IssuedToken.RowsOf(Ann) + IdOf(Issue(Paper));
+        Eos.Now += TimeSpan.FromDays(2);
+
+        for (var i = 0; i < 300; i++)
+            Issue(Notes);
+
+        var reply = Eos.Instance.Answer(new InstanceProtocol.ReadRows(IssuedToken.RowsOf(Ann)), Eos.Now);
+        var rows = Assert.IsType<InstanceProtocol.Rows>(reply).Values;
+        Assert.Equal((300, false), (rows.Count, rows.ContainsKey(expired)));
+    }
+
+    [Fact]
     public void A_token_of_root_stays_and_is_mentioned_without_its_id()
     {
         var token = Issue($"{Top}/", issuer: Root);
