@@ -306,6 +306,7 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
         Assert.Equal(["accepted"], last.Headers["X-OC-MTime"]);
         var read = await _dav.MustAsync(200, "GET", "cloud/f");
         Assert.Equal(("abcde", "ADLER32:05c801f0"), (read.Body, read.Headers["OC-Checksum"].Single()));
+        (await CliAsync("attr ls /eos/dev/cloud/f")).MustBe(Errno.None, "content-type=\"text/plain");
         (await CliAsync("fileinfo /eos/dev/cloud/f -m")).MustBe(Errno.None, " mtime=1000000000.");
         Assert.DoesNotContain(".sys.a#", (await CliAsync("ls -a /eos/dev/cloud")).Output, StringComparison.Ordinal);
     }

@@ -85,7 +85,10 @@ internal static partial class ChunkedUploads
             );
 
         // The verification takes time, so the conditions are checked after it.
-        var whole = new PutOptions(Overwrite: call.Request.Headers.IfNoneMatch != "*") { Query = query };
+        var whole = new PutOptions(Overwrite: call.Request.Headers.IfNoneMatch != "*")
+        {
+            Query = ContentTypes.AddToOptions(query, call),
+        };
         whole = whole.Replacing(await Preconditions.CheckAsync(call));
         whole = await SyncRequests.KeepReplacedAsync(call, whole);
         var stored = await upload.JoinAsync(call.Path, parts, whole, call.Cancel);
