@@ -1,5 +1,7 @@
 using Eos.Api;
 using Eos.Fst;
+using Eos.Gateway;
+using Eos.Identity;
 using Eos.Kernel;
 using Eos.Tests.Support;
 using static Eos.Gateway.GatewayProtocol;
@@ -110,6 +112,65 @@ public class TreeSnapshotAccessTests
         Assert.Equal(Errno.AccessDenied, Eos.Refusal(head => new List(head, $"{Home}/d/.snap", "", false), Cem));
         Assert.Empty(_lab.Run(Cem, $"snapshot history {Home}/d/f").Records);
         Assert.IsType<Refused>(_lab.Try(Ann, $"share add {Home}/.snap/s/d --with=cem"));
+    }
+
+    [Theory]
+    [InlineData(Home)]
+    [InlineData(Lab)]
+    [InlineData(Open)]
+    public void No_link_or_token_for_a_directory_opens_its_deleted_files(string parent)
+    {
+        var top = $"{parent}/d";
+        _lab.Run(Root, "space config default space.token.generation=1");
+        _lab.Mkdir(Ann, top, "755");
+        _lab.Put(Ann, $"{top}/kept", "644");
+        _lab.Put(Ann, $"{top}/gone", "644");
+        var link = _lab.TokenOfLink(_lab.Run(Ann, $"share add {top} --link").Records[0]["url"]!);
+        _tree.Create("s");
+        _lab.Remove(Ann, $"{top}/gone");
+        Eos.Must(head => new MakeLink(head, $"{top}/alias", ".snap/s/gone", false), Ann);
+        var options = NoOptions.Add("path", $"{top}/").Add("tree", "").Add("expires", $"{Eos.Now.Seconds + 3600}");
+
+        foreach (var bearer in (string[])[link, Issue(Ann), Issue(Root)])
+        {
+            Assert.True(_lab.Reads(bearer, $"{top}/kept"));
+            foreach (var path in (string[])[$"{top}/.snap/s/gone", $"{parent}/.snap/s/d/gone", $"{top}/alias"])
+                Assert.Equal((true, false), (_lab.Reads(Ann, path), _lab.Reads(bearer, path)));
+        }
+
+        string Issue(uint uid) =>
+            Assert.IsType<Report>(Eos.Do(head => new Administer(head, "token", "", [], options), uid)).Lines[0];
+    }
+
+    [Fact]
+    public void A_public_bucket_does_not_publish_its_deleted_files()
+    {
+        const string bucket = $"{Home}/site";
+        _lab.Mkdir(Ann, bucket, "755");
+        _lab.Put(Ann, $"{bucket}/kept", "644");
+        _lab.Put(Ann, $"{bucket}/gone", "644");
+        _lab.SetPolicy(
+            bucket,
+            """ "Effect":"Allow","Principal":"*","Action":"s3:GetObject","Resource":"arn:aws:s3:::site/*" """
+        );
+        _tree.Create("s");
+        _lab.Remove(Ann, $"{bucket}/gone");
+
+        Assert.Equal((true, false), (IsPublic("kept"), IsPublic(".snap/s/gone")));
+
+        bool IsPublic(string key)
+        {
+            var id = Assert.IsType<DirectoryInformation>(Eos.Do(head => new Inform(head, bucket))).Directory.Id;
+            var query = new GrantQuery(new(bucket, id, key), S3Right.READ, "")
+            {
+                Policy = new(["GetObject"], key, PolicyCondition.ContextOf("h", Eos.Now)),
+            };
+            var credentials = new Credentials(Proof.AccessKey, Cem, Cem, "cem", "h", "");
+            var who = Mapping.Map(credentials, Eos.Facts.Vid, Eos.Facts.Users(), Eos.Facts.OpenToken).Who;
+            var visitor = Eos.Head(Cem);
+            var read = new OpenRead(visitor with { Claim = visitor.Claim with { Grant = query } }, $"{bucket}/{key}");
+            return Eos.Do(Routes.FindOperation(read, who, Eos.Facts)!.RunAsync) is not Refused;
+        }
     }
 
     [Fact]
