@@ -42,8 +42,18 @@ public sealed partial class EosClient
             );
 
     /// <summary>Removes a tree but keeps S3 versions, for a client whose protocol does not show them.</summary>
-    internal Task<TreeDone> RemoveVisibleTreeAsync(string path, Action<TreePart> take, CancellationToken cancel) =>
-        ChangeAsync(head => new RemoveTree(head, path) { KeepsHistory = true }, take, cancel);
+    /// <param name="originalName">See <see cref="RemoveTree.OriginalName"/>.</param>
+    internal Task<TreeDone> RemoveVisibleTreeAsync(
+        string path,
+        Action<TreePart> take,
+        CancellationToken cancel,
+        string originalName = ""
+    ) =>
+        ChangeAsync(
+            head => new RemoveTree(head, path) { KeepsHistory = true, OriginalName = originalName },
+            take,
+            cancel
+        );
 
     /// <summary>
     /// Cross-checks all records of the namespace and passes each inconsistency to <paramref name="take"/>.

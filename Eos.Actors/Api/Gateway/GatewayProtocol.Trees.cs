@@ -34,6 +34,10 @@ public static partial class GatewayProtocol
         [Field(15)]
         internal bool KeepsHistory { get; init; }
 
+        /// <summary>The name under which the recycle bin records an entry that was renamed aside, or empty.</summary>
+        [Field(17)]
+        internal string OriginalName { get; init; } = "";
+
         string IRequest.Command => "RmTree";
     }
 

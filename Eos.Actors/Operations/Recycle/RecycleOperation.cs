@@ -20,6 +20,9 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
     /// <inheritdoc cref="DirectoryProtocol.RemoveFile.Unwritten"/>
     internal OpenId? Unwritten { get; init; }
 
+    /// <summary>The removed entry if it was renamed aside, or else null.</summary>
+    internal RenamedAside? Aside { get; set; }
+
     /// <summary>Whether more removals are likely to follow one by one, which the bin then stores together.</summary>
     private protected virtual bool IsOneOfSeries => false;
 
@@ -152,7 +155,7 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
         );
 
         var key = new RecycleKey(tree.Id.Value, IsTree: true);
-        var name = RecycleNames.Entry(path, key);
+        var name = RecycleNames.Entry(OriginalOf(path), key);
         var order = new MoveOrder(path, parent.Directory, tree.Name, folder, name, Overwrite: false);
         var root = Caller.Root with { LockIds = Caller.LockIds };
         var moved = await MoveEntryAsync(order, call with { Caller = root });
@@ -200,7 +203,7 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
         if (end is not null)
             return new(end);
 
-        var name = RecycleNames.Entry(path, new RecycleKey(file.Id.Value, IsTree: false));
+        var name = RecycleNames.Entry(OriginalOf(path), new RecycleKey(file.Id.Value, IsTree: false));
         return new DirectoryProtocol.Destination(folder, name, null);
     }
 
@@ -218,10 +221,12 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
     }
 
     private protected Task<ImmutableSortedDictionary<string, string>> CreateMarksAsync(EosPath path) =>
-        new OpenParents(Facts, Context).AddAsync(path, Marks(path));
+        new OpenParents(Facts, Context).AddAsync(path, Marks(OriginalOf(path)));
 
     protected ImmutableSortedDictionary<string, string> Marks(EosPath path) =>
         RecycleBin.AttributesForRecycledEntry(path, Who, Facts.Now);
+
+    private EosPath OriginalOf(EosPath path) => Aside?.OriginalOf(path) ?? path;
 }
 
 /// <summary>The size of an entry that is added to the bin.</summary>

@@ -53,6 +53,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
             return await CheckRemovalAsync(real, found.Self, entry, request.KeepsHistory) is { } why
                 ? Refuse(why)
                 : _report.Done;
+        Aside = RenamedAside.From(real, request.OriginalName);
         if (found.Entry is FileEntry)
             return await RemoveFileAsync(path);
         if (found.Entry is not ChildEntry child)
@@ -102,7 +103,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
             IsForced = request.IsForced,
             SkipsWorkflows = request.SkipsWorkflows,
         };
-        return new RemoveFileOperation(file, Who, Facts);
+        return new RemoveFileOperation(file, Who, Facts) { Aside = Aside };
     }
 
     private async Task<IFinal> RemoveTreeAsync(EosPath path, EosPath real, DirectoryRecord above, ChildEntry top)

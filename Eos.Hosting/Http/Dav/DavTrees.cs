@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Xml.Linq;
 using Eos.Api;
 using Eos.Client;
@@ -16,7 +15,7 @@ namespace Eos.Host.Http;
 internal static class DavTrees
 {
     /// <summary>The max number of failures to report. A copy stops when it reaches this number.</summary>
-    private const int MaxFailures = 1000;
+    public const int MaxFailures = 1000;
 
     public static async Task CopyAsync(NamespaceCall call)
     {
@@ -46,9 +45,9 @@ internal static class DavTrees
             await RequireQuotaAsync(call, to, !isDeep && source.Kind == EntryKind.Directory ? 0 : source.Size, target);
         }
 
-        var failures = new List<(string Path, EosException Error)>();
-        await CopyAsync(call, call.Name, source, to, target, isDeep, failures);
-        return failures;
+        var copy = new DavCopy(call, isDeep);
+        await copy.RunAsync(call.Name, source, to, target);
+        return copy.Failures;
     }
 
     /// <summary>Copies to a path that is not in use, and returns the members that failed.</summary>
@@ -217,7 +216,7 @@ internal static class DavTrees
     private static bool Overlap(string one, string other) =>
         NamespaceCall.IsWithin(one, other) || NamespaceCall.IsWithin(other, one);
 
-    /// <summary>Replaces a file with a file atomically. Other targets are removed after a trial move.</summary>
+    /// <summary>Replaces a file with a file atomically. Other targets are removed after the move.</summary>
     private static async Task MoveOverAsync(NamespaceCall call, string to)
     {
         await DavLocks.RequireLockTokenAsync(call, to);
@@ -233,13 +232,16 @@ internal static class DavTrees
                 call.Cancel
             );
             await RequireRemovableAsync(call, to, goes: true);
-            await RemoveAsync(call, to);
-            await call.Client.RenameAsync(call.Name, to, overwrite: false, CancellationToken.None);
+            var replaced = new ReplacedEntry(call.Client, to);
+            await replaced.MakeRoomForAsync(() =>
+                call.Client.RenameAsync(call.Name, to, overwrite: false, CancellationToken.None)
+            );
+            await replaced.RemoveAsync();
         }
     }
 
     /// <summary>Checks that a target can be removed or, if <c>goes</c> is false, only emptied.</summary>
-    private static async Task RequireRemovableAsync(NamespaceCall call, string path, bool goes)
+    public static async Task RequireRemovableAsync(NamespaceCall call, string path, bool goes)
     {
         await DavLocks.RequireLockTokenAsync(call, path);
         await call.Client.AskAsync<TreeDone>(
@@ -259,7 +261,7 @@ internal static class DavTrees
             throw new EosException(Errno.QuotaExceeded, $"{to}: no quota for {bytes} bytes");
     }
 
-    private static async Task RemoveAsync(NamespaceCall call, string path)
+    public static async Task RemoveAsync(NamespaceCall call, string path)
     {
         try
         {
@@ -280,117 +282,6 @@ internal static class DavTrees
         else
             await call.Client.OpenReadAsync(call.Name, cancel: call.Cancel);
     }
-
-    /// <summary>
-    /// Copies over the target, so that each of its files always has either its old or its new contents. Entries that
-    /// the source lacks are removed last. Links are copied as links.
-    /// </summary>
-    private static async Task CopyAsync(
-        NamespaceCall call,
-        string from,
-        Entry source,
-        string to,
-        Entry? target,
-        bool isDeep,
-        List<(string Path, EosException Error)> failures
-    )
-    {
-        source = await call.Client.StatForCopyAsync(from, source, call.Cancel);
-        var isTop = from == call.Name;
-        if (
-            target is not null
-            && (
-                target.Kind != source.Kind
-                || (!isTop && target is { Kind: EntryKind.File, OtherLinks: > 0 })
-                || (
-                    isTop
-                    && source.Kind == EntryKind.Directory
-                    && await call.Client.InfoAsync(to, call.Cancel) is not DirectoryInformation
-                )
-            )
-        )
-        {
-            await RemoveAsync(call, to);
-            target = null;
-        }
-
-        if (source.Kind == EntryKind.Link)
-        {
-            await call.Client.LinkAsync(to, source.Target, target is not null, call.Cancel);
-            return;
-        }
-
-        if (source.Kind == EntryKind.File)
-            await BytePipe.StoreAsync(
-                new(call.Client, to),
-                new PutOptions(source.Size, DavHeaders.Overwrites(call.Request))
-                {
-                    Query = ContentTypes.CopyToOptions(
-                        QueryOfCopy(call, from, source),
-                        await call.Client.AttributesAsync(from, call.Cancel)
-                    ),
-                },
-                (bytes, cancel) =>
-                    call.Client.GetListedAsync(
-                        from,
-                        (source.Size, source.Checksum),
-                        bytes.AsStream(leaveOpen: true),
-                        null,
-                        null,
-                        cancel
-                    ),
-                call.Cancel
-            );
-        else if (target is null)
-            await call.Client.CopyDirectoryAsync(
-                to,
-                source.HasPrivateAcl ? Modes.OwnerBits : source.Attributes.Mode,
-                source.Attributes.Owner.Gid,
-                source.IsModeInherited,
-                call.Cancel
-            );
-        await DeadProperties.CopyAsync(call, from, to);
-        if (source.Kind != EntryKind.Directory)
-            return;
-
-        var others = target is null ? [] : await ListAsync(call, to).ToDictionaryAsync(entry => entry.Name);
-        var before = failures.Count;
-        await foreach (var entry in isDeep ? ListAsync(call, from) : AsyncEnumerable.Empty<Entry>())
-        {
-            others.Remove(entry.Name, out var there);
-            await TryAsync(entry.Name, path =>
-                CopyAsync(call, NamespaceCall.Join(from, entry.Name), entry, path, there, isDeep, failures)
-            );
-        }
-
-        foreach (var name in failures.Count == before ? others.Keys.ToList() : [])
-            await TryAsync(name, path => RemoveAsync(call, path));
-
-        async Task TryAsync(string name, Func<string, Task> change)
-        {
-            try
-            {
-                if (failures.Count < MaxFailures)
-                    await change(NamespaceCall.Join(to, name));
-            }
-            catch (EosException error)
-            {
-                failures.Add((NamespaceCall.Join(to, name), error));
-            }
-        }
-    }
-
-    /// <summary>A file that is moved by copying keeps its modification time.</summary>
-    private static ImmutableSortedDictionary<string, string> QueryOfCopy(NamespaceCall call, string from, Entry source)
-    {
-        var query = NoOptions.Add(CopyOptions.Source, from);
-        return call.Request.Method == "MOVE" ? query.Add(ModifiedOption, $"{source.Attributes.Times.Modified}") : query;
-    }
-
-    private static IAsyncEnumerable<Entry> ListAsync(NamespaceCall call, string path) =>
-        call
-            .Client.ListAsync(path, detailed: true, call.Cancel)
-            .Where(entry => EntryRoles.OfName(entry.Name).IsListed());
 
     private static void SetSuccessStatus(NamespaceCall call, Entry? replaced) =>
         call.Response.StatusCode = replaced is null ? StatusCodes.Status201Created : StatusCodes.Status204NoContent;
