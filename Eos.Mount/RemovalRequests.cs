@@ -18,10 +18,7 @@ internal sealed class RemovalRequests(MountContext mount, OpenFiles files)
         var name = request.ReadName();
         return RemoveKeepingDataAsync(request, parent, name, async () =>
         {
-            var isTemporary =
-                Nodes.Find(parent, name) is { } node
-                && node.CreatedAs == name
-                && TemporaryNames.Matches(name, node.Attributes.Size == 0);
+            var isTemporary = EndsTransaction(parent, name);
             var result = await mount.ChangeNameAsync(request, name, (head, path) =>
                 new RemoveFile(head, path) { IsTemporary = isTemporary }
             );
@@ -74,6 +71,15 @@ internal sealed class RemovalRequests(MountContext mount, OpenFiles files)
             return result.Answer;
         }
     }
+
+    /// <summary>
+    /// Checks for the removal with which SQLite ends a transaction. This mount has then created the journal, and holds
+    /// a write lock on the database.
+    /// </summary>
+    private bool EndsTransaction(Node parent, string name) =>
+        TemporaryNames.DatabaseOf(name) is { } database
+        && Nodes.Find(parent, name)?.CreatedAs == name
+        && Nodes.Find(parent, database) is { Open.Locks.HasWriteLock: true };
 
     private Task<IFinal> SendRenameAsync(FuseRequest request, Address source, Address destination, uint flags) =>
         mount.PendingRequests.SendOnceAsync(request, head => new Rename(

@@ -8,7 +8,9 @@ internal static class TemporaryNames
     /// <summary>The folder at the top of a volume in which macOS prepares saves.</summary>
     private const string VolumeFolder = ".TemporaryItems";
 
-    /// <summary>The age up to which a file counts as temporary, if no mount knows who created it.</summary>
+    private const string JournalSuffix = "-journal";
+
+    /// <summary>The age up to which a file in a temporary folder counts as the result of a save.</summary>
     public static readonly TimeSpan MaxAge = TimeSpan.FromHours(1);
 
     private static readonly Regex Auxiliary = new(
@@ -22,17 +24,12 @@ internal static class TemporaryNames
         RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture
     );
 
-    private static readonly Regex Ambiguous = new(@"\A4913\z|\.(db|sqlite.*)-journal\z", RegexOptions.ExplicitCapture);
-
     /// <summary>Checks for a name that programs choose and people don't, so that pages can leave it out.</summary>
     public static bool IsAuxiliary(string name) => Auxiliary.IsMatch(name);
 
-    /// <summary>Checks for a name that need not be recycled if the mount that created the file removes it.</summary>
-    /// <param name="isEmpty">
-    /// Whether the file is empty. A non-empty file such as <c>Cargo.lock</c> is not a lock.
-    /// </param>
-    public static bool Matches(string name, bool isEmpty) =>
-        IsAuxiliary(name) || Ambiguous.IsMatch(name) || (isEmpty && name.EndsWith(".lock", StringComparison.Ordinal));
+    /// <summary>Returns the database whose rollback journal SQLite gives this name, or else null.</summary>
+    public static string? DatabaseOf(string journal) =>
+        journal.EndsWith(JournalSuffix, StringComparison.Ordinal) ? journal[..^JournalSuffix.Length] : null;
 
     /// <summary>Returns the document that macOS saves through a folder of this name, or else null.</summary>
     public static string? DocumentOf(string folder) =>

@@ -28,7 +28,7 @@ internal abstract record Removal
         /// <summary>The file that an editor has just saved under this one's former name, or null.</summary>
         public EosPath? BackupOf { get; init; }
 
-        /// <summary>Whether the file is a temporary file of the caller's own program.</summary>
+        /// <summary>Whether the file is a journal that the caller's database removes to end a transaction.</summary>
         public bool IsTemporary { get; init; }
     }
 

@@ -96,7 +96,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
             MaxVersions = VersionRules.Wanted(await EffectiveAsync(home.Record)),
         };
         var isInBucket = removal.Bucket is not null;
-        var dependsOnFile = isInBucket || removal.MaxVersions > 0 || request.IsTemporary || MayBeTemporary(real);
+        var dependsOnFile = isInBucket || removal.MaxVersions > 0 || request.IsTemporary;
         if (request.IsForced || !dependsOnFile)
             return new Inspection(removal, home.Record);
 
@@ -108,9 +108,8 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         if (isInBucket && EntryRoles.OfName(entry.Name).IsObjectHistory())
             return Refuse(Errno.NotPermitted, $"{real}: is an S3 version; remove it through S3 with its version id");
 
-        var isTemporary = request.IsTemporary
-            ? TemporaryNames.Matches(real.Name, file.Content.Size == 0)
-            : MayBeTemporary(real) && Facts.Now - file.Times.Born <= TemporaryNames.MaxAge;
+        // A mount of 0.8.0 sets the flag for other names too.
+        var isTemporary = request.IsTemporary && TemporaryNames.DatabaseOf(real.Name) is not null;
         removal = removal with
         {
             Entry = entry,
@@ -119,10 +118,6 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         };
         return new Inspection(removal, found.Self);
     }
-
-    /// <summary>A WebDAV client does not say which files are temporary. A sync client uploads no such files.</summary>
-    private bool MayBeTemporary(EosPath path) =>
-        Caller.HasNoModes && !request.Head.Claim.IsSyncClient && TemporaryNames.IsAuxiliary(path.Name);
 
     /// <summary>
     /// Finds the file that an editor has saved under the <see cref="FormerName"/> of its backup. Returns null unless

@@ -35,6 +35,8 @@ internal sealed partial class FileLocks(OpenFile file, MountContext mount)
     /// <summary>Whether another mount has taken a conflicting lock while this one was silent.</summary>
     public bool AreLost { get; private set; }
 
+    public bool HasWriteLock => _held.Exists(held => held.Range.Kind == LockKind.Write);
+
     public bool NeedRenewal =>
         _claimMutex.IsFree && (IsRenewalDue || (_delegation.MayBeStored && (IsClaimOld || !_delegation.IsWatched)));
 

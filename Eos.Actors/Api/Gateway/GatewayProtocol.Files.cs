@@ -52,7 +52,7 @@ public static partial class GatewayProtocol
         [Field(14)]
         internal bool SkipsWorkflows { get; init; }
 
-        /// <summary>Whether a mount created the file under this name, one of <see cref="TemporaryNames"/>.</summary>
+        /// <summary>Whether the file is the journal of a transaction that a program on a mount is ending.</summary>
         [Field(15)]
         internal bool IsTemporary { get; init; }
 

@@ -54,7 +54,7 @@ public sealed class LaptopTests(SiteNetwork site) : IClassFixture<SiteNetwork>
             send DELETE $T/.~WRL0001; send DELETE $T
             soon web $file; is second "$(web $file)"
             send DELETE home/p/._paper.docx; send DELETE home/p/.DS_Store
-            is '' "$(binned mac)"
+            has .~WRL0001 "$(binned mac)"; has .DS_Store "$(binned mac)"; as mac eos recycle purge --yes
 
             T=home/p/notes.rtfd.sb-515b24a2-11Ab5c
             send MKCOL $T; send MKCOL $T/notes.rtfd; copy $T/notes.rtfd/text second
@@ -89,7 +89,7 @@ public sealed class LaptopTests(SiteNetwork site) : IClassFixture<SiteNetwork>
             move home/34429E5E.tmp home/sheet.xlsx -H 'Overwrite: F' -H "If: (<$token>)"
             send DELETE home/A9A97EC7.tmp; send DELETE home/~%24sheet.xlsx
             soon web $file; is second "$(web $file)"
-            is '' "$(binned win)"
+            is 'A9A97EC7.tmp ~$sheet.xlsx' "$(binned win | tr ' ' '\n' | LC_ALL=C sort | xargs)"
             """
         );
 

@@ -152,14 +152,15 @@ public sealed class MountSharingTests(MountedInstance eos)
             """
         );
 
-    [FuseFact]
-    public Task Swap_and_lock_files_do_not_fill_the_recycle_bin() =>
+    [FuseFact("sqlite3")]
+    public Task Only_the_journal_of_a_locked_database_skips_the_recycle_bin() =>
         eos.RunAsync(
             """
-            eos recycle config --add-bin $E; cd $A; echo theirs > $B/.theirs.swp
-            for name in .f.swp 4913 Cargo.lock f~; do echo text > $name; done; touch index.lock
-            rm .f.swp 4913 Cargo.lock f~ index.lock .theirs.swp
-            is ".theirs.swp Cargo.lock f~" "$(eos recycle ls -m | grep -oP "restore-path=$E/\K\S+" | sort | xargs)"
+            eos recycle config --add-bin $E; cd $A
+            sqlite3 db 'create table t(n); insert into t values (0)'
+            for name in .f.swp 4913 db-journal; do echo text > $name; rm $name; done
+            binned=$(eos recycle ls -m | grep -oP "restore-path=$E/\K\S+" | LC_ALL=C sort | xargs)
+            is ".f.swp 4913 db-journal" "$binned"
             """
         );
 

@@ -36,8 +36,8 @@ public sealed class RemovalTableTests
     private const string Above = $"{BucketInMemory.Path}/above";
     private const string Folder = $"{Above}/d";
 
-    /// <summary>The name of an editor's swap file, which counts as temporary only if the client says so.</summary>
-    private const string Name = ".f.swp";
+    /// <summary>The name of a database's journal, which counts as temporary only if the client says so.</summary>
+    private const string Name = "f-journal";
     private const string Key = $"above/d/{Name}";
     private const string Target = $"{Folder}/{Name}";
     private const uint Owner = BucketInMemory.Owner;
