@@ -146,6 +146,7 @@ public class TreeSnapshotAccessTests
     public void A_public_bucket_does_not_publish_its_deleted_files()
     {
         const string bucket = $"{Home}/site";
+        _lab.Run(Root, "s3 public on");
         _lab.Mkdir(Ann, bucket, "755");
         _lab.Put(Ann, $"{bucket}/kept", "644");
         _lab.Put(Ann, $"{bucket}/gone", "644");
