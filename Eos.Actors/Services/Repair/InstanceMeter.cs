@@ -27,10 +27,10 @@ internal static class InstanceMeter
             [new(report.Problems.Any(problem => problem.Section == DeletionVerbs.Section) ? 1 : 0)]
         );
         Gauge("eos_mirror_lag_seconds", "Age of the oldest change that a mirror may lack", report =>
-            report.Mirrors.Select(mirror => Measure(mirror.Lag, "tree", mirror.Path))
+            report.Mirrors.Select(mirror => Measure(mirror.Lag, "tree", LabelOf(mirror)))
         );
         Gauge("eos_mirror_failed", "Entries that a mirror could not copy", report =>
-            report.Mirrors.Select(mirror => Measure(mirror.Status.Failed, "tree", mirror.Path))
+            report.Mirrors.Select(mirror => Measure(mirror.Status.Failed, "tree", LabelOf(mirror)))
         );
         Gauge("eos_snapshots_missed", "Trees whose scheduled snapshot is late", report =>
             [new(report.MissedSnapshots)]
@@ -59,6 +59,9 @@ internal static class InstanceMeter
         void Gauge(string name, string description, Func<HealthReport, IEnumerable<Measurement<double>>> read) =>
             meter.CreateObservableGauge(name, () => last.Report is { } report ? read(report) : [], null, description);
     }
+
+    /// <summary>Names a mirror by its directory's id, because anybody can read the metrics.</summary>
+    private static string LabelOf(MirrorView mirror) => $"pid:{mirror.Id.Value}";
 
     private static IEnumerable<Measurement<double>> Filesystems(HealthReport report)
     {

@@ -50,7 +50,8 @@ public sealed class MirrorTests : IAsyncLifetime
             has u:4005:rx b attr ls $B/d; lacks lru b attr ls $B/d
             fails 'errc=30' put b $B/new text; fails 'errc=30' b rm $B/private; fails 'errc=30' b chmod 777 $B/d
             fails 'errc=30' b mv $B/d $B/e; fails 'errc=18' a mv $A/d /eos/a/out
-            soon has 'eos_mirror_lag_seconds.*/eos/b/lab' on site-b curl -s site-b:8000/metrics
+            soon has 'eos_mirror_lag_seconds.*pid:' on site-b curl -s site-b:8000/metrics
+            lacks /eos/ on site-b curl -s site-b:8000/metrics
 
             mkdir many; (cd many; seq 300 | split -l 1 -a 3); a sync many $A/many; same; bytes=$(field b bytes)
             a mv $A/many $A/d/e/moved; a mv $A/d/large $A/large; same; is $bytes "$(field b bytes)"
