@@ -28,11 +28,9 @@ internal sealed record ProcessLogin(uint Uid, string Token, string Key, string C
         if (process.Find("XrdSecsssENDORSEMENT") is { } key)
             return (new ProcessLogin(uid, "", key, ""), []);
 
-        if (!Gssapi.IsInstalled)
-            return null;
-
+        // A named cache that is unusable counts as an empty one, because the next identity may have more rights.
         var cache = process.Find("KRB5CCNAME") is { } named
-            ? ReadCache(named)
+            ? ReadCache(named) ?? []
             : ReadCache($"/tmp/krb5cc_{uid}") ?? ReadCache(KerberosCacheReader.DefaultOf(uid) ?? "");
         return cache is null
             ? null
@@ -40,6 +38,8 @@ internal sealed record ProcessLogin(uint Uid, string Token, string Key, string C
 
         byte[]? ReadCache(string name)
         {
+            if (!Gssapi.IsInstalled)
+                return null;
             var path = name.StartsWith("FILE:", StringComparison.Ordinal) ? name["FILE:".Length..] : name;
             return path.StartsWith('/') ? files.Read(path, uid) : KerberosCacheReader.Read(name, uid);
         }

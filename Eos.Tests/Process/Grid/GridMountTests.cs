@@ -17,8 +17,8 @@ public sealed class GridMountTests(GridSites grid)
     /// a token that expires in 20 seconds.
     /// </summary>
     private const string Functions = """
-        chmod 755 .; mkdir m; A=m/atlas; PROXY=$X509_USER_PROXY; unset X509_USER_PROXY XDG_RUNTIME_DIR
-        export EOS_MGM_URL=${HERE%%/eos/*} SSL_CERT_DIR=$X509_CERT_DIR KRB5CCNAME=/none; top=$PWD
+        chmod 755 .; mkdir m; A=m/atlas; PROXY=$X509_USER_PROXY; unset X509_USER_PROXY XDG_RUNTIME_DIR KRB5CCNAME
+        export EOS_MGM_URL=${HERE%%/eos/*} SSL_CERT_DIR=$X509_CERT_DIR; top=$PWD
         trap 'set +e; cd $top; cat log >&2; fusermount3 -quz m; fusermount3 -quz own
           for name in *; do [ ! -p $name ] || : <> $name; done # A program that waits for a pipe would hold the test.
           rm -f $SSL_CERT_DIR/list.r0; kill $(jobs -p)' EXIT
