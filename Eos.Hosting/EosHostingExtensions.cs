@@ -18,8 +18,8 @@ public static class EosHostingExtensions
 {
     /// <summary>
     /// Adds an Eos node, which starts and stops with the host. The application's remoting, clustering and persistence
-    /// settings apply whether they are made before or after this call. If neither remoting nor seed nodes are
-    /// configured, no other process can connect to the actor system.
+    /// settings apply whether they are made before or after this call. No other process can connect to the actor
+    /// system unless it has the key of <see cref="WithEosRemotingKey"/>, or a certificate for Akka.NET's mutual TLS.
     /// </summary>
     /// <param name="builder">The application's actor system.</param>
     /// <param name="dataFolder">The folder that holds the node's data. It is created if it is missing.</param>
@@ -59,6 +59,20 @@ public static class EosHostingExtensions
     {
         ArgumentException.ThrowIfNullOrEmpty(role);
         return Add(builder, EosSetup.ForProxy(role));
+    }
+
+    /// <summary>
+    /// Encrypts the application's remoting, and accepts only actor systems that have the same key. Call it on every
+    /// member of the cluster, also on those without Eos.
+    /// </summary>
+    /// <param name="builder">The application's actor system.</param>
+    /// <param name="key">A random secret of at least 32 characters. Anyone who knows it can act as any user.</param>
+    /// <exception cref="ConfigurationException">The key is too short.</exception>
+    public static AkkaConfigurationBuilder WithEosRemotingKey(this AkkaConfigurationBuilder builder, string key)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(key);
+        return builder.AddHocon(ApplicationRemoting.WithKey(key), HoconAddMode.Prepend);
     }
 
     /// <summary>

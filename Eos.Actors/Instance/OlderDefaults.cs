@@ -15,6 +15,7 @@ internal static class OlderDefaults
         ("vid", "anonymous", "on"),
         ("network", "plain", "on"),
         ("network", "copies", "any"),
+        ("network", "realms", "*"),
     ];
 
     /// <summary>Returns the values that a missing setting has in a format. Format 0 is that of a new store.</summary>

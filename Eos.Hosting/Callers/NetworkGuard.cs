@@ -10,10 +10,11 @@ namespace Eos.Host.Callers;
 internal sealed class NetworkGuard
 {
     private readonly TaskCompletionSource _received = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _redisProtected = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile NetworkPolicy _policy = NetworkPolicy.Closed;
     private volatile CancellationTokenSource _plainChanged = new();
 
-    /// <summary>False for an embedded node, whose application decides which ports to open, and how.</summary>
+    /// <summary>False for ports that are started on their own, which know no instance and so no policy.</summary>
     public bool EnforcesTls { get; init; }
 
     /// <summary>Whether the node's own settings forbid third-party copies, whatever the instance allows.</summary>
@@ -34,6 +35,9 @@ internal sealed class NetworkGuard
     /// <summary>A token that is canceled when <see cref="AllowsPlain"/> changes. Get it before reading that.</summary>
     public CancellationToken PlainChanged => _plainChanged.Token;
 
+    /// <summary>A task that completes when the policy first has <see cref="NetworkPolicy.ProtectsRedis"/>.</summary>
+    public Task RedisProtected => _redisProtected.Task;
+
     public CopyNetworks Copies => ForbidsCopies ? CopyNetworks.Off : _policy.Copies;
 
     public bool HasCopies => Copies != CopyNetworks.Off;
@@ -48,6 +52,9 @@ internal sealed class NetworkGuard
             || (IsOwnAddressLocal && client.Equals(server))
             || TrustedProxies.Any(network => network.Contains(address));
     }
+
+    /// <summary>Checks whether a web front end's <c>NAME@REALM</c> is the local user of that name.</summary>
+    public bool AcceptsRealm(string realm) => _policy.AcceptsRealm(realm);
 
     /// <summary>Checks whether a third-party copy needs TLS for its connection to a host.</summary>
     public bool NeedsTlsTo(string host) =>
@@ -83,6 +90,8 @@ internal sealed class NetworkGuard
             _plainChanged = new();
             _ = earlier.CancelAsync();
         }
+        if (policy.ProtectsRedis)
+            _redisProtected.TrySetResult();
         _received.TrySetResult();
     }
 

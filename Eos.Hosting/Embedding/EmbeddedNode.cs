@@ -112,6 +112,7 @@ public sealed class EmbeddedNode
                 throw new ConfigurationException(
                     $"this member lacks the role '{_options.Role}' of EosOptions.Role: add it, or call WithEosProxy"
                 );
+            ApplicationRemoting.Check(_system.Settings.Config, hasPeers: !founds);
             await _backend.PrepareAsync();
             StopWithSystem();
             ((ExtendedActorSystem)_system).SystemActorOf(Props.Create(() => new ProxyRelay(_gateway)), ProxyRelay.Name);

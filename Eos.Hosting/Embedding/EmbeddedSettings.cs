@@ -1,4 +1,6 @@
 using System.Net;
+using System.Security.Cryptography;
+using System.Text;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Configuration;
@@ -16,13 +18,12 @@ internal static class EmbeddedSettings
     public static Config ForApplication(EosOptions options)
     {
         options.Validate();
-        return ForRemoting(options)
-            .WithFallback(
-                options.Voters is null
-                    ? StopBetween("before-cluster-shutdown", "cluster-sharding-shutdown-region")
-                        .WithFallback(ForJournal(options))
-                    : StopBetween("before-actor-system-terminate", "actor-system-terminate")
-            );
+        return ApplicationRemoting.Defaults.WithFallback(
+            options.Voters is null
+                ? StopBetween("before-cluster-shutdown", "cluster-sharding-shutdown-region")
+                    .WithFallback(ForJournal(options))
+                : StopBetween("before-actor-system-terminate", "actor-system-terminate")
+        );
     }
 
     /// <summary>Merges the options, then the application's <c>eos</c> section, then the embedded defaults.</summary>
@@ -43,6 +44,8 @@ internal static class EmbeddedSettings
         ];
         string[] roles = options.Voters is null ? [EosNode.Mgm, EosNode.Fst] : [EosNode.Qdb, EosNode.Mgm, EosNode.Fst];
         var data = DiskPaths.Normalize(options.DataFolder);
+        var settings = own.WithFallback(DefaultsOf(options, host));
+        var isExposed = !HostSettings.IsLoopback(settings.GetString("eos.http.bind"));
         return new HostOptions(data, Path.GetFileName(data), roles, [], null, overrides)
         {
             Host = options.Voters is null ? null : host,
@@ -50,7 +53,9 @@ internal static class EmbeddedSettings
             HasRoles = options.Voters is not null,
             Disks = [.. options.Disks.Select(DiskPaths.Normalize)],
             Protocols = ports.Aggregate(NodeProtocols.None, (all, port) => all | port.Protocol),
-            Embedded = own.WithFallback(DefaultsOf(options, host)),
+            Embedded = settings,
+            // Nodes with a shared database do not join each other, so each would be an authority of its own.
+            CreatesAuthority = ports.Count > 0 && isExposed && options.Shared is null,
         };
     }
 
@@ -90,26 +95,13 @@ internal static class EmbeddedSettings
         );
     }
 
-    /// <summary>An application that joins its cluster by other means has peers, whatever its address is.</summary>
-    private static Config ForRemoting(EosOptions options) =>
-        Parse(
-            $$"""
-            akka.remote.dot-netty.tcp {
-              hostname = "{{DefaultTransport.Loopback}}"
-              port = "{{DefaultTransport.AnyPort}}"
-              {{(
-                options.FoundsCluster ? $"transport-class = \"{typeof(DefaultTransport).FullName}, Eos.Hosting\"" : ""
-            )}}
-            }
-            """
-        );
-
     private static Config ForJournal(EosOptions options)
     {
         var isShared = options.Shared is not null;
         var own = Parse(
             $$"""
             akka.remote.dot-netty.tcp.maximum-frame-size = 4194304b
+            {{KeyFile.Line(KeyFile.ClientKey, DataPortKeyOf(options))}}
             eos.persistence {
               journal-plugin = {{SettingsFile.Quote(options.Shared?.JournalPlugin ?? LocalJournal.JournalId)}}
               snapshot-plugin = {{SettingsFile.Quote(options.Shared?.SnapshotPlugin ?? LocalJournal.SnapshotsId)}}
@@ -126,6 +118,15 @@ internal static class EmbeddedSettings
             .Bindings.WithFallback(own)
             .WithFallback(LocalJournal.At(DataFolder.JournalOf(options.DataFolder)));
     }
+
+    /// <summary>
+    /// Returns the key of the data ports' TLS. Clients learn its fingerprint with each redirect, so a single node can
+    /// have a new one at each start.
+    /// </summary>
+    private static string DataPortKeyOf(EosOptions options) =>
+        options.Shared is { } shared
+            ? Convert.ToHexStringLower(HMACSHA256.HashData(Encoding.UTF8.GetBytes(shared.Secret), "eos data ports"u8))
+            : ClusterKey.NewSecret();
 
     private static Config StopBetween(string before, string after) =>
         Parse(

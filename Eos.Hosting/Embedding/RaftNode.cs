@@ -59,7 +59,20 @@ internal sealed class RaftNode(ActorSystem application, EosOptions options) : IE
                     stop
                 ),
         };
-        await node.RunAsync(problem => application.Log.Warning("{0}", problem), stop);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var running = node.RunAsync(problem => application.Log.Warning("{0}", problem), end.Token);
+        var cluster = NodeConfig.GivenOrSaved(host).GetString(NodeSetup.ClusterKey, "");
+        var check = InstanceCheck.FindForeignAsync(application, options.Role, cluster, stop);
+        await Task.WhenAny(running, check);
+        var foreign = check.IsCompletedSuccessfully ? await check : [];
+        if (foreign.Count > 0)
+            await end.CancelAsync();
+        await running;
+        if (foreign.Count > 0)
+            throw new ConfigurationException(
+                $"the node in {_folder!.Path} belongs to another instance than {string.Join(", ", foreign)}: stop the "
+                    + "members of the newer instance, start the others, and let the former join with new data folders"
+            );
     }
 
     public Task CloseAsync()

@@ -24,7 +24,11 @@ internal static class HttpCaller
     /// act for others.
     /// </summary>
     /// <exception cref="EosException">EACCES: the key lacks TLS, or the user is invalid.</exception>
-    public static async ValueTask<CallerCredentials> ReadWithFrontEndAsync(HttpContext http, OwnerNames names)
+    public static async ValueTask<CallerCredentials> ReadWithFrontEndAsync(
+        HttpContext http,
+        OwnerNames names,
+        NetworkGuard network
+    )
     {
         var headers = http.Request.Headers;
         var credentials = Read(http) with { Key = headers[FrontEndHeader].ToString() };
@@ -36,7 +40,13 @@ internal static class HttpCaller
             return credentials;
 
         var users = await names.ReadAsync();
-        if (users.Uid(named.ToString().Split('@')[0]) is not (> 0 and var uid))
+        var parts = named.ToString().Split('@', 2);
+        if (parts is [_, var realm] && !network.AcceptsRealm(realm))
+            throw new EosException(
+                Errno.AccessDenied,
+                $"Remote-User: the realm '{realm}' is not accepted; an administrator lists it with 'eos network realms'"
+            );
+        if (users.Uid(parts[0]) is not (> 0 and var uid))
             throw new EosException(
                 Errno.AccessDenied,
                 $"Remote-User: '{named}' is not a user of this node, or is root"

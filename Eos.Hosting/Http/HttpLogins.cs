@@ -15,7 +15,7 @@ namespace Eos.Host.Http;
 
 /// <summary>Handles <c>Authorization: Negotiate</c> and <c>Basic</c>, and the challenges for them.</summary>
 /// <param name="logins">Null if Kerberos tickets are not accepted.</param>
-internal sealed class HttpLogins(Authentications? logins, OwnerNames names, ILogger log)
+internal sealed class HttpLogins(Authentications? logins, OwnerNames names, NetworkGuard network, ILogger log)
 {
     private const string UnusedPassword = "WebDAV needs a password from 'eos password new', not the login password";
 
@@ -36,7 +36,7 @@ internal sealed class HttpLogins(Authentications? logins, OwnerNames names, ILog
     /// <exception cref="EosException">EACCES.</exception>
     public async ValueTask<CallerCredentials> ReadAsync(HttpContext http)
     {
-        var credentials = await HttpCaller.ReadWithFrontEndAsync(http, names);
+        var credentials = await HttpCaller.ReadWithFrontEndAsync(http, names, network);
         if (LoginOf(http.Request) is { } login)
             return http.Request.IsHttps
                 ? credentials with

@@ -39,7 +39,7 @@ internal sealed class NodeLogins : IDisposable
                 Issuers
             );
         }
-        ForHttp = new HttpLogins(ForXRootD, settings.Names, log);
+        ForHttp = new HttpLogins(ForXRootD, settings.Names, settings.Network, log);
     }
 
     /// <summary>The client certificate verifier, or null if client certificates are not requested.</summary>

@@ -81,8 +81,8 @@ public sealed record HostOptions(
 
     internal string? Host { get; init; }
 
-    /// <summary>Whether the node is a process of its own, and not embedded in an application.</summary>
-    internal bool IsStandalone { get; init; }
+    /// <summary>Whether the node creates a certificate authority if it founds an instance.</summary>
+    internal bool CreatesAuthority { get; init; }
 
     /// <summary>The settings from --bind and --tls. They are saved in the data folder.</summary>
     internal ImmutableDictionary<string, string> Shorthands { get; init; } = [];
@@ -136,7 +136,7 @@ public sealed record HostOptions(
             [.. given.Values("--set").Select(PairOf)]
         )
         {
-            IsStandalone = true,
+            CreatesAuthority = true,
             Host = given["--host"] is { } host ? HostOf(host) : null,
             Shorthands = ShorthandsIn(given),
             Disks = [.. given.Values("--disk").Select(DiskPaths.Normalize)],

@@ -195,7 +195,7 @@ internal sealed class Incarnation
     private async Task OpenEndpointsAsync()
     {
         if (_options.Roles.Contains(EosNode.Qdb) && _options.Protocols.HasFlag(NodeProtocols.Redis))
-            _redis = await RespDoor.OpenAsync(_system);
+            _redis = await RespDoor.OpenAsync(_system, Runtime.ReadRedisSettings());
         await Runtime.OpenEndpointsAsync(Health);
         Runtime.Endpoints.Join = http => JoinPage.AnswerAsync(http, _admin?.Invitations);
         Ports = Runtime.Ports with { Redis = _redis?.Port ?? 0 };

@@ -40,7 +40,7 @@ internal static class NodeAuthority
     {
         var config = NodeConfig.GivenOrSaved(options);
         var hasKey = File.Exists(Path.Combine(options.Data, "keytab")) || config.HasPath(KeyFile.ClientKey);
-        return options is { IsStandalone: true, Token: null }
+        return options is { CreatesAuthority: true, Token: null }
             && !NodeSetup.HasRun(options.Data)
             && !NodeRecord.Read(options.Data).HasJoined
             && !(hasKey && MembersOf(options, config).Count > 0)

@@ -70,7 +70,7 @@ public static class NodeConfig
     internal static Config GivenOrSaved(HostOptions options)
     {
         var known = Given(options).SafeWithFallback(NodeRecord.Read(options.Data).ToConfig());
-        return options.IsStandalone ? known.SafeWithFallback(NodeAuthority.DefaultsFor(options.Data, known)) : known;
+        return known.SafeWithFallback(NodeAuthority.DefaultsFor(options.Data, known));
     }
 
     /// <summary>Returns a warning if other Raft members cannot reach this node, or null if they can.</summary>

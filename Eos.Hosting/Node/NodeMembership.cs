@@ -30,6 +30,7 @@ internal static class NodeMembership
     {
         var cluster = Cluster.Get(system);
         var node = Master.Incarnation.FromAddress(cluster.SelfUniqueAddress);
+        var mayBeOpen = hasRedis && !NodeRecord.Read(folder.Path).ProtectsRedis;
         var info = new NodeInfo(node, name, NodeVersion.Server, Levels.Current)
         {
             DataAddress = endpoints.FstPort == 0 ? "" : $"{settings.Host}:{endpoints.FstPort}",
@@ -37,8 +38,8 @@ internal static class NodeMembership
             ConsoleUrl = ConsoleUrlOf(system, settings.Host, endpoints),
             Authority = endpoints.Certificate?.Authority?.Fingerprint ?? "",
             RootAddresses = RootAddressesOf(system, settings.Host, endpoints.RootPort),
-            IsRedisOpen = hasRedis && NodeKeytab.LeavesRedisOpen(system.Settings.Config, onLoopback: false),
-            IsRedisOpenOnLoopback = hasRedis && NodeKeytab.LeavesRedisOpen(system.Settings.Config, onLoopback: true),
+            IsRedisOpen = mayBeOpen && NodeKeytab.LeavesRedisOpen(system.Settings.Config, onLoopback: false),
+            IsRedisOpenOnLoopback = mayBeOpen && NodeKeytab.LeavesRedisOpen(system.Settings.Config, onLoopback: true),
             S3Urls = S3UrlsOf(settings.Host, endpoints),
             IsFolderOpen = !folder.IsPrivate,
             HasUplink = uplink is not null,

@@ -10,6 +10,7 @@ using Eos.Host.Authentication;
 using Eos.Host.Callers;
 using Eos.Host.Http;
 using Eos.Host.Local;
+using Eos.Host.Resp;
 using Eos.Host.XRootD;
 using Eos.Identity;
 using Eos.Instance;
@@ -35,7 +36,7 @@ internal sealed class NodeRuntime(
     Func<CapabilityKeys?> keys
 ) : IAsyncDisposable
 {
-    private readonly HttpSettings _http = ReadHttpSettings(config, options);
+    private readonly HttpSettings _http = ReadHttpSettings(config);
     private HttpDoors? _endpoints;
     private EosGroup? _group;
     private volatile EosHandles? _eos;
@@ -76,6 +77,15 @@ internal sealed class NodeRuntime(
 
     private IReadOnlyDictionary<FsId, EosFilesystem> Filesystems =>
         _disks?.Running ?? FrozenDictionary<FsId, EosFilesystem>.Empty;
+
+    public RespSettings ReadRedisSettings() =>
+        RespSettings.From(Section("eos.resp")) with
+        {
+            Network = _http.Network,
+            NodeCertificate = () => _endpoints?.Certificate,
+            IsProtected = NodeRecord.Read(folder.Path).ProtectsRedis,
+            SaveProtection = () => NodeRecord.Change(folder.Path, record => record with { ProtectsRedis = true }),
+        };
 
     /// <summary>Opens the ports, which reject requests until the node has started.</summary>
     public async Task OpenEndpointsAsync(Func<Health> health)
@@ -205,12 +215,12 @@ internal sealed class NodeRuntime(
             await _endpoints.DisposeAsync();
     }
 
-    private static HttpSettings ReadHttpSettings(Config config, HostOptions options)
+    private static HttpSettings ReadHttpSettings(Config config)
     {
         var http = HttpSettings.From(new Settings(config, "eos.http"));
         var network = new NetworkGuard
         {
-            EnforcesTls = options.IsStandalone,
+            EnforcesTls = true,
             ForbidsCopies = CopySettings.From(new Settings(config, "eos.grid.copy")).MaxRunning == 0,
             TrustedProxies = http.TrustedProxies,
             IsOwnAddressLocal = http.IsOwnAddressLocal,

@@ -14,12 +14,14 @@ internal sealed class Password
     private readonly byte[]? _secret;
     private readonly bool _requiredForLocalhost;
     private readonly bool _open;
+    private volatile bool _isRequiredOfAll;
 
     /// <exception cref="ConfigurationException">The password is too short, or its file is unusable.</exception>
     public Password(RespSettings settings)
     {
         _requiredForLocalhost = settings.RequirePasswordForLocalhost;
         _open = settings.Open;
+        _isRequiredOfAll = settings.IsProtected && !_open;
         var text = settings.PasswordFile.Length > 0 ? FromFile(settings.PasswordFile) : settings.Password;
         if (text.Length == 0)
             return;
@@ -30,16 +32,28 @@ internal sealed class Password
         _secret = Encoding.UTF8.GetBytes(text);
     }
 
+    public bool IsRequiredOfAll => _isRequiredOfAll;
+
     public bool IsSet => _secret is not null;
+
+    /// <summary>Ends the exemption of local clients, unless <c>eos.resp.open</c> is on.</summary>
+    /// <returns>Whether any client was exempt until now.</returns>
+    public bool RequireOfAll()
+    {
+        var wasExempt = !_open && IsExempt(remote: null);
+        _isRequiredOfAll = !_open;
+        return wasExempt;
+    }
 
     /// <summary>
     /// Checks whether a client at this address may connect. If no password is set, only local clients may, unless
     /// <c>eos.resp.open</c> is on.
     /// </summary>
-    public bool AllowsConnection(EndPoint? remote) => IsSet || _open || IsLocal(remote);
+    public bool AllowsConnection(EndPoint? remote) => IsSet || _open || (!_isRequiredOfAll && IsLocal(remote));
 
     /// <summary>Checks whether a client at this address is exempt from authentication.</summary>
-    public bool IsExempt(EndPoint? remote) => !IsSet || (!_requiredForLocalhost && IsLocal(remote));
+    public bool IsExempt(EndPoint? remote) =>
+        !_isRequiredOfAll && (!IsSet || (!_requiredForLocalhost && IsLocal(remote)));
 
     public bool Matches(ReadOnlySpan<byte> given) => CryptographicOperations.FixedTimeEquals(given, _secret);
 

@@ -32,10 +32,12 @@ public sealed class RespDoor : IAsyncDisposable
 
     /// <summary>Opens the port that is configured in <c>eos.resp</c>.</summary>
     /// <exception cref="IOException">The port is in use.</exception>
-    public static async Task<RespDoor> OpenAsync(ActorSystem system)
+    public static Task<RespDoor> OpenAsync(ActorSystem system) =>
+        OpenAsync(system, RespSettings.From(new Settings(system.Settings.Config, "eos.resp")));
+
+    internal static async Task<RespDoor> OpenAsync(ActorSystem system, RespSettings settings)
     {
         var group = new DeferredGroup();
-        var settings = RespSettings.From(new Settings(system.Settings.Config, "eos.resp"));
         var server = await RespServer
             .StartAsync(
                 settings,

@@ -7,6 +7,7 @@ using System.Security.Authentication;
 using Akka.Event;
 using Eos.Host.Callers;
 using Eos.Kernel;
+using Eos.Kv;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -19,6 +20,10 @@ namespace Eos.Host.Resp;
 public sealed class RespServer : IAsyncDisposable
 {
     private static readonly TimeSpan IdleCheckInterval = TimeSpan.FromSeconds(1);
+
+    private const string NeedsTls =
+        "DENIED this instance serves other machines only over TLS: use TLS, or ask an administrator for "
+        + "'eos network plain on'";
 
     private const int SocketBuffer = 64 * 1024;
     private readonly ConcurrentDictionary<long, Connection> _connections = new();
@@ -131,6 +136,7 @@ public sealed class RespServer : IAsyncDisposable
         var server = new RespServer(settings, group, clock, log, listener, tls, password);
         server.Supervise("the Redis listener", server.AcceptAsync);
         server.Supervise("the check of Redis clients", server.WatchAsync);
+        server.Supervise("the protection of the Redis port", server.ProtectAsync);
         return server;
     }
 
@@ -189,9 +195,10 @@ public sealed class RespServer : IAsyncDisposable
         {
             if (lease is null)
                 return;
-            if (_tls is null)
-                await ServeAsync(accepted, accepted.Transport, lease).ConfigureAwait(false);
-            else if (await OpenAsync(_tls, accepted).ConfigureAwait(false) is { } stream)
+            var tls = _tls ?? await ChooseTlsAsync(accepted, lease).ConfigureAwait(false);
+            if (tls is null)
+                await ServePlainAsync(accepted, lease).ConfigureAwait(false);
+            else if (await OpenAsync(tls, accepted).ConfigureAwait(false) is { } stream)
             {
                 await ServeAsync(accepted, stream, lease).ConfigureAwait(false);
                 await stream.EndAsync().ConfigureAwait(false);
@@ -216,6 +223,52 @@ public sealed class RespServer : IAsyncDisposable
         {
             await accepted.DisposeAsync().ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Returns TLS with the node's certificate if the client begins with a handshake, or else null.</summary>
+    private async Task<RespTls?> ChooseTlsAsync(ConnectionContext accepted, ConnectionBudget.Lease lease)
+    {
+        if (lease.Rejection is not null || Settings.NodeCertificate() is not { } certificate)
+            return null;
+
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
+        limit.CancelAfter(Settings.HandshakeTimeout);
+        try
+        {
+            var isSecure = await TlsRecords
+                .StartsWithHandshakeAsync(accepted.Transport.Input, limit.Token)
+                .ConfigureAwait(false);
+            return isSecure ? new RespTls(certificate.OptionsFor, Settings.HandshakeTimeout) : null;
+        }
+        catch (OperationCanceledException) when (!_stop.IsCancellationRequested)
+        {
+            return null; // A pool of plain connections may be silent for any length of time.
+        }
+    }
+
+    /// <summary>Serves a client without TLS. One on another machine is served only while that is allowed.</summary>
+    private async Task ServePlainAsync(ConnectionContext accepted, ConnectionBudget.Lease lease)
+    {
+        var network = Settings.Network;
+        var client = ((IPEndPoint)accepted.RemoteEndPoint!).Address;
+        var isExempt = network.IsExempt(client, ((IPEndPoint)accepted.LocalEndPoint!).Address);
+        var isReady = network.Ready.IsCompleted;
+        var changed = isExempt ? CancellationToken.None : network.PlainChanged;
+        if (!isExempt && !network.AllowsPlain)
+        {
+            await RejectAsync(accepted.Transport, isReady ? NeedsTls : RespErrors.Unavailable).ConfigureAwait(false);
+            return;
+        }
+
+        using var registration = changed.Register(accepted.Abort);
+        await ServeAsync(accepted, accepted.Transport, lease).ConfigureAwait(false);
+    }
+
+    private async Task RejectAsync(IDuplexPipe pipe, string error)
+    {
+        Interlocked.Increment(ref _rejected);
+        new RespWriter(pipe.Output).Error(error);
+        await pipe.Output.FlushAsync(_stop.Token).ConfigureAwait(false);
     }
 
     /// <summary>Performs the TLS handshake. Returns null if the connection limit has been reached.</summary>
@@ -247,9 +300,7 @@ public sealed class RespServer : IAsyncDisposable
         {
             if (CheckAdmission(accepted.RemoteEndPoint, lease) is { } refusal)
             {
-                Interlocked.Increment(ref _rejected);
-                new RespWriter(pipe.Output).Error(refusal);
-                await pipe.Output.FlushAsync(_stop.Token).ConfigureAwait(false);
+                await RejectAsync(pipe, refusal).ConfigureAwait(false);
                 return;
             }
             _connections[connection.Session.Id] = connection;
@@ -263,9 +314,20 @@ public sealed class RespServer : IAsyncDisposable
 
     private string? CheckAdmission(EndPoint? remote, ConnectionBudget.Lease lease) =>
         _connections.Count >= Settings.MaxClients || lease.Rejection is not null ? "ERR max number of clients reached"
-        : !Password.AllowsConnection(remote)
-            ? "DENIED this node has no password (eos.resp.password), so it accepts only local clients (eos.resp.open)"
-        : null;
+        : Password.AllowsConnection(remote) ? null
+        : Password.IsRequiredOfAll ? "DENIED every client needs a password, but this node has none (eos.resp.password)"
+        : "DENIED this node has no password (eos.resp.password), so it accepts only local clients (eos.resp.open)";
+
+    private async Task ProtectAsync()
+    {
+        await Settings.Network.RedisProtected.WaitAsync(_stop.Token).ConfigureAwait(false);
+        if (Password.RequireOfAll())
+        {
+            foreach (var connection in Connections)
+                connection.Abort();
+        }
+        Settings.SaveProtection();
+    }
 
     /// <summary>Periodically disconnects idle clients, and all subscribers if this member is not the leader.</summary>
     private async Task WatchAsync()

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Akka.Configuration;
 using Eos.Host.Callers;
+using Eos.Host.Http;
 using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Host.Resp;
@@ -12,7 +13,7 @@ namespace Eos.Host.Resp;
 /// <param name="Password">The password that clients must supply, or empty for none.</param>
 /// <param name="PasswordFile">A password file of mode 0400, or empty to use the inline password.</param>
 /// <param name="RequirePasswordForLocalhost">Whether local clients must also authenticate.</param>
-/// <param name="Tls">The TLS settings, or null for unencrypted connections.</param>
+/// <param name="Tls">The TLS settings, or null if the port also accepts clients without TLS.</param>
 /// <param name="Open">Whether remote clients are accepted even if no password is set.</param>
 /// <param name="MaxClients">The max number of concurrent connections.</param>
 /// <param name="BacklogCommands">The max number of pending requests per connection.</param>
@@ -68,6 +69,21 @@ public sealed record RespSettings(
 
     /// <summary>Whether a free port is used instead if the configured port is in use.</summary>
     internal bool HasPortFallback { get; init; }
+
+    /// <summary>Decides which clients may connect without TLS.</summary>
+    internal NetworkGuard Network { get; init; } = new();
+
+    /// <summary>Returns the node's certificate, or null. It is offered if there is no <see cref="Tls"/>.</summary>
+    internal Func<ServerCertificate?> NodeCertificate { get; init; } = () => null;
+
+    /// <summary>Whether the node has applied <c>eos network protect-redis</c> in an earlier run.</summary>
+    internal bool IsProtected { get; init; }
+
+    /// <summary>Stores <see cref="IsProtected"/>, because the port opens before the node knows the policy.</summary>
+    internal Action SaveProtection { get; init; } = () => { };
+
+    /// <inheritdoc cref="RespTlsSettings.HandshakeTimeout"/>
+    internal TimeSpan HandshakeTimeout { get; init; }
 
     private const int MaxUnauthenticatedArguments = 10;
     private const int MaxUnauthenticatedBytes = 16 << 10;
@@ -127,6 +143,7 @@ public sealed record RespSettings(
         )
         {
             HasPortFallback = s.Flag("port-fallback"),
+            HandshakeTimeout = wanted.HandshakeTimeout,
         };
     }
 }

@@ -29,8 +29,15 @@ public sealed record RespTlsSettings(string CertificatePath, string CertificateP
 /// <summary>Establishes TLS on connections. Only the server presents a certificate; clients use the password.</summary>
 internal sealed class RespTls
 {
-    private readonly SslServerAuthenticationOptions _options;
+    private readonly Func<string, SslServerAuthenticationOptions> _optionsFor;
     private readonly TimeSpan _handshakeTimeout;
+
+    /// <param name="optionsFor">Returns the options for the host name that a client asks for.</param>
+    public RespTls(Func<string, SslServerAuthenticationOptions> optionsFor, TimeSpan handshakeTimeout)
+    {
+        _optionsFor = optionsFor;
+        _handshakeTimeout = handshakeTimeout;
+    }
 
     /// <exception cref="ConfigurationException">The certificate cannot be loaded.</exception>
     public RespTls(RespTlsSettings settings)
@@ -58,11 +65,12 @@ internal sealed class RespTls
             ?? throw new ConfigurationException(
                 $"{settings.CertificatePath} contains no certificate with a private key"
             );
-        _options = new SslServerAuthenticationOptions
+        var options = new SslServerAuthenticationOptions
         {
             ServerCertificateContext = SslStreamCertificateContext.Create(own, all, offline: true),
             EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
         };
+        _optionsFor = _ => options;
     }
 
     /// <summary>Performs the TLS handshake, and returns the encrypted connection.</summary>
@@ -74,7 +82,13 @@ internal sealed class RespTls
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(_handshakeTimeout);
         var stream = new SslStream(new PipeStream(plain));
-        await stream.AuthenticateAsServerAsync(_options, limit.Token).ConfigureAwait(false);
+        await stream
+            .AuthenticateAsServerAsync(
+                (_, hello, _, _) => ValueTask.FromResult(_optionsFor(hello.ServerName ?? "")),
+                null,
+                limit.Token
+            )
+            .ConfigureAwait(false);
         return new RespTlsStream(stream, _handshakeTimeout);
     }
 }

@@ -42,6 +42,10 @@ internal sealed record NodeRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsSetUp { get; init; }
 
+    /// <summary>Whether the node has applied <c>eos network protect-redis</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ProtectsRedis { get; init; }
+
     /// <summary>The id of the join attempt, which lets the token's issuer distinguish a retry from a reuse.</summary>
     public string Attempt { get; init; } = "";
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Runtime.Versioning;
-using System.Text.RegularExpressions;
 using Eos.Client;
 using Eos.Kernel;
 using Eos.Tests.Support;
@@ -24,25 +23,30 @@ public sealed class ClosedInstanceTests
     }
 
     [Fact]
-    public async Task An_existing_instance_needs_no_Redis_password_until_the_line_suggested_by_health_is_added()
+    public async Task An_existing_instance_needs_no_Redis_password_until_the_command_that_health_names_has_run()
     {
         await using var node = new EosProcess();
         Directory.CreateDirectory(node.Data, (UnixFileMode)0x1ed);
+        var password = new string('p', 32);
         Keytab.OpenOrCreate(node.Keytab);
+        await File.AppendAllTextAsync(node.Keytab, $"eos.resp.password = {password}\n");
         await node.StartAsync();
 
         Assert.Equal(OwnerOnly, File.GetUnixFileMode(node.Data));
-        using (var redis = await ConnectAsync(node))
-            Assert.Equal("+OK", await redis.AskAsync("set a b"));
+        using var earlier = await ConnectAsync(node);
+        Assert.Equal("+OK", await earlier.AskAsync("set a b"));
         var health = await Eventually.Is(
             () => node.CliAsync("health"),
             outcome => outcome.Output.Contains("the Redis port of node1", StringComparison.Ordinal),
             "health warns"
         );
 
-        var password = new string('p', 32);
-        var line = Regex.Match(health.Output, "eos.resp {.*}").Value.Replace("32 CHARACTERS OR MORE", password);
-        await File.AppendAllTextAsync(node.Keytab, line + "\n");
+        Assert.Contains("Run 'eos network protect-redis'.", health.Output);
+        (await node.CliAsync("network", "protect-redis")).MustBe(Errno.None, "success");
+        Assert.True(await earlier.IsClosedAsync());
+        await AssertRequiresPasswordAsync(node, password);
+
+        (await node.CliAsync("config", "reset")).MustBe(Errno.None, "");
         await node.KillAsync();
         await node.StartAsync();
         await AssertRequiresPasswordAsync(node, password);
@@ -57,6 +61,7 @@ public sealed class ClosedInstanceTests
 
         var health = await node.CliAsync("health");
         health.MustBe(Errno.None, "health: OK");
+        Assert.DoesNotContain("Redis", health.Output);
     }
 
     private static Task<RespClient> ConnectAsync(EosProcess node) =>

@@ -20,7 +20,7 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
     public async Task A_front_end_can_act_for_users_only_with_its_key_and_sudo_rights()
     {
         string[] forDaemon = ["X-Gateway-Authorization: front", "Remote-User: daemon@EXAMPLE.ORG"];
-        await MustAsync("vid set map -https key:front vuid:48 vgid:48");
+        await MustAsync("network realms EXAMPLE.ORG", "vid set map -https key:front vuid:48 vgid:48");
         await _dav.MustAsync(403, "PUT", "of-nobody", "", "X-Gateway-Authorization: ", forDaemon[1]);
         await _dav.MustAsync(403, "PUT", "of-user", "", forDaemon[1]);
         await _dav.MustAsync(201, "PUT", "of-front", "", forDaemon[0]);
@@ -32,7 +32,18 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
             (await CliAsync($"fileinfo /eos/dev/of-{name} -m")).MustBe(Errno.None, $" uid={uid} ");
         await _dav.MustAsync(423, "PUT", "of-daemon", "stolen", held.If);
         await _dav.MustAsync(403, "UNLOCK", "of-daemon", null, $"Lock-Token: {held.Headers["Lock-Token"].Single()}");
-        foreach (var user in (string[])["no-such-user", "root", "0", "@EXAMPLE.ORG"])
+        foreach (
+            var user in (string[])
+                [
+                    "no-such-user",
+                    "root",
+                    "0",
+                    "@EXAMPLE.ORG",
+                    "daemon@OTHER.ORG",
+                    "daemon@",
+                    "daemon@other.org@EXAMPLE.ORG",
+                ]
+        )
             await _dav.MustAsync(403, "PUT", "x", "", forDaemon[0], $"Remote-User: {user}");
 
         await _dav.MustAsync(201, "MKCOL", "of-daemons", null, forDaemon);

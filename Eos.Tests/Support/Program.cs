@@ -24,6 +24,12 @@ internal static class Program
             case ["embedded", var folder]:
                 await Application.RunWithoutHostAsync(folder);
                 return 0;
+            case ["member", var host, var seed, var folder, var store]:
+                await ClusterMember.ServeAsync(host, seed, folder, store);
+                return 0;
+            case ["proxy", var host, var seed, var path]:
+                await ClusterMember.WriteByProxyAsync(host, seed, path);
+                return 0;
             case ["state", var file]:
                 await StateFeeder.Run(file);
                 return 0;

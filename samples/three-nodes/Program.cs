@@ -13,11 +13,13 @@ builder.WebHost.ConfigureKestrel(kestrel => kestrel.Limits.MaxRequestBodySize = 
 var node = builder.Configuration.GetValue("Node", 1);
 var firstPort = builder.Configuration.GetValue("FirstPort", 4051);
 var folder = Directory.CreateDirectory(builder.Configuration["Folder"] ?? "data").FullName;
+var key = builder.Configuration["RemotingKey"] ?? throw new ArgumentException("set RemotingKey to a shared secret");
 string[] seeds = [.. Enumerable.Range(firstPort, 3).Select(port => $"akka.tcp://photos@127.0.0.1:{port}")];
 
 builder.Services.AddAkka("photos", akka =>
 {
     akka.WithRemoting("127.0.0.1", firstPort + node - 1)
+        .WithEosRemotingKey(key)
         .WithClustering(new ClusterOptions { Roles = ["storage"], SeedNodes = seeds })
         .WithSqlPersistence($"Data Source={folder}/albums.db", "SQLite.MS")
         .WithShardRegion<Album>(

@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>Implements <c>network status|plain|copies</c>, which manage the <see cref="NetworkPolicy"/>.</summary>
+/// <summary>Implements the verbs of <c>network</c>, which manage the <see cref="NetworkPolicy"/>.</summary>
 internal static class NetworkVerbs
 {
     public static readonly AdminVerb[] All =
@@ -14,15 +14,18 @@ internal static class NetworkVerbs
         new("network", "status", AdminRight.Administrator, Status),
         new("network", "plain", AdminRight.Root, SetPlain),
         new("network", "copies", AdminRight.Root, SetCopies),
+        new("network", "realms", AdminRight.Root, SetRealms),
+        new("network", "protect-redis", AdminRight.Root, ProtectRedis),
     ];
 
     private static AdminVerdict Status(AdminFacts f)
     {
         var policy = NetworkPolicy.Of(f.Instance);
         var plain = policy.AllowsPlain ? "on" : "off";
+        var realms = policy.Realms.Length > 0 ? policy.Realms : "none";
         return Rows(
-            [AdminRecord.Empty.Add("plain", plain).Add("copies", $"{policy.Copies}")],
-            [$"plain traffic: {plain}", $"third-party copies: {policy.Copies}"]
+            [AdminRecord.Empty.Add("plain", plain).Add("copies", $"{policy.Copies}").Add("realms", realms)],
+            [$"plain traffic: {plain}", $"third-party copies: {policy.Copies}", $"realms of front ends: {realms}"]
         );
     }
 
@@ -48,6 +51,23 @@ internal static class NetworkVerbs
         var allowed = string.Join(", ", listed.Prepend("public addresses"));
         return Set(f, NetworkPolicy.CopiesKey, $"{networks}", $"third-party copies may connect to {allowed}");
     }
+
+    private static AdminVerdict SetRealms(AdminFacts f)
+    {
+        var realms = f.Request.Arguments;
+        if (realms is ["none"])
+            return Set(f, NetworkPolicy.RealmsKey, null, "front ends must name users without a realm");
+        if (realms.IsEmpty || !realms.All(IsRealm))
+            return Refuse(Errno.Invalid, "network realms takes none, or realms such as EXAMPLE.ORG");
+        var listed = string.Join(' ', realms);
+        return Set(f, NetworkPolicy.RealmsKey, listed, $"front ends may name users of {listed}");
+
+        static bool IsRealm(string text) =>
+            text.Length > 0 && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_');
+    }
+
+    private static AdminVerdict ProtectRedis(AdminFacts f) =>
+        Set(f, NetworkPolicy.ProtectRedisKey, NetworkPolicy.On, "every Redis client needs its node's password");
 
     private static AdminVerdict Set(AdminFacts f, string key, string? value, string result) =>
         Levels.Require(Levels.SafeDefaultsFormat, f.Format, $"network {key}") is { } tooEarly

@@ -5,7 +5,7 @@ using Eos.Roster;
 namespace Eos.Admin;
 
 /// <summary>
-/// Pure rules for the <c>eos health</c> warnings about node ports, folders, certificates, keys and drains.
+/// Pure rules for the <c>eos health</c> warnings about node folders, certificates, keys and drains.
 /// </summary>
 internal static class RosterHealth
 {
@@ -36,14 +36,6 @@ internal static class RosterHealth
                 "Copy authority.pem from one data folder to the others, and restart those nodes."
             );
 
-        if (Named(info => info.IsRedisOpen) is { Length: > 0 } open)
-            yield return OpenRedis(open);
-        if (Named(info => info.IsRedisOpenOnLoopback) is { Length: > 0 } local)
-            yield return OpenRedis(local) with
-            {
-                Level = HealthLevel.Ok,
-                Section = "settings",
-            };
         if (Named(info => info.IsFolderOpen) is { Length: > 0 } readable)
             yield return Warning(
                 $"other users can access the data folder of {readable}",
@@ -72,12 +64,6 @@ internal static class RosterHealth
 
         string Named(Func<NodeInfo, bool> has) => RosterResponses.NamesOf(roster.NodeInfos.Where(has));
     }
-
-    private static HealthProblem OpenRedis(string nodes) =>
-        Warning(
-            $"the Redis port of {nodes} lets callers without a password remove members",
-            "Add this to the keytab of each node, and restart the node: eos.resp { password = \"32 CHARACTERS OR MORE\", require-password-for-localhost = on }"
-        );
 
     private static HealthProblem Warning(string text, string advice) => new(HealthLevel.Warning, "nodes", text, advice);
 }

@@ -3,10 +3,10 @@ using Eos.Roster;
 
 namespace Eos.Admin;
 
-/// <summary>The notices of <c>eos health</c> about TLS and third-party copies, which leave the status OK.</summary>
+/// <summary>The rules of <c>eos health</c> about <c>eos network</c> and TLS. A notice leaves the status OK.</summary>
 internal static class NetworkHealth
 {
-    /// <param name="roster">Null for an embedded instance without one, whose application decides about TLS.</param>
+    /// <param name="roster">Null for an embedded instance without a Raft group.</param>
     public static IEnumerable<HealthProblem> Problems(InstanceState instance, RosterState? roster)
     {
         var policy = NetworkPolicy.Of(instance);
@@ -15,7 +15,16 @@ internal static class NetworkHealth
                 $"{RosterResponses.NamesOf(nodes)} cannot serve clients over TLS",
                 "Restart each with 'eos server --tls'. All nodes need the same authority.pem, which the first creates."
             );
-        if (roster is not null && policy.AllowsPlain)
+        var infos = policy.ProtectsRedis ? [] : roster?.NodeInfos.ToList() ?? [];
+        if (infos.FindAll(info => info.IsRedisOpen) is [_, ..] exposed)
+            yield return OpenRedis(exposed) with
+            {
+                Level = HealthLevel.Warning,
+                Section = "nodes",
+            };
+        if (infos.FindAll(info => info.IsRedisOpenOnLoopback) is [_, ..] local)
+            yield return OpenRedis(local);
+        if (policy.AllowsPlain)
             yield return Notice(
                 "other machines may send credentials and files without TLS",
                 "Run 'eos network plain off'."
@@ -25,6 +34,11 @@ internal static class NetworkHealth
                 "third-party copies may connect to private networks, also for anonymous clients",
                 "Run 'eos network copies off'."
             );
+        if (policy.Realms == NetworkPolicy.AnyRealm)
+            yield return Notice(
+                "a web front end's user of any realm acts as the local user of the same name",
+                "Run 'eos network realms none', or name your realms instead of none."
+            );
     }
 
     /// <summary>A node needs no certificate on loopback, or behind a proxy that has one.</summary>
@@ -32,6 +46,12 @@ internal static class NetworkHealth
         node.CertificateExpires == 0
         && Uri.TryCreate(node.ConsoleUrl, UriKind.Absolute, out var url)
         && url is { Scheme: "http", IsLoopback: false };
+
+    private static HealthProblem OpenRedis(List<NodeInfo> nodes) =>
+        Notice(
+            $"the Redis port of {RosterResponses.NamesOf(nodes)} lets callers without a password remove members",
+            "Run 'eos network protect-redis'."
+        );
 
     private static HealthProblem Notice(string text, string advice) => new(HealthLevel.Ok, "settings", text, advice);
 }

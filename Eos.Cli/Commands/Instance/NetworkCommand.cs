@@ -2,13 +2,13 @@ using System.CommandLine;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>The <c>network</c> command, which allows traffic without TLS and third-party copies.</summary>
+/// <summary>The <c>network</c> command, which decides what other machines may do.</summary>
 internal static class NetworkCommand
 {
     public static Command Build(Session session) =>
-        new("network", "Allow or forbid traffic without TLS, and third-party copies.")
+        new("network", "Decide who may connect, and how.")
         {
-            Reports.Verb(session, "network", "status", "Print both settings."),
+            Reports.Verb(session, "network", "status", "Print the settings."),
             Reports.Verb(
                 session,
                 "network",
@@ -30,6 +30,20 @@ internal static class NetworkCommand
                     },
                 ]
             ),
+            Reports.Verb(
+                session,
+                "network",
+                "realms",
+                "Set the realms that a web front end may add to the names of users.",
+                [
+                    new Argument<string[]>("realms")
+                    {
+                        Arity = ArgumentArity.OneOrMore,
+                        Description = "Realms such as EXAMPLE.ORG, or none.",
+                    },
+                ]
+            ),
+            Reports.Verb(session, "network", "protect-redis", "Require the Redis password of every client, for good."),
         };
 
     private static Argument<string> State() => new("state") { Description = "on or off." };

@@ -1,5 +1,6 @@
 using System.Net.Security;
 using Akka.Configuration;
+using Eos.Host.Callers;
 using Eos.Kernel;
 using Eos.Remoting;
 using Microsoft.AspNetCore.Connections;
@@ -15,8 +16,6 @@ namespace Eos.Host.Http;
 /// </summary>
 internal sealed class ContentsTls
 {
-    private const byte HandshakeRecord = 0x16;
-
     private readonly KeyRing _ring;
     private readonly ServerCertificate? _certificate;
     private readonly TimeSpan _timeout;
@@ -50,10 +49,7 @@ internal sealed class ContentsTls
         {
             try
             {
-                var input = connection.Transport.Input;
-                var first = await input.ReadAsync(limit.Token);
-                isSecure = first.Buffer.FirstSpan is [HandshakeRecord, ..];
-                input.AdvanceTo(first.Buffer.Start);
+                isSecure = await TlsRecords.StartsWithHandshakeAsync(connection.Transport.Input, limit.Token);
             }
             catch (Exception e) when (e is OperationCanceledException or IOException)
             {

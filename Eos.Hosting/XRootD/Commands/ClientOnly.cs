@@ -109,6 +109,8 @@ internal static class ClientOnly
                 "fs retire",
                 "network copies",
                 "network plain",
+                "network protect-redis",
+                "network realms",
                 "network status",
                 "node replace",
                 "node token",

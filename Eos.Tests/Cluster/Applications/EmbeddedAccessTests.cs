@@ -1,5 +1,8 @@
 using System.Net;
 using Akka.Actor;
+using Akka.Cluster.Hosting;
+using Akka.Hosting;
+using Akka.Remote.Hosting;
 using Eos.Hosting;
 using Eos.Kernel;
 using Eos.Tests.Support;
@@ -15,12 +18,17 @@ public sealed class EmbeddedAccessTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Another_actor_system_can_connect_only_if_the_application_sets_an_address(bool hasAddress)
+    [InlineData("eos.remoting.open = off", false)]
+    [InlineData("akka.remote.dot-netty.tcp { hostname = localhost, port = 0 }", false)]
+    [InlineData("eos.remoting.key = \"a key that the other actor system lacks\"", false)]
+    [InlineData("eos.remoting.open = on", true)]
+    public async Task An_actor_system_without_a_key_can_connect_only_to_a_port_that_is_declared_open(
+        string settings,
+        bool isOpen
+    )
     {
         await using var application = await StartAsync(akka =>
-            (hasAddress ? Joinable(akka) : akka).WithEos(_folder.Of("data"))
+            akka.AddHocon(settings, HoconAddMode.Prepend).WithEos(_folder.Of("data"))
         );
         await application.Files.StatAsync("/eos/dev");
         using var other = ActorSystem.Create(
@@ -32,10 +40,75 @@ public sealed class EmbeddedAccessTests : IDisposable
         );
 
         var gateway = other.ActorSelection($"{Akka.Cluster.Cluster.Get(application.System).SelfAddress}/user/gateway");
-        var failure = await Record.ExceptionAsync(() => gateway.ResolveOne(TimeSpan.FromSeconds(hasAddress ? 60 : 3)));
+        var failure = await Record.ExceptionAsync(() => gateway.ResolveOne(TimeSpan.FromSeconds(isOpen ? 60 : 3)));
 
-        Assert.Equal(hasAddress ? null : typeof(ActorNotFoundException), failure?.GetType());
+        Assert.Equal(isOpen ? null : typeof(ActorNotFoundException), failure?.GetType());
         await other.Terminate();
+    }
+
+    [Fact]
+    public async Task A_node_does_not_start_if_its_application_has_peers_and_no_key()
+    {
+        var data = _folder.Of("data");
+        var port = FreePort.Take(1)[0];
+        var cluster = new ClusterOptions { SeedNodes = [$"akka.tcp://application@127.0.0.1:{port}"] };
+        const string remedy = "call WithEosRemotingKey on every member";
+
+        Assert.Contains(remedy, await RefusalAsync(akka => akka.WithRemoting("127.0.0.1", port).WithEos(data)));
+        Assert.Contains(remedy, await RefusalAsync(akka => akka.WithEos(data).WithClustering(cluster)));
+        Assert.Contains(remedy, await RefusalAsync(akka => akka.WithEos(data, eos => eos.FoundsCluster = false)));
+        Assert.Contains("32 characters", await RefusalAsync(akka => akka.WithEosRemotingKey("short").WithEos(data)));
+        Assert.False(Directory.Exists(data));
+    }
+
+    [Fact]
+    public async Task The_TLS_of_Akka_replaces_the_key_only_if_it_verifies_clients()
+    {
+        var certificate = OwnCertificate.Write(_folder).Pkcs12;
+
+        Assert.Contains(
+            "verifies no client",
+            await RefusalAsync(akka => WithTls(akka, "require-mutual-authentication = off"))
+        );
+        Assert.Contains("verifies no client", await RefusalAsync(akka => WithTls(akka, "suppress-validation = on")));
+        await using var application = await StartAsync(akka => WithTls(akka, ""));
+        await application.Files.StatAsync("/eos/dev");
+        Assert.Equal("akka.ssl.tcp", Akka.Cluster.Cluster.Get(application.System).SelfAddress.Protocol);
+
+        void WithTls(AkkaConfigurationBuilder akka, string setting) =>
+            akka.WithEos(_folder.Of("data"))
+                .AddHocon(
+                    $$"""
+                    akka.remote.dot-netty.tcp {
+                      enable-ssl = on
+                      ssl {
+                        certificate { path = "{{certificate}}", password = {{OwnCertificate.Password}} }
+                        {{setting}}
+                      }
+                    }
+                    """,
+                    HoconAddMode.Prepend
+                );
+    }
+
+    [Fact]
+    public async Task A_node_stops_if_a_member_of_its_cluster_has_created_another_instance_meanwhile()
+    {
+        await using (var first = await StartAsync(akka => Storage(akka, "first")))
+            await WriteTextAsync(first.Files, "/eos/dev/file", "hello");
+        await using (var second = await StartAsync(akka => Storage(Joinable(akka), "second")))
+        {
+            await using var returned = await StartAsync(akka => Storage(Join(akka, second), "first"));
+            await returned.System.WhenTerminated.WaitAsync(Eventually.Timeout);
+            var error = await Assert.ThrowsAsync<EosException>(() => returned.Files.StatAsync("/eos/dev"));
+            Assert.Contains("belongs to another instance", error.Message);
+        }
+
+        await using var again = await StartAsync(akka => Storage(akka, "first"));
+        Assert.Equal("hello", await ReadTextAsync(again.Files, "/eos/dev/file"));
+
+        void Storage(AkkaConfigurationBuilder akka, string node) =>
+            akka.WithEos(_folder.Of(node), eos => eos.UseRaft(1));
     }
 
     [Fact]

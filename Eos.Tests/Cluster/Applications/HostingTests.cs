@@ -122,7 +122,7 @@ public sealed class HostingTests : IDisposable
         // After a restart, the offline disk is recorded only in the configuration.
         await two.DisposeAsync();
         await using var again = await StartAsync(akka =>
-            Share(akka, "host-b/data")
+            Share(Joinable(akka), "host-b/data")
                 .AddHocon("eos.services.grace = 1s, eos.gateway.learning = 1s", HoconAddMode.Prepend)
         );
         Assert.Equal("hello", await ReadAsync(again.Files));

@@ -16,7 +16,7 @@ public sealed class SharedDatabaseNameTests : IDisposable
     [Fact]
     public async Task After_a_move_on_one_node_the_other_acts_on_the_directory_that_now_has_the_path()
     {
-        await using var one = await StartAsync(akka => Share(akka, "one"));
+        await using var one = await StartAsync(akka => Share(Joinable(akka), "one"));
         await RunAsync(one.Files, "mkdir /eos/dev/out");
         await using var two = await StartAsync(akka => Share(Join(akka, one), "two"));
 

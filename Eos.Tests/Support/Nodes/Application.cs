@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Configuration;
 using Akka.Hosting;
-using Akka.Remote.Hosting;
 using Eos.Client;
 using Eos.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -20,6 +19,8 @@ internal sealed class Application(IHost host) : IAsyncDisposable
         akka.cluster.failure-detector.acceptable-heartbeat-pause = 30s
         eos { raft.timeouts = relaxed, journal.session.duration = 15s, formation.isolation = 40s, master.lease = 30s }
         """;
+
+    private const string RemotingKey = "the key that the members of a test share";
 
     private bool _isStopped;
 
@@ -62,13 +63,14 @@ internal sealed class Application(IHost host) : IAsyncDisposable
             })
         ).ToString();
 
-    /// <summary>Gives an application a remoting address, without which no other can join it.</summary>
-    public static AkkaConfigurationBuilder Joinable(AkkaConfigurationBuilder akka) => akka.WithRemoting("127.0.0.1", 0);
+    /// <summary>Gives an application the remoting key, without which no other can join it.</summary>
+    public static AkkaConfigurationBuilder Joinable(AkkaConfigurationBuilder akka) =>
+        akka.WithEosRemotingKey(RemotingKey);
 
     public static AkkaConfigurationBuilder Join(AkkaConfigurationBuilder akka, Application other, params string[] roles)
     {
         var seed = Akka.Cluster.Cluster.Get(other.System).SelfAddress;
-        return akka.WithClustering(new ClusterOptions { SeedNodes = [seed.ToString()], Roles = roles });
+        return Joinable(akka).WithClustering(new ClusterOptions { SeedNodes = [seed.ToString()], Roles = roles });
     }
 
     public static Task<Stored> WriteTextAsync(EosClient files, string path, string text) =>

@@ -22,8 +22,9 @@ public sealed class NetworkVerbsTests
         Assert.Equal(NetworkPolicy.Closed, Policy);
         Assert.IsType<Report>(Run("plain", "on"));
         Assert.IsType<Report>(Run("copies", "on", "10.1.0.0/16"));
+        Assert.IsType<Report>(Run("realms", "A.ORG"));
         Assert.Equal(
-            ["plain traffic: on", "third-party copies: public 10.1.0.0/16"],
+            ["plain traffic: on", "third-party copies: public 10.1.0.0/16", "realms of front ends: A.ORG"],
             Assert.IsType<Report>(Run("status")).Lines.ToArray()
         );
 
@@ -35,6 +36,8 @@ public sealed class NetworkVerbsTests
     [Theory]
     [InlineData("plain", "yes")]
     [InlineData("copies", "any")]
+    [InlineData("realms", "*")]
+    [InlineData("realms")]
     [InlineData("copies", "on", "intranet")]
     [InlineData("copies", "off", "10.0.0.0/8")]
     public void An_invalid_argument_changes_nothing(string verb, params string[] arguments)
@@ -90,13 +93,20 @@ public sealed class NetworkVerbsTests
     {
         _eos.Instance.Set("network", "plain", "on");
         _eos.Instance.Set("network", "copies", "any");
+        _eos.Instance.Set("network", "realms", "*");
+        Assert.True(Policy.AcceptsRealm("OTHER.ORG"));
         Assert.Equal(
-            ["Run 'eos network plain off'.", "Run 'eos network copies off'."],
+            [
+                "Run 'eos network plain off'.",
+                "Run 'eos network copies off'.",
+                "Run 'eos network realms none', or name your realms instead of none.",
+            ],
             AdviceFor("https://host1:8443/")
         );
 
         Run("plain", "off");
         Run("copies", "off");
+        Run("realms", "none");
 
         Assert.Empty(AdviceFor("https://host1:8443/"));
         Assert.Empty(AdviceFor("http://127.0.0.1:8000/"));

@@ -27,7 +27,7 @@ internal static class GrowthExemptions
         map link, unlink
         mirror add, demote, follow, pause, peer, promote, resume, rm, set, verify
         motd set
-        network copies, plain
+        network copies, plain, protect-redis, realms
         node config, drain, forget, proxygroupadd, proxygroupclear, proxygrouprm, replace, resume, rm, set
         node token, txgw
         ns cache drop, cache drop-single-container, cache drop-single-file, cache set, compact, drain

@@ -112,6 +112,18 @@ public class AuthenticationTests
             );
     }
 
+    [Fact]
+    public async Task A_protected_port_without_a_password_serves_nobody()
+    {
+        await using var endpoint = await RespDouble.StartAsync();
+        endpoint.Server.Settings.Network.Apply(Eos.Instance.NetworkPolicy.Closed with { ProtectsRedis = true });
+        await Eventually.True(() => endpoint.Server.Password.IsRequiredOfAll, "the policy is applied");
+
+        using var client = await endpoint.ConnectAsync();
+
+        Assert.StartsWith("-DENIED every client needs a password", await client.ReadAsync());
+    }
+
     [Theory]
     [InlineData("", "127.0.0.1", true)]
     [InlineData("", "::ffff:127.0.0.1", true)]
