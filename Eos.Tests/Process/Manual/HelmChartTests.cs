@@ -145,6 +145,16 @@ public sealed class HelmChartTests : IAsyncLifetime
         );
 
     [SiteFact("helm")]
+    public Task Only_an_upgraded_release_requires_TLS_for_contents_on_loopback() =>
+        _site.RunAsync(
+            """
+            settings() { helm template eos repository/deploy/helm/eos "$@" | sed -n 's/^  eos.conf: //p' | base64 -d; }
+            lacks automatic settings
+            has 'eos.http.ssl.automatic = true' "$(settings --is-upgrade)"
+            """
+        );
+
+    [SiteFact("helm")]
     public async Task The_guide_uses_values_and_objects_that_the_chart_has()
     {
         await FollowAsync(Guide.Kubernetes, "Install");

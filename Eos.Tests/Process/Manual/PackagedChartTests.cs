@@ -18,7 +18,7 @@ public sealed class PackagedChartTests : IAsyncLifetime
             fails PodSecurity kubectl run unrestricted --image=eos
             add_machine m1; add_machine m2
             helm install eos $chart --set service.type=LoadBalancer
-            is '8443 8444 8445' "$(kubectl get service eos -o 'jsonpath={.spec.ports[*].port}')"
+            is '8443 8444 8445' "$(ports_of eos)"
             soon placed eos 'm1 m2 nowhere'
             helm install trial $chart --set separateVoters=false --set 'nodeSelector.kubernetes\.io/hostname=m1'
             soon placed trial 'm1 m1 m1'
@@ -27,6 +27,7 @@ public sealed class PackagedChartTests : IAsyncLifetime
             before=$(volumes_and_keys)
             helm upgrade eos $chart --reuse-values --set image=eos:next
             replace_pods; soon placed eos 'm1 m2 m3'
+            is '8443 8444 8445' "$(ports_of eos)"; lacks automatic settings_of eos
             is eos:next "$(kubectl get pod eos-0 -o 'jsonpath={.spec.containers[0].image}')"
             has requiredDuringScheduling "$(kubectl get pod eos-0 -o 'jsonpath={.spec.affinity.podAntiAffinity}')"
 
@@ -60,6 +61,25 @@ public sealed class PackagedChartTests : IAsyncLifetime
               pod=$(kubectl get pod eos-0 -o yaml)
               has "image: eos:$mode" "$pod"; has 'value: boss' "$pod"
               is "$before" "$(volumes_and_keys)"
+            done
+            """
+        );
+
+    [SiteFact("helm", "git")]
+    public Task A_release_of_0_8_0_keeps_its_ports_and_encrypted_contents_and_publishes_no_further_plain_port() =>
+        RunAsync(
+            """
+            git -c 'safe.directory=*' -C repository archive -o /mnt/old.tar af2fd35 deploy/helm; tar -xf old.tar
+            helm install open deploy/helm/eos --set service.type=LoadBalancer
+            helm install inner deploy/helm/eos
+            before=$(ports_of open); has 8003 "$before"
+
+            for mode in reuse reset; do
+              helm upgrade open $chart --$mode-values --set service.type=LoadBalancer
+              is "$before" "$(ports_of open)"
+              helm upgrade inner $chart --$mode-values --set service.type=LoadBalancer
+              is '8443 8444 8445' "$(ports_of inner)"
+              for release in open inner; do has 'ssl.automatic = true' "$(settings_of $release)"; done
             done
             """
         );

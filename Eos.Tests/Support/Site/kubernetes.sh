@@ -80,6 +80,9 @@ replace_pods() {
   kubectl delete pods eos-{0,1,2} --force --grace-period=0 --ignore-not-found --wait=false
 }
 
+ports_of() { kubectl get service "$1" -o 'jsonpath={.spec.ports[*].port}'; }
+settings_of() { kubectl get secret "$1-settings" -o 'jsonpath={.data.eos\.conf}' | base64 -d; }
+
 # Prints what no upgrade may change.
 volumes_and_keys() {
   kubectl get pvc data-eos-{0,1,2} -o custom-columns=UID:.metadata.uid,VOLUME:.spec.volumeName &&

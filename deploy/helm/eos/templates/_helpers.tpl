@@ -15,9 +15,31 @@
 {{- end }}
 {{- end }}
 
-{{/* "true" if the Service has only the ports with TLS. An upgraded release may still have a value for that. */}}
+{{/* "true" or "false". An instance from a chart up to 0.8.0 allows plain traffic, so its nodes must go on refusing it
+for file contents. An upgrade keeps the recorded choice. */}}
+{{- define "eos.encryptContents" -}}
+{{- $secret := lookup "v1" "Secret" .Release.Namespace (printf "%s-keytab" .Release.Name) }}
+{{- if $secret }}
+{{- dig "metadata" "annotations" "eos/encrypt-contents" "true" $secret }}
+{{- else }}
+{{- .Release.IsUpgrade }}
+{{- end }}
+{{- end }}
+
+{{/* "true" if the Service has only the ports with TLS. An upgrade neither publishes the other ports, nor withdraws
+them if they are published. The values of a chart up to 0.8.0 may still have service.tlsOnly. */}}
 {{- define "eos.tlsOnly" -}}
-{{- dig "tlsOnly" (ne .Values.service.type "ClusterIP") .Values.service }}
+{{- $isPublished := ne .Values.service.type "ClusterIP" }}
+{{- $spec := (lookup "v1" "Service" .Release.Namespace .Release.Name).spec }}
+{{- if and $isPublished $spec }}
+{{- $names := list }}
+{{- range $spec.ports }}
+{{- $names = append $names .name }}
+{{- end }}
+{{- or (eq $spec.type "ClusterIP") (not (has "http" $names)) (dig "tlsOnly" false .Values.service) }}
+{{- else }}
+{{- dig "tlsOnly" $isPublished .Values.service }}
+{{- end }}
 {{- end }}
 
 {{/* The voters' affinity as JSON: the user's rules, and the one that keeps them apart. */}}
@@ -72,7 +94,9 @@
 {{- $_ := set $chart "ssl.certificate.key-path" "/etc/eos/tls/tls.key" }}
 {{- else }}
 {{- $service := printf "%s.%s.svc" .Release.Name .Release.Namespace }}
+{{- if eq (include "eos.encryptContents" .) "true" }}
 {{- $_ := set $chart "ssl.automatic" true }}
+{{- end }}
 {{- $_ := set $chart "ssl.names" (list $service (printf "%s.cluster.local" $service)) }}
 {{- $_ := set $chart "ssl.permitted-names" (list (urlParse .Values.publicUrl).hostname) }}
 {{- end }}

@@ -11,6 +11,7 @@ metadata:
   annotations:
     helm.sh/resource-policy: keep
     eos/separate-voters: {{ include "eos.separateVoters" . | quote }}
+    eos/encrypt-contents: {{ include "eos.encryptContents" . | quote }}
 data:
   keytab: {{ $kept.keytab | default (b64enc $keytab) }}
   authority: {{ $kept.authority | default (genPrivateKey "ecdsa" | printf "Usage: serverAuth\n%s" | b64enc) }}
