@@ -289,7 +289,7 @@ public sealed class FirstDayTests(SiteNetwork site) : IClassFixture<SiteNetwork>
             echo 'a long password' >box/password
             on box mkdir /run/eos
             start() {
-              EOS_ADMIN_USER=boss EOS_ADMIN_PASSWORD_FILE=/mnt/box/password \
+              EOS_ADMIN_USER=boss EOS_ADMIN_PASSWORD_FILE=/mnt/box/password EOS_PUBLIC_URL=https://box:8443 \
                 EOS_S3_ACCESS_KEY=first-key EOS_S3_SECRET_KEY=the-secret-of-the-first-key EOS_S3_BUCKETS=logs,photos \
                 on box repository/deploy/container-entrypoint --bind 0.0.0.0 >box/log 2>&1 & node=$!
             }

@@ -42,18 +42,32 @@ public sealed class SafeDefaultsTests : IAsyncLifetime
               [[ $(status here -L $url) = 40[13] ]]
               is 200 $(status here -L "$url?authz=$(cat token)"); cmp body hosts
             done
+            for url in http://localhost:8003 https://localhost:8445; do is 403 $(status here $url/); done
             fails '' here timeout 60 xrdcp -s root://localhost//eos/dev/file -
             is 200 $(status here http://localhost:8000/health); lacks ann cat body
+            """,
+        """
+            # Links and presigned URLs
+            echo linked | root -r ann ann cp - /eos/dev/home/ann/linked
+            link=$(root -r ann ann share add /eos/dev/home/ann --link | grep -oP '^https?://[^/]+\K\S+')
+            soon answers 200 status here -L "https://localhost:8443$link/linked"; is linked "$(cat body)"
+
+            soon answers 200 signed ann /inbox -X PUT
+            is 200 $(signed ann /inbox/own -X PUT -H 'Content-Type: text/plain' --data-binary text)
+            url=$(AWS_ACCESS_KEY_ID=key-ann AWS_SECRET_ACCESS_KEY=example-only AWS_EC2_METADATA_DISABLED=true \
+              aws --region us-east-1 --endpoint-url https://localhost:8445 s3 presign s3://inbox/own)
+            is 200 $(status here "$url"); is 403 $(status here "${url%%\?*}")
             """,
         """
             # TLS
             here curl -fsS http://localhost:8000/ca.pem >ca.pem
             here curl -fsS --cacert /mnt/ca.pem https://localhost:8443/health
-            for port in 8002 8003; do is 000 $(status env http://host1:$port/); done
+            ip=$(on host1 ip -4 -br address show eth0 | grep -oP '[\d.]+(?=/)') # A pod has its own address.
+            for port in 8002 8003; do is 000 $(status env http://$ip:$port/); done
             if [ ! -e loopback ]; then
-              for page in 8000/{health,metrics,ca.pem} 8001/health; do is 200 $(status env http://host1:$page); done
-              is 403 $(status env "http://host1:8000/eos/dev/file?authz=$(cat token)")
-              is 200 $(status env "https://host1:8444/eos/dev/file?authz=$(cat token)")
+              for page in 8000/{health,metrics,ca.pem} 8001/health; do is 200 $(status env http://$ip:$page); done
+              is 403 $(status env "http://$ip:8000/eos/dev/file?authz=$(cat token)")
+              is 200 $(status env "https://$ip:8444/eos/dev/file?authz=$(cat token)")
             fi
             """,
         """
@@ -64,15 +78,24 @@ public sealed class SafeDefaultsTests : IAsyncLifetime
             # Roles
             fails errc=13 root -r 2 2 ls /eos/dev/home/ann
             for ids in '3 3' '5000 4'; do fails errc= root -r $ids chown 5000 /eos/dev/project; done
+            root user add chief --admin
+            soon root -r chief chief user add carl
+            fails errc= root -r ann ann user add dave
             """,
         """
             # Third-party copies
             is 501 $(status here -L -X COPY -H 'Source: http://localhost:8000/ca.pem' \
               -H "Authorization: Bearer $(cat token)" https://localhost:8443/eos/dev/project/copy)
             has 'network copies' "$(cat body)"
+            mkdir authorities; cp ca.pem authorities; openssl rehash authorities; export X509_CERT_DIR=/mnt/authorities
+            url=root://localhost//eos/dev authz="authz=$(cat token)"
+            fails '' here timeout 60 xrdcp -s --tpc only "$url/file?$authz" "$url/project/copy?$authz"
+            here timeout 60 xrdcp -s "$url/file?$authz" "$url/project/streamed?$authz"
             """,
         """
             # Copies
+            charges_two() { root quota ls -m -p /eos/dev/home/ann/ | grep ' usedbytes=14 usedlogicalbytes=7 '; }
+            soon charges_two
             has_two() { root fileinfo /eos/dev/file -m | grep -q ' nrep=2 '; }
             [ "$(root fs ls -m | wc -l)" != 1 ] || { mkdir host1/srv/second; root fs add "$(cat node)" /srv/second; }
             soon has_two
@@ -80,10 +103,15 @@ public sealed class SafeDefaultsTests : IAsyncLifetime
         """
             # Snapshots
             has 'hourly=24 daily=30' "$(root snapshot ls)"
+            root snapshot create /eos/dev before
+            is 200 $(signed ann /inbox/own -X PUT -H 'Content-Type: text/plain' --data-binary changed)
+            is text "$(root cat /eos/dev/s3/inbox/.snap/before/own)"
+            echo LINKED | root -r ann ann cp - /eos/dev/home/ann/linked
+            is linked "$(root cat /eos/dev/home/ann/.snap/before/linked)"
+            for field in allowance=off limit.percent=25; do has " $field" "$(root snapshot ls -m)"; done
             """,
         """
             # Uploads under a bucket's policy
-            soon answers 200 signed ann /inbox -X PUT
             policy='{"Statement":[{"Effect":"Allow","Principal":{"AWS":"arn:aws:iam:::user/bob"},
               "Action":"s3:PutObject","Resource":"arn:aws:s3:::inbox/*"}]}'
             is 204 $(signed ann '/inbox?policy=' -X PUT -H 'Content-Type: application/json' --data-binary "$policy")
@@ -102,15 +130,15 @@ public sealed class SafeDefaultsTests : IAsyncLifetime
 
     public Task DisposeAsync() => _site.DisposeAsync();
 
-    [SiteFact("curl", "xrdcp", "redis-cli")]
+    [SiteFact("aws", "curl", "openssl", "xrdcp", "redis-cli")]
     public Task Eos_up_creates_the_default_instance() =>
         CheckAsync("echo /srv/up >data; echo node1 >node; touch loopback; root up >host1/log 2>&1");
 
-    [SiteFact("curl", "xrdcp", "redis-cli")]
+    [SiteFact("aws", "curl", "openssl", "xrdcp", "redis-cli")]
     public Task Eos_server_creates_the_default_instance() =>
         CheckAsync("echo /srv/node >data; echo host1 >node; root server --host host1 >host1/log 2>&1 &");
 
-    [SiteFact("curl", "xrdcp", "redis-cli")]
+    [SiteFact("aws", "curl", "openssl", "xrdcp", "redis-cli")]
     public Task The_service_creates_the_default_instance() =>
         CheckAsync(
             """
@@ -119,18 +147,18 @@ public sealed class SafeDefaultsTests : IAsyncLifetime
             """
         );
 
-    [SiteFact("curl", "xrdcp", "redis-cli")]
+    [SiteFact("aws", "curl", "openssl", "xrdcp", "redis-cli")]
     public Task The_image_creates_the_default_instance_and_an_administrator() =>
         CheckAsync(
             """
-            echo /var/lib/eos >data; echo node1 >node; on host1 mkdir /run/eos
+            echo /var/lib/eos >data; echo eos >node; on host1 mkdir /run/eos
             here repository/deploy/container-entrypoint >host1/log 2>&1 &
             soon grep -q 'admin chooses a password at https://' host1/log
             """
         );
 
     /// <summary>The values only make the timeouts long enough for three pods on a busy machine.</summary>
-    [SiteFact("curl", "xrdcp", "redis-cli", "helm")]
+    [SiteFact("aws", "curl", "openssl", "xrdcp", "redis-cli", "helm")]
     public Task The_chart_creates_the_default_instance() =>
         CheckAsync(
             """
