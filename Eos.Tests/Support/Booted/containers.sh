@@ -48,10 +48,11 @@ store_by_s3() {
   local key
   key=admin:$(variable secret)
   head -c 300000 /dev/urandom >original
-  s3 "$key" -T original http://localhost:8003/first/from-host
-  on_laptop s3 "$key" -T original http://host1:8003/first/from-laptop
-  on_laptop s3 "$key" http://host1:8003/first/from-host | cmp - original
-  fails 403 laptop curl -fsS http://host1:8003/first/from-host
+  follow docs/guides/containers.md 'Log in' "/ca.pem/!d; $for_engine"
+  s3 "$key" --cacert ca.pem -T original https://localhost:8445/first/from-host
+  on_laptop s3 "$key" --cacert ca.pem -T original https://host1:8445/first/from-laptop
+  on_laptop s3 "$key" --cacert ca.pem https://host1:8445/first/from-host | cmp - original
+  fails 403 laptop curl -fsS --cacert ca.pem https://host1:8445/first/from-host
 }
 
 log_in_to_console() {
@@ -69,7 +70,7 @@ replace_container() {
 
 use_other_ports() {
   local link
-  on_laptop s3 "admin:$(variable secret)" http://host1:9000/first/from-laptop | cmp - original
+  on_laptop s3 "admin:$(variable secret)" --cacert ca.pem https://host1:9000/first/from-laptop | cmp - original
   on_laptop log_in 9443
   link=$(cli exec eos eos -r admin admin share add /eos/dev/s3/first --link | grep ^http)
   has https://host1:9443/ "$link"
