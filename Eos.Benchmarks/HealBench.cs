@@ -42,6 +42,8 @@ public sealed class HealBench : IBenchmark
                 "eos.root.port=0",
                 "eos.root.fst-port=0",
                 "eos.services.tick=100ms",
+                // A snapshot would keep the files of earlier rounds, which would then be repaired too.
+                "eos.gateway.snapshots=off",
             ];
             await using var nodes = await HostNodes.StartAsync(folder, 3, "qdb,mgm,fst", _ => settings);
             await using var client = nodes.Connect();

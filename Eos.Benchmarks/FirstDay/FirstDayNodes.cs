@@ -5,8 +5,8 @@ using Eos.Gateway;
 namespace Eos.Benchmarks;
 
 /// <summary>
-/// The instance of docs/guides/first-day.md, set up by the same commands: three nodes with TLS, POSIX permissions,
-/// scheduled snapshots, and a user with a quota.
+/// The instance of docs/guides/first-day.md, set up by the same commands: three nodes with the defaults, and a user
+/// with a quota. Its clients are on loopback, so two settings make them use TLS as those on other machines must.
 /// </summary>
 internal sealed class FirstDayNodes(string folder) : IAsyncDisposable
 {
@@ -33,6 +33,12 @@ internal sealed class FirstDayNodes(string folder) : IAsyncDisposable
 
     /// <summary>The <c>eos</c> program of the nodes and their clients.</summary>
     public string Program { get; init; } = HostNodes.EosCommand;
+
+    /// <summary>Options of the first node, which give an earlier release what is a default in this one.</summary>
+    public string[] FounderOptions { get; init; } = [];
+
+    /// <summary>Commands of the administrator with the same purpose as <see cref="FounderOptions"/>.</summary>
+    public string[] SetupCommands { get; init; } = [];
 
     /// <summary>Folders that the nodes take in turn as their disks. Without any, each node creates one.</summary>
     public string[] Disks { get; init; } = [];
@@ -67,16 +73,16 @@ internal sealed class FirstDayNodes(string folder) : IAsyncDisposable
 
     public async Task StartAsync()
     {
-        await AddNodeAsync("--tls");
+        await AddNodeAsync(FounderOptions);
         while (_nodes.Count < Count)
         {
             var token = await Admin.RunAsync(["node", "token"]);
             await AddNodeAsync("--join", Regex.Match(token, @"eosjoin:\S+").Value);
         }
 
-        await Admin.RetryAsync("vid", "anonymous", "off");
         var invitation = await Admin.RunAsync(["user", "add", "ann"]);
-        await Admin.RetryAsync(["snapshot", "schedule", "/eos/dev", "hourly=24", "daily=30", "--allowance", "100%"]);
+        foreach (var command in SetupCommands)
+            await Admin.RetryAsync(command.Split(' '));
         await User.RunAsync(["login", Regex.Match(invitation, @"https://\S+").Value], $"{Password}\n");
     }
 
@@ -152,7 +158,10 @@ internal sealed class FirstDayNodes(string folder) : IAsyncDisposable
     {
         var name = $"node{node + 1}";
         string[] server = ["server", "--data", $"{folder}/{name}", "--name", name, "--host", "127.0.0.1"];
-        var settings = _ports[node].SelectMany(port => (string[])["--set", $"{port.Key}={port.Value}"]);
+        var settings = _ports[node]
+            .Select(port => $"{port.Key}={port.Value}")
+            .Concat([$"eos.http.public-url={Urls[node]}", "eos.http.encrypt-contents=on"])
+            .SelectMany(setting => (string[])["--set", setting]);
         var disks = Disks.Where((_, i) => i % Count == node).SelectMany(disk => (string[])["--disk", disk]);
         var command = Admin with { Variables = [.. Admin.Variables, .. NodeVariables] };
         var arguments = command.EnvArguments([.. server, .. settings, .. disks, .. options]);

@@ -50,7 +50,14 @@ internal sealed class Testbed : IAsyncDisposable
         var program = Environment.GetEnvironmentVariable("EOS_RELEASE");
         if (!File.Exists(program))
             throw new EosException(Errno.NoEntry, $"EOS_RELEASE must name a release's eos program, but is '{program}'");
-        var nodes = Own(new FirstDayNodes(Path.Combine(Folder, "old-nodes")) { Program = Path.GetFullPath(program) });
+        var nodes = Own(
+            new FirstDayNodes(Path.Combine(Folder, "old-nodes"))
+            {
+                Program = Path.GetFullPath(program),
+                FounderOptions = ["--tls", "--posix"],
+                SetupCommands = ["vid anonymous off", "snapshot schedule /eos/dev hourly=24 daily=30"],
+            }
+        );
         await nodes.StartAsync();
         return _releasedHome = await MountHomeAsync("release", nodes);
     }

@@ -21,6 +21,8 @@ internal sealed class GrowNode(string folder, HostNodes nodes, int redisPort) : 
         // Scheduled work would distort the measurements.
         "eos.qdb.state.scrub-delay=1d",
         "eos.backup.interval=0s",
+        // The generated directories belong to no tree.
+        "eos.gateway.snapshots=off",
         // The generated rows are not in the log, so a new member must get a snapshot.
         $"eos.raft.keep-entries={LogEntriesKept}",
     ];

@@ -19,6 +19,9 @@ internal sealed record HttpTarget(int Port, string Folder)
     /// <summary>Whether requests are signed in the same way as by <see cref="S3Client"/>.</summary>
     public bool IsSigned { get; init; }
 
+    /// <summary>The bearer token that requests carry, or null for none.</summary>
+    public string? Token { get; init; }
+
     /// <summary>The object size, in bytes. It must be at most 1 MiB, or a multiple of 1 MiB.</summary>
     public int Size { get; init; } = 4096;
 }
@@ -149,6 +152,7 @@ internal static class SmallLoad
             var head =
                 $"{method} {path}{(writes ? _target.PutQuery : "")} HTTP/1.1\r\nHost: 127.0.0.1:{_target.Port}\r\n"
                 + string.Concat(signature.Select(header => $"{header.Name}: {header.Value}\r\n"))
+                + (_target.Token is { } token ? $"Authorization: Bearer {token}\r\n" : "")
                 + (writes ? $"Content-Type: application/octet-stream\r\nContent-Length: {_target.Size}\r\n" : "");
             return Encoding.ASCII.GetBytes($"{head}\r\n", _buffer);
         }

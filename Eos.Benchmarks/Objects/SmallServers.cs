@@ -34,8 +34,9 @@ internal sealed record SmallServer(string Name, HttpTarget Plain, HttpTarget? Si
                 ],
             program
         );
+        var plain = new HttpTarget(dav[0], Folder) { Token = await IssueTokenAsync(nodes) };
         return await ReadyAsync(
-            new(program is not null ? OtherBuild : "eos", new(dav[0], Folder), SignedAt(s3[0]), [nodes]),
+            new(program is not null ? OtherBuild : "eos", plain, SignedAt(s3[0]), [nodes]),
             async () =>
             {
                 await using var client = nodes.Connect();
@@ -127,6 +128,29 @@ internal sealed record SmallServer(string Name, HttpTarget Plain, HttpTarget? Si
         catch
         {
             await server.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Returns a token for writing anywhere in <c>/eos/dev</c>. Stops the nodes if that fails.</summary>
+    private static async Task<string> IssueTokenAsync(HostNodes nodes)
+    {
+        try
+        {
+            await using var client = nodes.Connect();
+            await client.StatAsync("/eos/dev");
+            var expires = DateTimeOffset.UtcNow.AddDays(1).ToUnixTimeSeconds();
+            var issued = await client.AdministerAsync(
+                "token",
+                "",
+                [],
+                [new("path", "/eos/dev/"), new("tree", ""), new("permission", "rwx"), new("expires", $"{expires}")]
+            );
+            return issued.Lines.Single();
+        }
+        catch
+        {
+            await nodes.DisposeAsync();
             throw;
         }
     }

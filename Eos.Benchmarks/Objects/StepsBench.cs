@@ -47,6 +47,7 @@ public sealed class StepsBench : IBenchmark
     {
         using var dav = Kernel.DirectHttp.Client(TimeSpan.FromSeconds(60));
         dav.BaseAddress = new Uri($"http://127.0.0.1:{server.Plain.Port}{SmallServer.Folder}/");
+        dav.DefaultRequestHeaders.Authorization = new("Bearer", server.Plain.Token);
         var stored = SmallLoad.Put(server.Signed!, "warm-", 16, 10 * time).Count;
         var removable = SmallLoad.Put(server.Plain, "old-", 16, 20 * time).Count;
         SmallLoad.Get(server.Signed!, "warm-", stored, 16, 3 * time);
