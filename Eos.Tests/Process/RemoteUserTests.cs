@@ -48,7 +48,6 @@ public sealed class SecuredNode : IAsyncLifetime
             settings.Add($"eos.root.authentication.krb5-keytab={await Realm.AddServiceAsync("host/localhost")}");
         }
         await Node.StartAsync([.. settings.SelectMany(setting => new[] { "--set", setting })]);
-        await Node.AllowAnonymousAsync();
     }
 
     public async Task DisposeAsync()
@@ -60,21 +59,25 @@ public sealed class SecuredNode : IAsyncLifetime
 }
 
 /// <summary>Tests ordinary users on other machines, who have neither the cluster key nor the local socket.</summary>
-public sealed class RemoteUserTests(SecuredNode secured) : IClassFixture<SecuredNode>
+public sealed class RemoteUserTests(SecuredNode secured) : IClassFixture<SecuredNode>, IAsyncLifetime
 {
     private const int Login = 3007,
         TlsRequired = 3028;
 
     private EosProcess Node => secured.Node;
 
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => AdministerAsync("vid anonymous off");
+
     [Fact]
-    public async Task A_token_grants_its_permissions_and_callers_without_it_are_anonymous()
+    public async Task A_token_grants_its_permissions_and_callers_without_it_are_refused()
     {
         await AdministerAsync("mkdir -p /eos/dev/bearer");
         var issued = await AdministerAsync("token --path /eos/dev/bearer/ --permission rwx --expires 4000000000");
 
         await StoreAndReadAsync("/eos/dev/bearer/f", ("EOSAUTHZ", issued.Output.Trim()));
-        (await UserAsync("rm /eos/dev/bearer/f", ("EOS_KEYTAB", Node.Keytab))).MustBe(Errno.NotPermitted, "");
+        (await UserAsync("rm /eos/dev/bearer/f", ("EOS_KEYTAB", Node.Keytab))).MustBe(Errno.AccessDenied, "");
     }
 
     [Fact]
@@ -126,6 +129,7 @@ public sealed class RemoteUserTests(SecuredNode secured) : IClassFixture<Secured
     [FuseFact(KerberosRealm.Server, "kinit", "xrdcp")]
     public async Task On_a_mount_each_process_authenticates_with_its_own_ticket_cache()
     {
+        await Node.AllowAnonymousAsync();
         await AdministerAsync("vid enable krb5");
         await AdministerAsync("mkdir -p /eos/dev/mounted");
         await AdministerAsync("chmod 777 /eos/dev/mounted");
@@ -219,6 +223,7 @@ public sealed class RemoteUserTests(SecuredNode secured) : IClassFixture<Secured
     [Fact]
     public async Task A_client_claiming_to_be_root_is_anonymous_and_fails_over_when_a_node_is_down()
     {
+        await Node.AllowAnonymousAsync();
         Uri[] nodes = [new($"http://127.0.0.1:{FreePort.Take(1)[0]}"), new($"http://{Node.Status.Http}")];
         await using var line = new CommandLineInProcess(HttpLink.To(nodes, []));
 
@@ -230,6 +235,7 @@ public sealed class RemoteUserTests(SecuredNode secured) : IClassFixture<Secured
     [Fact]
     public async Task A_request_without_the_ticket_of_its_connection_is_rejected()
     {
+        await Node.AllowAnonymousAsync();
         await using var link = HttpLink.To([new($"http://{Node.Status.Http}")], []);
         var proved = await link.ProveAsync(GatewayProtocol.Claim.Nobody, default);
         await using var socket = SocketLink.To(Path.Combine(Node.Data, "socket"));
@@ -251,8 +257,10 @@ public sealed class RemoteUserTests(SecuredNode secured) : IClassFixture<Secured
         await AdministerAsync($"cp {Node.Scratch("public")} /eos/dev/public");
         var handler = TrustingHandler();
         using var http = new HttpClient(handler);
+        var token = (await AdministerAsync("token --path /eos/dev/public --expires 1d")).Output.Trim();
 
-        var data = (await http.GetAsync($"https://localhost:{secured.TlsPort}/eos/dev/public")).Headers.Location!;
+        var url = $"https://localhost:{secured.TlsPort}/eos/dev/public?authz={token}";
+        var data = (await http.GetAsync(url)).Headers.Location!;
         Assert.Equal(("https", "hello"), (data.Scheme, await http.GetStringAsync(data)));
         var clear = $"http://{data.Authority}";
         Assert.Equal(HttpStatusCode.Forbidden, (await http.GetAsync(clear + data.PathAndQuery)).StatusCode);
@@ -268,6 +276,7 @@ public sealed class RemoteUserTests(SecuredNode secured) : IClassFixture<Secured
     [XRootDFact]
     public async Task Xrdcp_uses_TLS_on_the_data_port_where_a_plaintext_login_is_rejected()
     {
+        await Node.AllowAnonymousAsync();
         Assert.Equal("99", await XRootDTools.UploadAsync(Node, "by-tls", ("X509_CERT_DIR", secured.Authorities)));
 
         using var clear = await RootClient.ConnectAsync(int.Parse(Node.Status.Values["rootfst"].Split(':')[1]));

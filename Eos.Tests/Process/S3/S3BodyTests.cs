@@ -11,8 +11,6 @@ public sealed class S3BodyTests(OneNode one) : S3Test(one)
     private static readonly string Attributes =
         $"<Delete><a {string.Concat(Enumerable.Range(0, 380_000).Select(n => $"a{n:x}='' "))}/></Delete>";
 
-    protected override bool AllowsAnonymous => true;
-
     [Theory]
     [InlineData("POST", "?delete")]
     [InlineData("PUT", "?acl")]
@@ -21,6 +19,7 @@ public sealed class S3BodyTests(OneNode one) : S3Test(one)
     [InlineData("PUT", "/key?tagging")]
     public async Task An_anonymous_caller_is_rejected_before_the_body_is_read(string method, string part)
     {
+        await Node.AllowAnonymousAsync();
         var url = new Uri(await UrlAsync(HttpVerb.GET, "key"));
         using var raw = await RawHttp.ConnectAsync(url.Port);
         await raw.SendAsync($"{method} /{B}{part} HTTP/1.1\r\nHost: {url.Authority}\r\nContent-Length: 999\r\n\r\n");
@@ -31,6 +30,7 @@ public sealed class S3BodyTests(OneNode one) : S3Test(one)
     [Fact]
     public async Task Malicious_bodies_for_a_public_bucket_are_rejected_while_its_owner_is_served()
     {
+        await Node.AllowAnonymousAsync();
         await MustAsync("chmod", "777", Folder);
         var url = $"http://{new Uri(await UrlAsync(HttpVerb.GET, "key")).Authority}/{B}?delete";
         var hostile = Enumerable.Range(0, 12).Select(_ => Http.PostAsync(url, new StringContent(Attributes))).ToList();

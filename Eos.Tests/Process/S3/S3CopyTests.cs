@@ -11,8 +11,6 @@ public sealed class S3CopyTests(OneNode one) : S3Test(one)
 {
     private static readonly string Text = new('x', 100_000);
 
-    protected override bool AllowsAnonymous => true;
-
     [Fact]
     public async Task A_copy_has_the_ETag_of_its_source_unless_a_new_checksum_is_computed()
     {
@@ -39,15 +37,15 @@ public sealed class S3CopyTests(OneNode one) : S3Test(one)
             request.CannedACL = S3CannedACL.PublicRead;
         });
         var id = await MustAsync("fileinfo", $"{Folder}/f", "--fxid");
-        using var nobody = Nobody(Node);
-        await RefusedAsync("AccessDenied", nobody.CopyObjectAsync(CopyTo("f")));
+        using var bob = await CreateAsync(Node, 2002);
+        await RefusedAsync("AccessDenied", bob.CopyObjectAsync(CopyTo("f")));
 
         Assert.Equal(put.ETag, (await Ann.CopyObjectAsync(CopyTo("f"))).ETag);
 
         Assert.Equal(id, await MustAsync("fileinfo", $"{Folder}/f", "--fxid"));
         Assert.Equal(["x-amz-meta-new"], (await Ann.GetObjectMetadataAsync(B, "f")).Metadata.Keys);
         Assert.Equal(Text, await Ann.ReadAsync(B, "f"));
-        await RefusedAsync("AccessDenied", nobody.ReadAsync(B, "f"));
+        await RefusedAsync("AccessDenied", bob.ReadAsync(B, "f"));
     }
 
     [Fact]

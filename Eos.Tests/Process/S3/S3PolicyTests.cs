@@ -10,7 +10,7 @@ namespace Eos.Tests.Processes;
 [Collection(nameof(S3Test))]
 public sealed class S3PolicyTests(OneNode one) : S3Test(one)
 {
-    protected override bool AllowsAnonymous => true;
+    protected override bool HasPublicBuckets => true;
 
     [Fact]
     public async Task Only_the_owner_can_store_and_delete_a_policy_and_it_is_returned_unchanged()
@@ -31,6 +31,7 @@ public sealed class S3PolicyTests(OneNode one) : S3Test(one)
     [Fact]
     public async Task An_Allow_applies_only_to_S3_and_a_Deny_applies_to_every_protocol()
     {
+        await Node.AllowAnonymousAsync();
         using var bob = await CreateAsync(Node, 2002);
         foreach (var key in (string[])["open/a", "open/secret", "closed"])
             await Ann.PutAsync(B, key, key);

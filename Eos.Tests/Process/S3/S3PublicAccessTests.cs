@@ -10,7 +10,7 @@ public sealed class S3PublicAccessTests(OneNode one) : S3Test(one)
 {
     private const string Denied = "AccessDenied";
 
-    protected override bool AllowsAnonymous => true;
+    protected override bool HasPublicBuckets => true;
 
     [Fact]
     public async Task Only_the_owner_changes_the_block_and_only_through_S3()
@@ -101,6 +101,7 @@ public sealed class S3PublicAccessTests(OneNode one) : S3Test(one)
     [InlineData(false)]
     public async Task A_public_object_is_closed_until_the_block_is_removed(bool isByPolicy)
     {
+        await Node.AllowAnonymousAsync();
         using var nobody = Nobody(Node);
         await Ann.PutAsync(B, "d/k", "text", put => put.CannedACL = isByPolicy ? null : S3CannedACL.PublicRead);
         if (isByPolicy)

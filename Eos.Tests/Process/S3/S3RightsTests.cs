@@ -11,11 +11,10 @@ namespace Eos.Tests.Processes;
 [Collection(nameof(S3Test))]
 public sealed class S3RightsTests(OneNode one) : S3Test(one)
 {
-    protected override bool AllowsAnonymous => true;
-
     [Fact]
     public async Task Grants_allow_only_the_access_that_they_specify()
     {
+        await Node.AllowAnonymousAsync();
         using var bob = await CreateAsync(Node, 2002);
         using var nobody = Nobody(Node);
         await Ann.PutAsync(B, "private", "secret");

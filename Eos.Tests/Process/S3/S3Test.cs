@@ -18,13 +18,13 @@ public abstract class S3Test(OneNode one) : IAsyncLifetime
 
     private protected S3User Ann { get; private set; } = null!;
 
-    /// <summary>Whether the node serves clients without credentials during each test, as for public buckets.</summary>
-    protected virtual bool AllowsAnonymous => false;
+    /// <summary>Whether the tests may store policies and ACLs that name everybody.</summary>
+    protected virtual bool HasPublicBuckets => false;
 
     public async Task InitializeAsync()
     {
-        if (AllowsAnonymous)
-            await Node.AllowAnonymousAsync();
+        if (HasPublicBuckets)
+            await MustAsync("s3", "public", "on");
         Ann = await CreateAsync(Node, 2001);
         await Ann.PutBucketAsync(B);
     }
@@ -33,6 +33,8 @@ public abstract class S3Test(OneNode one) : IAsyncLifetime
     {
         await Node.CliAsync("s3", "key", "rm", Ann.Id); // A user can have fewer keys than there are tests.
         await MustAsync("vid", "anonymous", "off");
+        if (HasPublicBuckets)
+            await MustAsync("s3", "public", "off");
         Ann.Dispose();
         Http.Dispose();
     }

@@ -40,24 +40,26 @@ public sealed class SeveralSitesTests : IAsyncLifetime
         await _sites.FollowAsync(Guide.Sites, "Tell Eos where the clients are");
         await _sites.RunAsync(
             """
-            near network plain on; near vid set geotag 10.8.0.9 budapest; near vid anonymous on
+            near network plain on; near vid set geotag 10.8.0.9 budapest
+            authz=$(near token --path /eos/dev/w/ --tree --permission rwx --expires 1h)
             openssl x509 -in host1/authority.pem -out ca.pem; export SSL_CERT_FILE=$PWD/ca.pem
-            sent() { curl -s --interface $1 -o /dev/null -w '%{redirect_url}' "${@:2}"; }
+            sent() { curl -s --interface $1 -o /dev/null -w '%{redirect_url}' "$2?authz=$authz"; }
             near mkdir /eos/dev/w/one; near attr set sys.forced.nstripes=1 /eos/dev/w/one; mkdir one
             for i in 1 2 3 4; do
                 put near f$i; has //host3: sent 10.8.0.9 host1:8000/eos/dev/w/f$i
                 has '//host[12]:' sent 10.8.0.3 host1:8000/eos/dev/w/f$i
-                has //host3: on host3 curl -s -o /dev/null -w '%{redirect_url}' host3:8000/eos/dev/w/f$i
-                curl -sf --interface 10.8.0.9 --cacert ca.pem -T f$i https://host1:8444/eos/dev/w/one/f$i
+                has //host3: on host3 curl -s -o /dev/null -w '%{redirect_url}' "host3:8000/eos/dev/w/f$i?authz=$authz"
+                curl -sf --interface 10.8.0.9 --cacert ca.pem -T f$i "https://host1:8444/eos/dev/w/one/f$i?authz=$authz"
                 has host3 near fileinfo /eos/dev/w/one/f$i
             done
             count() { $1 ns stat -m | grep -oPm1 'cmd=Mkdir total=\K\d+' || echo 0; }; before=$(count far)
             far mkdir -p /eos/dev/w/a/b/c; is $before "$(count far)"; has /a/b/c far find /eos/dev/w
             for _ in 1 2 3; do
-                has f1 eos --mgm http://eos:8000 ls /eos/dev/w
+                has f1 env EOSAUTHZ=$authz eos --mgm http://eos:8000 ls /eos/dev/w
                 has f1 eos --mgm eos:2552 --key host1/keytab ls /eos/dev/w
             done
-            mkdir m; eos mount m --path /eos/dev/w --mgm https://eos:8443; cmp m/f1 f1; eos umount m
+            mkdir m; EOSAUTHZ=$authz eos mount m --path /eos/dev/w --mgm https://eos:8443
+            cmp m/f1 f1; eos umount m
             mkdir n; far mount n --path /eos/dev/w; cp f1 n/copy; cmp n/f2 f2; far umount n
             near cat /eos/dev/w/copy | cmp - f1
             near rm -r --no-confirmation /eos/dev/w/one; link 200; put far large 3000000; same near large

@@ -9,7 +9,7 @@ namespace Eos.Tests.Processes;
 [Collection(nameof(S3Test))]
 public sealed class SyncBucketTests(OneNode one) : S3Test(one)
 {
-    protected override bool AllowsAnonymous => true;
+    protected override bool HasPublicBuckets => true;
 
     [Fact]
     public async Task Damaged_longer_and_shorter_downloads_of_every_kind_are_not_stored()

@@ -53,7 +53,7 @@ public sealed class SyncCheckTests(OneNode one) : S3Test(one)
             ("access of owners", bucket => MustAsync("chmod", "500", $"/eos/dev/s3/{bucket}")),
         ];
 
-    protected override bool AllowsAnonymous => true;
+    protected override bool HasPublicBuckets => true;
 
     [MinioFact]
     public async Task The_check_names_a_stored_header_that_the_S3_port_serves_differently()

@@ -24,8 +24,6 @@ public sealed class SyncServerTests(OneNode one) : S3Test(one)
 
     private string Copy => $"{Folder}-old";
 
-    protected override bool AllowsAnonymous => true;
-
     [MinioFact]
     public async Task Deleted_objects_fail_the_check_and_are_removed_only_within_the_guards()
     {
@@ -177,6 +175,7 @@ public sealed class SyncServerTests(OneNode one) : S3Test(one)
     [MinioFact]
     public async Task The_policy_of_a_MinIO_bucket_applies_only_to_anonymous_requests()
     {
+        await Node.AllowAnonymousAsync();
         await using var minio = await RealS3Server.StartMinioAsync();
         await minio.RunAsync(
             $"mc mb old/{Old}; for key in page drafts/next; do echo $key | mc pipe old/{Old}/$key; done"

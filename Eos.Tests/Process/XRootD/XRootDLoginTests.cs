@@ -24,7 +24,6 @@ public sealed class NodeWithKeys : IAsyncLifetime
         string[] lines = [ForAll.Line("eos", "anybody"), ForGames.Line("eos", "games"), ForZoe.Line("eos", "zoe")];
         SssClient.WriteKeytab(server, string.Join('\n', lines));
         await Node.StartAsync("--set", $"eos.root.authentication.sss-keytab={server}");
-        await Node.AllowAnonymousAsync();
     }
 
     public async Task DisposeAsync()
@@ -35,14 +34,16 @@ public sealed class NodeWithKeys : IAsyncLifetime
 }
 
 /// <summary>Tests <c>sss</c> key logins over <c>root://</c> with the XRootD client tools.</summary>
-public sealed class XRootDLoginTests(NodeWithKeys keys) : IClassFixture<NodeWithKeys>
+public sealed class XRootDLoginTests(NodeWithKeys keys) : IClassFixture<NodeWithKeys>, IAsyncLifetime
 {
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => keys.Node.CliAsync("vid", "anonymous", "off");
+
     [XRootDFact]
     public async Task A_key_holder_is_mapped_to_the_user_of_the_key()
     {
         Assert.Equal("games", await UploadAsync("games"));
-        // xrdcp sends no user name when the key allows any user.
-        Assert.Equal("99", await UploadAsync("all"));
     }
 
     [XRootDFact]
@@ -54,10 +55,13 @@ public sealed class XRootDLoginTests(NodeWithKeys keys) : IClassFixture<NodeWith
     }
 
     [XRootDFact]
-    public async Task A_caller_with_a_wrong_key_or_no_key_is_anonymous()
+    public async Task A_caller_with_a_wrong_key_no_key_or_no_name_is_anonymous()
     {
+        await keys.Node.AllowAnonymousAsync();
         Assert.Equal("99", await UploadAsync("other"));
         Assert.Equal("99", await UploadAsync("none"));
+        // xrdcp sends no user name when the key allows any user.
+        Assert.Equal("99", await UploadAsync("all"));
     }
 
     private Task<string> UploadAsync(string keytab) =>
