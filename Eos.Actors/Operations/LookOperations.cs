@@ -210,6 +210,7 @@ public sealed class InformOperation(Inform request, VirtualIdentity who, Operati
         {
             Unlinked = file.Entry.Unlinked,
             IsBeingWritten = file.IsBeingWritten,
+            WantedCopies = health.Wanted,
             Damaged = [.. health.Bad.Select(place => place.Fs)],
             Absent = [.. health.Offline.Select(place => place.Fs)],
             Dead = [.. health.Dead.Select(place => place.Fs)],

@@ -204,6 +204,10 @@ public static partial class GatewayProtocol
         [Field(10)]
         internal bool IsBeingWritten { get; init; }
 
+        /// <summary>The number of copies that the file wants and can get, or 0 from an older node.</summary>
+        [Field(11)]
+        internal int WantedCopies { get; init; }
+
         /// <summary>The number of locations that have a readable copy.</summary>
         public int GoodCopies => File.Content.Locations.Length - Damaged.Length - Absent.Length - Dead.Length;
 

@@ -217,7 +217,10 @@ internal static class ReplicaCommands
                 var target = session.Path(parsed.GetValue(path)!);
                 var (file, states) = await ReadOneVersionAsync(session.Client, target, wants, cancel);
                 var wrong = states.Count(s => !MatchesNamespace(file, s, wants));
-                var wanted = file.File.Content.Layout.Stripes;
+                var wanted =
+                    states.Length == file.WantedCopies && file.WantedCopies > 0
+                        ? file.WantedCopies
+                        : file.File.Content.Layout.Stripes;
                 var differs = wrong > 0 || (wants.Count && states.Length != wanted);
                 if (!wants.Silent && (differs || !wants.OnlyErrors))
                     foreach (var line in Lines(file, states))

@@ -96,6 +96,7 @@ public sealed class SafeDefaultsTests : IAsyncLifetime
             # Copies
             charges_two() { root quota ls -m -p /eos/dev/home/ann/ | grep ' usedbytes=14 usedlogicalbytes=7 '; }
             soon charges_two
+            soon root file check /eos/dev/file # One disk can hold only one replica, which is no mismatch.
             has_two() { root fileinfo /eos/dev/file -m | grep -q ' nrep=2 '; }
             [ "$(root fs ls -m | wc -l)" != 1 ] || { mkdir host1/srv/second; root fs add "$(cat node)" /srv/second; }
             soon has_two

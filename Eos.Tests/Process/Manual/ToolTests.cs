@@ -52,6 +52,10 @@ public sealed class ToolTests(OneNode one) : IClassFixture<OneNode>
             var before in (string[])
                 [
                     "mkdir /eos/dev/old /eos/dev/project /eos/dev/rules /eos/dev/big",
+                    "cp - /eos/dev/checked",
+                    "file check /eos/dev/checked",
+                    "rm /eos/dev/checked",
+                    "config replicas 1", // With one disk, adjustreplica has no place for a second replica.
                     "cp - /eos/dev/f",
                     "cp - /eos/dev/big/f",
                     "space define ssd",
