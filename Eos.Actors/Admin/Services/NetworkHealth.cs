@@ -6,15 +6,21 @@ namespace Eos.Admin;
 /// <summary>The rules of <c>eos health</c> about <c>eos network</c> and TLS. A notice leaves the status OK.</summary>
 internal static class NetworkHealth
 {
+    private const string Authority = "/var/lib/eos/authority.pem";
+
+    /// <summary>A node opens its TLS ports when it starts, so each needs a command line of its own.</summary>
+    private const string TlsAdvice =
+        "As root, run this on the first node: "
+        + "'echo eos.http.ssl.own-authority = on >>/etc/eos/eos.conf && systemctl restart eos'. "
+        + "Then run this on each other node in turn: "
+        + $"'scp -p FIRST:{Authority} {Authority} && chown eos {Authority} && systemctl restart eos'.";
+
     /// <param name="roster">Null for an embedded instance without a Raft group.</param>
     public static IEnumerable<HealthProblem> Problems(InstanceState instance, RosterState? roster)
     {
         var policy = NetworkPolicy.Of(instance);
         if (roster?.Running.Where(LacksTls).ToList() is [_, ..] nodes)
-            yield return Notice(
-                $"{RosterResponses.NamesOf(nodes)} cannot serve clients over TLS",
-                "Restart each with 'eos server --tls'. All nodes need the same authority.pem, which the first creates."
-            );
+            yield return Notice($"{RosterResponses.NamesOf(nodes)} cannot serve clients over TLS", TlsAdvice);
         var infos = policy.ProtectsRedis ? [] : roster?.NodeInfos.ToList() ?? [];
         if (infos.FindAll(info => info.IsRedisOpen) is [_, ..] exposed)
             yield return OpenRedis(exposed) with

@@ -75,7 +75,7 @@ public sealed class PlainPortTests : IAsyncLifetime
     }
 
     [SiteFact("curl", "xrdcp", "redis-cli")]
-    public Task A_member_with_a_keytab_and_no_authority_serves_no_other_machine() =>
+    public Task A_member_with_a_keytab_and_no_authority_serves_no_other_machine_until_it_gets_one() =>
         RunAsync(
             """
             sed -i /trusted-proxies/d host1/eos.conf; install -d -m 700 host1/lib/eos
@@ -89,6 +89,10 @@ public sealed class PlainPortTests : IAsyncLifetime
             for port in 8000 8001; do is 403 $(status http://host1:$port/eos/dev/f); done
             for port in 8002 8003 8443; do is 000 $(status http://host1:$port/); done
             fails 'Login failed' root host1; has 'only over TLS' "$(redis ping)"
+
+            line=$(admin health | grep -o "echo eos.http[^']*"); on host1 bash -c "${line/\/etc\/eos//mnt/host1}"
+            soon curl -fs -o ca.pem http://host1:8000/ca.pem
+            soon answers 200 --cacert ca.pem --location-trusted https://host1:8443/eos/dev/f
             """
         );
 

@@ -110,7 +110,7 @@ public sealed class NetworkVerbsTests
 
         Assert.Empty(AdviceFor("https://host1:8443/"));
         Assert.Empty(AdviceFor("http://127.0.0.1:8000/"));
-        Assert.Contains("eos server --tls", Assert.Single(AdviceFor("http://host1:8000/")));
+        Assert.Contains("own-authority = on", Assert.Single(AdviceFor("http://host1:8000/")));
     }
 
     private string[] AdviceFor(string consoleUrl)
