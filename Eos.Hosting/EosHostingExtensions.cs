@@ -18,8 +18,8 @@ public static class EosHostingExtensions
 {
     /// <summary>
     /// Adds an Eos node, which starts and stops with the host. The application's remoting, clustering and persistence
-    /// settings apply whether they are made before or after this call. No other process can connect to the actor
-    /// system unless it has the key of <see cref="WithEosRemotingKey"/>, or a certificate for Akka.NET's mutual TLS.
+    /// settings apply whether they are made before or after this call. If neither remoting nor seed nodes are
+    /// configured, no other process can connect to the actor system. Otherwise use <see cref="WithEosRemotingKey"/>.
     /// </summary>
     /// <param name="builder">The application's actor system.</param>
     /// <param name="dataFolder">The folder that holds the node's data. It is created if it is missing.</param>

@@ -2,14 +2,12 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Remote.Transport;
 using Eos.Remoting;
-using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Hosting;
 
 /// <summary>
-/// The transport of an application with Eos. It uses mutual TLS with the key of <see cref="ApplicationRemoting"/>, or
-/// with a random key that no other process has. An application that has turned on Akka.NET's TLS keeps Akka.NET's
-/// transport. The choice is made here, because only now are all its settings known.
+/// The transport of an application with Eos: mutual TLS if <see cref="ApplicationRemoting"/> has a key for it, and
+/// otherwise Akka.NET's own. The choice is made here, because only now are all the application's settings known.
 /// </summary>
 internal sealed class ApplicationTransport : Transport
 {
@@ -21,14 +19,9 @@ internal sealed class ApplicationTransport : Transport
     /// <summary>Called by Akka.NET, which finds this class through <c>transport-class</c>.</summary>
     public ApplicationTransport(ActorSystem system, Config config)
     {
-        var settings = ApplicationRemoting.From(new Settings(system.Settings.Config, ApplicationRemoting.Section));
-        _inner = settings.UsesAkkaTransport(config)
-            ? (Transport)Activator.CreateInstance(Type.GetType(AkkaTransport, throwOnError: true)!, system, config)!
-            : new TlsTransport(
-                system,
-                config,
-                CredentialsOf(settings.Key.Length > 0 ? settings.Key : ClusterKey.NewSecret())
-            );
+        _inner = ApplicationRemoting.ChooseKey(system.Settings.Config) is { } key
+            ? new TlsTransport(system, config, CredentialsOf(key))
+            : (Transport)Activator.CreateInstance(Type.GetType(AkkaTransport, throwOnError: true)!, system, config)!;
         System = system;
         Config = config;
         SchemeIdentifier = _inner.SchemeIdentifier;

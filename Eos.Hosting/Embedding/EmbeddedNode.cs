@@ -112,7 +112,7 @@ public sealed class EmbeddedNode
                 throw new ConfigurationException(
                     $"this member lacks the role '{_options.Role}' of EosOptions.Role: add it, or call WithEosProxy"
                 );
-            ApplicationRemoting.Check(_system.Settings.Config, hasPeers: !founds);
+            WarnIfRemotingIsOpen();
             await _backend.PrepareAsync();
             StopWithSystem();
             ((ExtendedActorSystem)_system).SystemActorOf(Props.Create(() => new ProxyRelay(_gateway)), ProxyRelay.Name);
@@ -129,6 +129,16 @@ public sealed class EmbeddedNode
             throw;
         }
         _ = WatchAsync();
+    }
+
+    private void WarnIfRemotingIsOpen()
+    {
+        if (ApplicationRemoting.IsProtected(_system.Settings.Config))
+            return;
+        _system.Log.Warning(
+            "Eos: anyone who can connect to the application's remoting port can act as any user. Call "
+                + "WithEosRemotingKey on every member, or use Akka.NET's mutual TLS"
+        );
     }
 
     /// <summary>

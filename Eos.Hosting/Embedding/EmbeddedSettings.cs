@@ -18,12 +18,14 @@ internal static class EmbeddedSettings
     public static Config ForApplication(EosOptions options)
     {
         options.Validate();
-        return ApplicationRemoting.Defaults.WithFallback(
-            options.Voters is null
-                ? StopBetween("before-cluster-shutdown", "cluster-sharding-shutdown-region")
-                    .WithFallback(ForJournal(options))
-                : StopBetween("before-actor-system-terminate", "actor-system-terminate")
-        );
+        return ApplicationRemoting
+            .Defaults(options.FoundsCluster)
+            .WithFallback(
+                options.Voters is null
+                    ? StopBetween("before-cluster-shutdown", "cluster-sharding-shutdown-region")
+                        .WithFallback(ForJournal(options))
+                    : StopBetween("before-actor-system-terminate", "actor-system-terminate")
+            );
     }
 
     /// <summary>Merges the options, then the application's <c>eos</c> section, then the embedded defaults.</summary>

@@ -1,6 +1,5 @@
 using System.Net;
 using Akka.Actor;
-using Akka.Cluster.Hosting;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
 using Eos.Hosting;
@@ -18,11 +17,10 @@ public sealed class EmbeddedAccessTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData("eos.remoting.open = off", false)]
-    [InlineData("akka.remote.dot-netty.tcp { hostname = localhost, port = 0 }", false)]
+    [InlineData("eos.remoting.key = \"\"", false)]
     [InlineData("eos.remoting.key = \"a key that the other actor system lacks\"", false)]
-    [InlineData("eos.remoting.open = on", true)]
-    public async Task An_actor_system_without_a_key_can_connect_only_to_a_port_that_is_declared_open(
+    [InlineData("akka.remote.dot-netty.tcp { hostname = \"127.0.0.1\", port = 0 }", true)]
+    public async Task An_actor_system_without_a_key_can_connect_only_to_remoting_that_the_application_has_set_up(
         string settings,
         bool isOpen
     )
@@ -43,52 +41,50 @@ public sealed class EmbeddedAccessTests : IDisposable
         var failure = await Record.ExceptionAsync(() => gateway.ResolveOne(TimeSpan.FromSeconds(isOpen ? 60 : 3)));
 
         Assert.Equal(isOpen ? null : typeof(ActorNotFoundException), failure?.GetType());
+        Assert.Equal(!isOpen, ApplicationRemoting.IsProtected(application.System.Settings.Config));
         await other.Terminate();
     }
 
     [Fact]
-    public async Task A_node_does_not_start_if_its_application_has_peers_and_no_key()
+    public async Task A_key_protects_remoting_that_the_application_has_set_up_if_it_is_long_enough()
     {
         var data = _folder.Of("data");
-        var port = FreePort.Take(1)[0];
-        var cluster = new ClusterOptions { SeedNodes = [$"akka.tcp://application@127.0.0.1:{port}"] };
-        const string remedy = "call WithEosRemotingKey on every member";
-
-        Assert.Contains(remedy, await RefusalAsync(akka => akka.WithRemoting("127.0.0.1", port).WithEos(data)));
-        Assert.Contains(remedy, await RefusalAsync(akka => akka.WithEos(data).WithClustering(cluster)));
-        Assert.Contains(remedy, await RefusalAsync(akka => akka.WithEos(data, eos => eos.FoundsCluster = false)));
         Assert.Contains("32 characters", await RefusalAsync(akka => akka.WithEosRemotingKey("short").WithEos(data)));
-        Assert.False(Directory.Exists(data));
+
+        await using var application = await StartAsync(akka =>
+            Joinable(akka).WithRemoting("127.0.0.1", 0).WithEos(data)
+        );
+
+        Assert.True(ApplicationRemoting.IsProtected(application.System.Settings.Config));
     }
 
-    [Fact]
-    public async Task The_TLS_of_Akka_replaces_the_key_only_if_it_verifies_clients()
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("require-mutual-authentication = off", false)]
+    [InlineData("suppress-validation = on", false)]
+    public async Task The_TLS_of_Akka_is_kept_and_protects_the_port_only_if_it_verifies_clients(
+        string setting,
+        bool isProtected
+    )
     {
         var certificate = OwnCertificate.Write(_folder).Pkcs12;
+        var hocon = $$"""
+            akka.remote.dot-netty.tcp {
+              enable-ssl = on
+              ssl {
+                certificate { path = "{{certificate}}", password = {{OwnCertificate.Password}} }
+                {{setting}}
+              }
+            }
+            """;
 
-        Assert.Contains(
-            "verifies no client",
-            await RefusalAsync(akka => WithTls(akka, "require-mutual-authentication = off"))
+        await using var application = await StartAsync(akka =>
+            akka.WithEos(_folder.Of("data")).AddHocon(hocon, HoconAddMode.Prepend)
         );
-        Assert.Contains("verifies no client", await RefusalAsync(akka => WithTls(akka, "suppress-validation = on")));
-        await using var application = await StartAsync(akka => WithTls(akka, ""));
+
         await application.Files.StatAsync("/eos/dev");
         Assert.Equal("akka.ssl.tcp", Akka.Cluster.Cluster.Get(application.System).SelfAddress.Protocol);
-
-        void WithTls(AkkaConfigurationBuilder akka, string setting) =>
-            akka.WithEos(_folder.Of("data"))
-                .AddHocon(
-                    $$"""
-                    akka.remote.dot-netty.tcp {
-                      enable-ssl = on
-                      ssl {
-                        certificate { path = "{{certificate}}", password = {{OwnCertificate.Password}} }
-                        {{setting}}
-                      }
-                    }
-                    """,
-                    HoconAddMode.Prepend
-                );
+        Assert.Equal(isProtected, ApplicationRemoting.IsProtected(application.System.Settings.Config));
     }
 
     [Fact]
