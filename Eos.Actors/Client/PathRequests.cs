@@ -35,6 +35,13 @@ internal static class PathRequests
         return await client.StatAsync(path, cancel) with { Name = entry.Name };
     }
 
+    /// <summary>Removes a file, or fails with ESTALE if it was replaced or updated since its entry was read.</summary>
+    public static Task RemoveUnchangedAsync(this EosClient client, string path, Entry file, CancellationToken cancel) =>
+        client.AskAsync<Done>(
+            head => new RemoveFile(head, path) { Only = new FileId(file.Id), OnlyTag = Api.ContentTags.Of(file) },
+            cancel
+        );
+
     /// <summary>Renames like rename(2): a file replaces a file, and a directory an empty directory.</summary>
     public static Task RenameOverAsync(this EosClient client, string from, string to, CancellationToken cancel) =>
         client.AskAsync<Done>(head => new Rename(head, from, to, Overwrite: true) { IsExact = true }, cancel);

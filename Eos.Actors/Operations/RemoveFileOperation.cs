@@ -34,6 +34,8 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
     /// <remarks>S3 clients and mounts remove a tree file by file. A mount anchors its requests.</remarks>
     private protected override bool IsOneOfSeries => IsOfKey || !request.Head.Anchors.IsEmpty;
 
+    private protected override string OnlyTag => request.OnlyTag;
+
     /// <param name="Parent">The directory's record, which is fresh if the file was looked up.</param>
     private readonly record struct Inspection(Removal.OfFile Removal, DirectoryRecord Parent);
 
@@ -86,6 +88,9 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         return result;
     }
 
+    private bool IsExpected(FileRecord file) =>
+        (request.Only ?? file.Id) == file.Id && ContentTags.Matches(OnlyTag, file);
+
     /// <summary>Gathers the input of the plan. The file is looked up only if its fate can depend on it.</summary>
     private async Task<Result<Inspection>> InspectAsync(KnownPlace home, EosPath real)
     {
@@ -125,7 +130,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
     /// </summary>
     private async Task<EosPath?> FindOriginalAsync(EosPath real, DirectoryProtocol.Found found, FileRecord backup)
     {
-        if (Unwritten is not null || (request.Only ?? backup.Id) != backup.Id)
+        if (Unwritten is not null || !IsExpected(backup))
             return null;
         if (FormerName.Find(backup, Facts.Now) is not { } name)
             return null;
@@ -152,6 +157,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         return await ChangeAtAsync(real.Parent, real, at => new DirectoryProtocol.RemoveFile(at, Call, real.Name)
         {
             Only = backup.Entry!.File.Id,
+            OnlyTag = OnlyTag,
             IsAlone = true,
             AsVersion = plan,
         });
@@ -165,7 +171,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         FileEntry entry
     )
     {
-        if ((request.Only ?? entry.File.Id) != entry.File.Id)
+        if (!IsExpected(entry.File))
             return Refuse(Errno.Stale, $"{real}: the path now refers to a different file");
         if (Authorize(EntryAction.Delete, real, parent, entry) is { } denied)
             return Refuse(denied, real);
@@ -221,7 +227,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         if (attributes.ContainsKey(WorkflowNames.KeyOf(WorkflowNames.Sync + name, events.Workflow)))
             Known = null; // A synchronous action may take long, and change the file.
         var denied = Authorize(EntryAction.Delete, real, found.Self, file);
-        return denied is not null || file.File.IsLink || (request.Only ?? file.File.Id) != file.File.Id
+        return denied is not null || file.File.IsLink || !IsExpected(file.File)
             ? null
             : await events.FireAsync(name, real, found.Self, file.File);
     }
@@ -252,6 +258,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
             {
                 IsAlone = !Authorization.IsRecipient(Caller, parent),
                 Only = request.Only,
+                OnlyTag = OnlyTag,
                 Unwritten = Unwritten,
                 SkipsWorkflows = request.SkipsWorkflows && Who.IsSudoer,
             };
@@ -277,7 +284,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
             return Refuse(Errno.IsADirectory, $"{path}: is a directory");
         if (found.Entry is not FileEntry file)
             return Refuse(Errno.NoEntry, $"{path}: no such file or directory");
-        if (request.Only is { } only && !file.File.IsLink && only != file.File.Id)
+        if (!file.File.IsLink && !IsExpected(file.File))
             return Refuse(Errno.Stale, $"{path}: the path now refers to a different file");
         if (Authorize(EntryAction.Delete, at, found.Self, file) is { } denied)
             return Refuse(denied, path); // Checked before the versions are moved.

@@ -239,12 +239,11 @@ internal sealed class NamespaceEndpoint(
     private static async Task DeleteAsync(NamespaceCall call)
     {
         var (client, path) = (call.Client, call.Path);
-        var matched = await Preconditions.CheckAsync(call);
-        var seen = matched is null ? await SyncRequests.CheckDeletionAsync(call) : new FileId(matched.Id);
+        var seen = await Preconditions.CheckAsync(call) ?? await SyncRequests.CheckDeletionAsync(call);
         try
         {
             if (seen is { } file)
-                await client.RemoveAsync(path, file, call.Cancel);
+                await client.RemoveUnchangedAsync(path, file, call.Cancel);
             else
                 await client.RemoveAsync(path, cancel: call.Cancel);
         }

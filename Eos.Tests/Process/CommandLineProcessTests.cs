@@ -124,6 +124,7 @@ public class CommandLineProcessTests(OneNode one) : IClassFixture<OneNode>
             { head -c 5 data; pause; tail -c +6 data; } | {
               python3 -c 'import os; os.set_blocking(0, False)'; touch started; eos cp - $F; }
             exits 28 eos ls /eos/dev > /dev/full; exits 28 eos --json stat /eos/missing > /dev/full
+            printf '%s\n' "cat $F" "cd /eos/dev" > script; exits 28 eos source script > /dev/full
             exits 5 eos cat $F >&-
             eos cat $F | head -1; [ ${PIPESTATUS[0]} = 141 ]
             eos cp --checksum $F /dev/stdout | cmp - data

@@ -56,6 +56,10 @@ public static partial class GatewayProtocol
         [Field(15)]
         internal bool IsTemporary { get; init; }
 
+        /// <summary>The <see cref="ContentTags">tag</see> that the file must have (else ESTALE), if any.</summary>
+        [Field(170)]
+        internal string OnlyTag { get; init; } = "";
+
         string IRequest.Command => "Rm";
     }
 

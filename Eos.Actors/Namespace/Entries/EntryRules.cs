@@ -29,6 +29,8 @@ public static class EntryRules
             return c.Refuse(shared);
         if (!file.IsLink && c.Only is { } only && only != file.Id)
             return c.Refuse(Errno.Stale, $"'{c.Name}' has been replaced by another file");
+        if (!ContentTags.Matches(c.OnlyTag, file))
+            return c.Refuse(Errno.Stale, $"'{c.Name}' was modified");
         if (WriterRules.ValidateRemoving(s, c.Name, file, c.Unwritten) is { } written)
             return c.Refuse(written);
         var versions = HiddenNames.VersionsOf(c.Name);

@@ -149,6 +149,8 @@ public static class HandoverRules
             return c.Refuse(denied);
         if (file.File.Id != c.File)
             return c.Refuse(Errno.TryAgain, $"'{c.Name}' was replaced by another file");
+        if (!ContentTags.Matches(c.OnlyTag, file.File))
+            return c.Refuse(Errno.Stale, $"'{c.Name}' was modified");
         if (WriterRules.ValidateRemoving(s, c.Name, file.File, c.Unwritten) is { } written)
             return c.Refuse(written);
         if (HardLinkRules.ValidateRemoval(s, file) is { } shared)

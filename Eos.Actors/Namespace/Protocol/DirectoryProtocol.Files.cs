@@ -35,6 +35,10 @@ public static partial class DirectoryProtocol
         [Field(16)]
         internal VersionPlan? AsVersion { get; init; }
 
+        /// <inheritdoc cref="Gateway.GatewayProtocol.RemoveFile.OnlyTag"/>
+        [Field(170)]
+        internal string OnlyTag { get; init; } = "";
+
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForAccess;
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>

@@ -75,6 +75,10 @@ public static partial class DirectoryProtocol
         [Field(20)]
         internal bool MayDefer { get; init; }
 
+        /// <inheritdoc cref="Gateway.GatewayProtocol.RemoveFile.OnlyTag"/>
+        [Field(170)]
+        internal string OnlyTag { get; init; } = "";
+
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.Unused;
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>

@@ -20,6 +20,9 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
     /// <inheritdoc cref="DirectoryProtocol.RemoveFile.Unwritten"/>
     internal OpenId? Unwritten { get; init; }
 
+    /// <inheritdoc cref="RemoveFile.OnlyTag"/>
+    private protected virtual string OnlyTag => "";
+
     /// <summary>The removed entry if it was renamed aside, or else null.</summary>
     internal RenamedAside? Aside { get; set; }
 
@@ -186,6 +189,7 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
         var command = new DirectoryProtocol.HandOverFile(parent.Directory, call, file.Name, file.File.Id, to, marks)
         {
             Unwritten = Unwritten,
+            OnlyTag = OnlyTag,
             MayDefer = IsOneOfSeries,
         };
         return OutcomeOf(await AskAsync(command), path);

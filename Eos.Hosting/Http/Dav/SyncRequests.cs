@@ -82,7 +82,7 @@ internal static partial class SyncRequests
     /// client may not have seen that change. After status 423 it lists the directory and decides again.
     /// </summary>
     /// <returns>The file that was checked, or null for other requests.</returns>
-    public static async Task<FileId?> CheckDeletionAsync(NamespaceCall call)
+    public static async Task<Entry?> CheckDeletionAsync(NamespaceCall call)
     {
         if (!call.IsSync || !IsDesktopClient(call.Request))
             return null;
@@ -93,7 +93,7 @@ internal static partial class SyncRequests
             return null;
 
         if ((SystemClock.Instance.Now - file.Attributes.Times.Changed).Duration() >= UnseenChangeTime)
-            return new FileId(file.Id);
+            return file;
 
         throw new HttpStatusException(
             StatusCodes.Status423Locked,

@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Namespace;
 
-/// <summary>Tests uploads that may replace only the contents that their client has seen.</summary>
+/// <summary>Tests uploads and removals that may affect only the contents that their client has seen.</summary>
 public sealed class ConditionalUploadTests
 {
     private const string F = "/eos/dev/d/f";
@@ -52,6 +52,20 @@ public sealed class ConditionalUploadTests
         Assert.IsType<Redirect>(Open());
 
         Assert.IsType<FstProtocol.CommitRefused>(_eos.Commit(update, 7));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_removal_with_the_tag_succeeds_only_without_an_update(bool updates)
+    {
+        if (updates)
+            Update();
+
+        var answer = _eos.Do(h => new RemoveFile(h, F) { Only = _options.Replaces, OnlyTag = _options.ReplacedTag });
+
+        Assert.Equal(updates ? Errno.Stale : null, (answer as Refused)?.Why);
+        Assert.Equal(updates, _eos.Do(h => new Stat(h, F)) is Status);
     }
 
     private IFinal Open() => _eos.Do(h => _options.ToConcurrentRequest(h, F, []));
