@@ -117,7 +117,7 @@ internal static class ConfigVerbs
         return WithSavedConfig(name, values => Change(
                 now =>
                 {
-                    var revision = SavedConfiguration.Replace(now, values) with
+                    var revision = MappedSessions.EndWith(SavedConfiguration.Replace(now, values), now, f.Now) with
                     {
                         Name = name,
                         Note = $"loaded config {name}",
@@ -162,7 +162,7 @@ internal static class ConfigVerbs
         Change(
             now =>
                 AddBackup(
-                    SavedConfiguration.Replace(now, ImmutableSortedDictionary<string, string>.Empty) with
+                    MappedSessions.EndWith(SavedConfiguration.Replace(now, NoOptions), now, f.Now) with
                     {
                         Note = $"reset config {now.Name}",
                     },

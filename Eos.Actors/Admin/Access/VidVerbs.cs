@@ -51,17 +51,17 @@ internal static class VidVerbs
         new("vid", "remove", AdminRight.Root, f => Gateway(f, isAdded: false)),
         new("vid", "publicaccesslevel", AdminRight.Root, f =>
             Digits.TryParse(f.Word(0), out uint level) && level <= VidBook.UsualPublicAccessLevel
-                ? Set("publicaccesslevel", f.Word(0))
+                ? Set(f, "publicaccesslevel", f.Word(0))
                 : InvalidArgument($"'{f.Word(0)}' is not a level from 0 to {VidBook.UsualPublicAccessLevel}")
         ),
         new("vid", "anonymous", AdminRight.Root, f =>
             f.Word(0) is "on" or "off"
-                ? Set(VidBook.AnonymousKey, f.Word(0))
+                ? Set(f, VidBook.AnonymousKey, f.Word(0))
                 : InvalidArgument($"vid anonymous takes on or off, not '{f.Word(0)}'")
         ),
         new("vid", "tokensudo", AdminRight.Root, f =>
             Enum.TryParse<TokenSudo>(f.Word(0), ignoreCase: true, out var sudo) && Enum.IsDefined(sudo)
-                ? Set("tokensudo", sudo.ToString().ToLowerInvariant())
+                ? Set(f, "tokensudo", sudo.ToString().ToLowerInvariant())
                 : InvalidArgument($"vid tokensudo takes always, encrypted, strong or never, not '{f.Word(0)}'")
         ),
     ];
@@ -74,9 +74,9 @@ internal static class VidVerbs
         switch (f.Word(2))
         {
             case "+sudo":
-                return Set($"{uid}:root", "true");
+                return Set(f, $"{uid}:root", "true");
             case "-sudo":
-                return Set($"{uid}:root", null);
+                return Set(f, $"{uid}:root", null);
             case "-uids" or "-gids":
                 var ids = f.Word(3)
                     .Split(',', StringSplitOptions.RemoveEmptyEntries)
@@ -84,7 +84,7 @@ internal static class VidVerbs
                     .ToList();
                 return ids.Count == 0 || ids.Contains(null)
                     ? InvalidArgument($"'{f.Word(3)}' is not a list of known users or groups")
-                    : Set($"{uid}:{f.Word(2)[1..]}", string.Join(',', ids));
+                    : Set(f, $"{uid}:{f.Word(2)[1..]}", string.Join(',', ids));
             default:
                 return InvalidArgument("vid set membership USER needs -uids, -gids, +sudo or -sudo");
         }
@@ -112,14 +112,14 @@ internal static class VidVerbs
                 return InvalidArgument($"'{arg}' is neither vuid:<user> nor vgid:<group>");
             changes[$"{protocol}:\"{pattern}\":{half}"] = id.Value.ToString(CultureInfo.InvariantCulture);
         }
-        return changes.Count == 0 ? InvalidArgument("vid set map needs vuid:, vgid: or both") : Set(changes);
+        return changes.Count == 0 ? InvalidArgument("vid set map needs vuid:, vgid: or both") : Set(f, changes);
     }
 
     private static AdminVerdict Geotag(AdminFacts f) =>
         f.Request.Arguments.Length == 3
         && f.Word(1).Length > 0
         && f.Word(2).Split("::").All(t => t.Length is > 0 and <= 8)
-            ? Set($"geotag:{f.Word(1)}", f.Word(2))
+            ? Set(f, $"geotag:{f.Word(1)}", f.Word(2))
             : InvalidArgument(
                 "usage: vid set geotag ADDRESS-PREFIX TAG, where each ::-separated part of TAG has 1 to 8 characters"
             );
@@ -140,7 +140,7 @@ internal static class VidVerbs
                 keys.Where(k => now[Section, k] is not null)
                     .Aggregate(Revision.None, (all, key) => all.And(Section, key, null))
                     is { Values.IsEmpty: false } found
-                    ? found
+                    ? MappedSessions.EndWith(found, now, f.Now)
                     : Revision.Refuse(Errno.NoEntry, $"no vid rule matches '{f.Word(0)}'"),
             $"success: rm vid [ {f.Word(0)} ]"
         );
@@ -162,6 +162,7 @@ internal static class VidVerbs
                 ? VidBook.NotEnabled.ToString(CultureInfo.InvariantCulture)
                 : null;
         return Set(
+            f,
             new() { [$"{protocol}:\"{MapRule.ByName}\":uid"] = value, [$"{protocol}:\"{MapRule.ByName}\":gid"] = value }
         );
     }
@@ -184,15 +185,21 @@ internal static class VidVerbs
             );
         var value = isAdded ? "0" : null;
         return Set(
+            f,
             new() { [$"tident:\"{protocol}@{host}\":uid"] = value, [$"tident:\"{protocol}@{host}\":gid"] = value }
         );
     }
 
-    private static AdminVerdict Set(string key, string? value) => Set(new() { [key] = value });
+    private static AdminVerdict Set(AdminFacts f, string key, string? value) => Set(f, new() { [key] = value });
 
-    private static AdminVerdict Set(Dictionary<string, string?> changes) =>
+    private static AdminVerdict Set(AdminFacts f, Dictionary<string, string?> changes) =>
         Change(
-            _ => changes.Aggregate(Revision.None, (all, c) => all.And(Section, c.Key, c.Value)),
+            now =>
+                MappedSessions.EndWith(
+                    changes.Aggregate(Revision.None, (all, c) => all.And(Section, c.Key, c.Value)),
+                    now,
+                    f.Now
+                ),
             [.. changes.Select(c => $"success: {(c.Value is null ? "removed" : "set")} vid [ {c.Key} ]")]
         );
 

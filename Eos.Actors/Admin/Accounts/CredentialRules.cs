@@ -59,9 +59,16 @@ internal static class CredentialRules
     }
 
     /// <summary>Logs out the console sessions that do not derive from a password or single sign-on.</summary>
-    public static Revision EndLinkedSessions(Revision revision, InstanceState instance, Instant now) =>
+    /// <param name="isAffected">Chooses the users by uid, or null for all.</param>
+    public static Revision EndLinkedSessions(
+        Revision revision,
+        InstanceState instance,
+        Instant now,
+        Func<uint, bool>? isAffected = null
+    ) =>
         ConsoleSession
             .In(instance)
+            .Where(row => isAffected?.Invoke(row.Session.Uid) != false)
             .Select(row => ConsoleSession.CredentialOf(row.Id))
             .Where(id => !Lineage.Ids(instance[Lineage.OriginSection, id] ?? "").Any(IsOfAccount))
             .Aggregate(revision, (all, id) => Drop(all, instance, id, now));

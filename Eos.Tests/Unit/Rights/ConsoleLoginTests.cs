@@ -60,6 +60,32 @@ public sealed class ConsoleLoginTests
         Assert.Equal(Errno.KeyExpired, ErrnoOf(LogIn(spare)));
     }
 
+    [Theory]
+    [InlineData("vid rm krb5:\"ann\":uid", false, true)]
+    [InlineData("vid set map -krb5 ann vuid:99", false, true)]
+    [InlineData("vid disable krb5", false, false)]
+    [InlineData("config reset", false, false)]
+    [InlineData("vid set map -krb5 bob vuid:99", true, true)]
+    [InlineData("vid enable gsi", true, true)]
+    public void A_session_ends_with_a_mapping_that_can_have_started_it(string change, bool stays, bool otherStays)
+    {
+        Run("vid enable krb5");
+        Run($"vid set map -krb5 ann vuid:{Owner}");
+        var (mapped, other) = (LoginBy(CodeFor(_world.As(Owner))), LoginBy(CodeFor(_world.As(Sudoer))));
+
+        Run(change);
+
+        Assert.Equal((stays, otherStays), (UidOf(mapped) is not null, UidOf(other) is not null));
+
+        void Run(string line)
+        {
+            var words = line.Split(' ');
+            Assert.IsType<Report>(
+                _world.Eos.Do(head => new Administer(head, words[0], words[1], [.. words[2..]], NoOptions))
+            );
+        }
+    }
+
     [Fact]
     public void Only_root_can_create_a_link_while_assuming_a_role()
     {
