@@ -1,3 +1,4 @@
+using System.Text;
 using Eos.Api;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
@@ -14,6 +15,8 @@ internal static class ConsoleArchives
     /// <summary>Limits memory use, since the list of entries is kept until the archive is complete.</summary>
     private const int MaxEntries = 100_000;
 
+    private const string NoteName = "OMITTED-FILES.txt";
+
     public static Task DownloadAsync(ConsoleCall call)
     {
         var top = new NamespaceCall(call.Http, call.Client, call["path"], IsDav: true);
@@ -29,10 +32,12 @@ internal static class ConsoleArchives
     }
 
     /// <param name="includes">Decides by its path whether an entry, with everything below it, is included.</param>
+    /// <param name="describeOmitted">Returns a note on what was left out, or null if none is needed.</param>
     public static async Task SendAsync(
         NamespaceCall call,
         ContentsRequests transfers,
-        Func<string, Entry, Task<bool>> includes
+        Func<string, Entry, Task<bool>> includes,
+        Func<string?>? describeOmitted = null
     )
     {
         var path = call.Name;
@@ -58,7 +63,20 @@ internal static class ConsoleArchives
 
             Task CopyAsync(Stream to) => call.Client.GetAsync(NamespaceCall.Join(path, name), to, cancel: call.Cancel);
         }
+        if (describeOmitted?.Invoke() is { } note)
+            await AddNoteAsync(archive, note, [.. names.Values], call.Cancel);
         await archive.FinishAsync(call.Cancel);
+    }
+
+    private static Task AddNoteAsync(ZipWriter archive, string text, HashSet<string> taken, CancellationToken cancel)
+    {
+        var name = NoteName;
+        while (taken.Contains(name))
+            name = $"_{name}";
+
+        var bytes = Encoding.UTF8.GetBytes(text);
+        var now = SystemClock.Instance.Now.ToDateTimeOffset();
+        return archive.AddFileAsync(name, now, bytes.Length, to => to.WriteAsync(bytes, cancel).AsTask(), cancel);
     }
 
     /// <summary>Replaces backslashes, which separate names on Windows, by enough underscores to stay unique.</summary>

@@ -112,9 +112,32 @@ internal sealed class LinkEndpoint(ConsoleDependencies dependencies, HttpMeter m
         if (entry.Kind != EntryKind.Directory)
             await SendFileAsync(call, entry);
         else if (http.Request.Query.ContainsKey(ZipParameter))
-            await ConsoleArchives.SendAsync(call, dependencies.Contents, (path, one) => IsSharedAsync(call, path, one));
+            await SendArchiveAsync(call);
         else
             await ListAsync(call, link, names);
+    }
+
+    /// <summary>The archive counts the auxiliary files that it lacks, but their names can be private.</summary>
+    private Task SendArchiveAsync(NamespaceCall call)
+    {
+        var omitted = 0;
+        return ConsoleArchives.SendAsync(call, dependencies.Contents, IncludesAsync, DescribeOmitted);
+
+        async Task<bool> IncludesAsync(string path, Entry entry)
+        {
+            if (await IsSharedAsync(call, path, entry))
+                return true;
+            if (await ConsoleAccess.MayReadAsync(call.Client, path, entry, call.Cancel))
+                omitted++;
+            return false;
+        }
+
+        string? DescribeOmitted() =>
+            omitted == 0
+                ? null
+                : $"Entries left out of this archive: {omitted}\n"
+                    + "They are named like the auxiliary files of programs, such as .DS_Store or 34429E5E.tmp.\n"
+                    + "If you miss a file, ask the sender to rename it.\n";
     }
 
     /// <summary>Finds an entry below the shared directory. One that is not shared fails like a missing one.</summary>

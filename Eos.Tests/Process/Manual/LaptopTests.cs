@@ -47,6 +47,7 @@ public sealed class LaptopTests(SiteNetwork site) : IClassFixture<SiteNetwork>
             soon web $file; soon web $folder
             is paper.docx "$(web $folder)"
             fails 404 web $folder/.DS_Store
+            web "$folder?zip" | grep -a 'Entries left out of this archive: 2' >/dev/null
 
             T=home/p/paper.docx.sb-515b24a2-00Ug5l
             send MKCOL $T; copy $T/.~WRD0000 second
