@@ -245,7 +245,8 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         if (BucketRulesOf(from) is not null)
             await MarkDeletedAsync(order.Source, order.Name);
         var mover = new VersionMover(Facts, Context) { KeepsAll = Authorization.IsRecipient(Caller, to.Record) };
-        await mover.MoveAsync(order.Source, order.Name, order.Target, target.Path);
+        if (await MoveOut.MayTakeVersionsAsync(source, order.Seen!))
+            await mover.MoveAsync(order.Source, order.Name, order.Target, target.Path);
 
         if (events is null)
             return new Done(Op);

@@ -146,7 +146,7 @@ public static class MoveRules
         if (refusal is not null)
             return Abort(c, refusal, facts);
         var entry = s.Entries.Find(c.Name)!;
-        if (c.IsMoveOut && entry is FileEntry file && !Authorization.MayCarryOff(c.Call.Caller, s.Self!, file))
+        if (c.IsMoveOut && !MayCarryOff(s, c, entry))
             return Abort(c, Authorization.MoveOutError, facts);
         if (HardLinkRules.IsShared(entry))
             return HardLinkRules.MoveToNewHome(s, c, (FileEntry)entry, facts);
@@ -155,6 +155,13 @@ public static class MoveRules
             new MoveCommitted(c.Directory, c.Call.Op, s.Departing(entry))
         );
         return c.Incoming is null ? moved : moved.And(new MoveFinished(c.StampAt(facts), c.Name, c.Incoming));
+    }
+
+    /// <summary>A hard link can take along only a file in this directory. One elsewhere has a name there.</summary>
+    private static bool MayCarryOff(DirectoryState s, CommitMove c, DirectoryEntry entry)
+    {
+        var contents = entry is FileEntry { File.IsHardLink: true } link ? s.Entries.Find(link.File.Link) : entry;
+        return contents is not FileEntry file || Authorization.MayCarryOff(c.Call.Caller, s.Self!, file);
     }
 
     /// <summary>Returns the reply if the move is already decided or cannot be decided now, or null.</summary>

@@ -59,6 +59,14 @@ internal sealed class MoveOutCheck(DirectorySession mover)
     }
 
     /// <summary>
+    /// Checks the versions of a file that has moved, to which none can be added any more. If the mover cannot read one
+    /// of them, they stay behind.
+    /// </summary>
+    public async Task<bool> MayTakeVersionsAsync(EosPath source, DirectoryProtocol.Found found) =>
+        !IsMoveOut
+        || await new UnreadableEntryFinder(mover, source, source).SearchVersionsAsync(found.Self, found) is null;
+
+    /// <summary>
     /// Returns the error for the retry of a move that was undone, or null. The source directory remembers such a move
     /// as done.
     /// </summary>

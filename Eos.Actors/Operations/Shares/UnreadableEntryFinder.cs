@@ -28,27 +28,23 @@ internal sealed class UnreadableEntryFinder(DirectorySession mover, EosPath sour
     /// <param name="found">A lookup of the entry.</param>
     public async Task<Refusal?> RunAsync(DirectoryRecord parent, DirectoryProtocol.Found found)
     {
-        var above = new TreeNode($"{source.Parent}", 0, parent.Id, null, null) { Self = parent };
-        var top = found.Entry as ChildEntry;
-        if (found.Entry is FileEntry file)
-        {
-            VisitFile(above, file with { Name = source.Name });
-            await CheckHardLinksAsync();
-            var versions = await AskAsync(Lookup(found.Directory, HiddenNames.VersionsOf(file.Name)));
-            top = (versions as DirectoryProtocol.Found)?.Entry as ChildEntry;
-        }
+        if (found.Entry is ChildEntry tree)
+            return await WalkAsync(parent, source.Name, tree);
+        if (found.Entry is not FileEntry file)
+            return null;
 
-        if (top is null)
-            return _error;
+        VisitFile(NodeOf(parent), file with { Name = source.Name });
+        await CheckHardLinksAsync();
+        return _error ?? await SearchVersionsAsync(parent, found);
+    }
 
-        var path = found.Entry is ChildEntry ? $"{source}" : above.PathOf(top.Name);
-        var walk = new TreeWalk(Context, this, () => Caller, Facts)
-        {
-            LearnAsync = mover.LearnLinkAsync,
-            IncludesUploads = true,
-        };
-        await walk.RunAsync([new TreeNode(path, 1, top.Id, above, top) { Shares = mover.Caller.ShareIn(top.Id) }]);
-        return _error;
+    /// <summary>Like <see cref="RunAsync"/>, but searches only the versions of the file that was looked up.</summary>
+    public async Task<Refusal?> SearchVersionsAsync(DirectoryRecord parent, DirectoryProtocol.Found found)
+    {
+        var reply = await AskAsync(Lookup(found.Directory, HiddenNames.VersionsOf(found.Entry!.Name)));
+        return reply is DirectoryProtocol.Found { Entry: ChildEntry versions }
+            ? await WalkAsync(parent, versions.Name, versions)
+            : null;
     }
 
     TreeStep ITreeVisitor.Plan(TreeNode directory) => TreeStep.Descend;
@@ -67,6 +63,21 @@ internal sealed class UnreadableEntryFinder(DirectorySession mover, EosPath sour
     void ITreeVisitor.Fail(TreeNode directory, Refusal why) => _error ??= why.At(directory.Path);
 
     Task ITreeVisitor.PauseAsync() => CheckHardLinksAsync();
+
+    private TreeNode NodeOf(DirectoryRecord parent) =>
+        new($"{source.Parent}", 0, parent.Id, null, null) { Self = parent };
+
+    private async Task<Refusal?> WalkAsync(DirectoryRecord parent, string name, ChildEntry top)
+    {
+        var above = NodeOf(parent);
+        var walk = new TreeWalk(Context, this, () => Caller, Facts)
+        {
+            LearnAsync = mover.LearnLinkAsync,
+            IncludesUploads = true,
+        };
+        await walk.RunAsync([new(above.PathOf(name), 1, top.Id, above, top) { Shares = mover.Caller.ShareIn(top.Id) }]);
+        return _error;
+    }
 
     private void VisitFile(TreeNode directory, FileEntry entry)
     {

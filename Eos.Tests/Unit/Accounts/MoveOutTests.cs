@@ -198,6 +198,36 @@ public sealed class MoveOutTests
         Assert.Equal(moves, Move(Bob, Folder, $"{BobsHome}/taken") is Done);
     }
 
+    [Fact]
+    public void The_last_name_of_a_linked_file_that_becomes_private_after_the_check_stays()
+    {
+        Eos.Must(head => new MountProtocol.MakeHardLink(head, Review, $"{Deep}/second"), Ann);
+        BeforeTheMove(() =>
+        {
+            _lab.Chmod(Review, "600");
+            Eos.Must(head => new RemoveFile(head, $"{Deep}/second"), Ann);
+        });
+
+        Assert.IsType<Refused>(Eos.Do(new Rename(Eos.HeadOfAnother(Bob), Review, $"{BobsHome}/taken", false)));
+
+        Assert.True(_lab.Reads(Ann, Review));
+    }
+
+    [Fact]
+    public void A_private_version_that_is_made_after_the_check_stays_in_the_team()
+    {
+        BeforeTheMove(() =>
+        {
+            _lab.Chmod(Review, "600");
+            Eos.Put(Review, Ann, versions: 5);
+            _lab.Chmod(Review, "660");
+        });
+
+        Assert.IsType<Done>(Eos.Do(new Rename(Eos.HeadOfAnother(Bob), Review, $"{BobsHome}/taken", false)));
+
+        Assert.Single(Eos.Ls($"{Deep}/{HiddenNames.VersionsOf("review")}"));
+    }
+
     private void BeforeTheMove(Action act) => Before(message => message is DirectoryProtocol.PrepareMove, act);
 
     private void Before(Predicate<IForDirectory> matches, Action act) =>
