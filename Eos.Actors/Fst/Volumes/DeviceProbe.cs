@@ -1,10 +1,12 @@
 using System.IO.Hashing;
+using System.Runtime.Versioning;
 using System.Text;
 using Eos.Kernel;
 
 namespace Eos.Fst;
 
 /// <summary>Finds out which folders of a Linux machine share their space or their hardware.</summary>
+[SupportedOSPlatform("linux")]
 internal static class DeviceProbe
 {
     /// <summary>
