@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Eos.Host;
 using Eos.Remoting;
 using Settings = Eos.Kernel.Settings;
 
@@ -10,11 +11,8 @@ namespace Eos.Hosting;
 /// </summary>
 internal static class ApplicationRemoting
 {
-    public const string Section = "eos.remoting";
-
     private const string Tcp = "akka.remote.dot-netty.tcp";
     private const string Loopback = "127.0.0.1";
-    private const int MinKeyLength = 32;
 
     /// <summary>The default port: any free one, spelled so that it differs from the application's own 0.</summary>
     private const string AnyPort = "00";
@@ -35,18 +33,17 @@ internal static class ApplicationRemoting
     /// <exception cref="ConfigurationException">The key is too short.</exception>
     public static Config WithKey(string key) =>
         ConfigurationFactory.ParseString(
-            $"{KeyFile.Line($"{Section}.key", Checked(key))}\n{Tcp}.transport-class = \"{TransportClass}\""
+            $"""
+            {KeyFile.Line(RemotingKey.Setting, RemotingKey.Validate(key))}
+            {KeyFile.Line($"{Tcp}.transport-class", TransportClass)}
+            """
         );
-
-    /// <summary>Returns the secret that the application's members share, or an empty text.</summary>
-    /// <exception cref="ConfigurationException">The key is too short.</exception>
-    public static string ReadKey(Settings s) => s.Text("key") is { Length: > 0 } key ? Checked(key) : "";
 
     /// <summary>Returns the shared key, or a random one for a port that only Eos has asked for.</summary>
     /// <returns>Null if the application has set up remoting of its own without a key.</returns>
     public static string? ChooseKey(Config config)
     {
-        if (ReadKey(new Settings(config, Section)) is { Length: > 0 } shared)
+        if (RemotingKey.From(new Settings(config, RemotingKey.Section)) is { Length: > 0 } shared)
             return shared;
 
         var tcp = config.GetConfig(Tcp);
@@ -68,11 +65,4 @@ internal static class ApplicationRemoting
             && tcp.GetBoolean("ssl.require-mutual-authentication")
             && !tcp.GetBoolean("ssl.suppress-validation");
     }
-
-    private static string Checked(string key) =>
-        key.Length >= MinKeyLength
-            ? key
-            : throw new ConfigurationException(
-                $"{Section}.key must have at least {MinKeyLength} characters, but has {key.Length}"
-            );
 }

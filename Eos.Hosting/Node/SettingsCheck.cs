@@ -115,7 +115,7 @@ internal static class SettingsCheck
             ("eos.journal.session", s => SessionSettings.From(s, other("eos.raft").Real("clock-drift"))),
             ("eos.persistence", s => PersistencePlugins.From(s, config)),
             ("eos.resp", RespSettings.From),
-            (Hosting.ApplicationRemoting.Section, Hosting.ApplicationRemoting.ReadKey),
+            (RemotingKey.Section, RemotingKey.From),
             ("eos.node", HostSettings.From),
             ("eos.node", EncryptionProbe.From),
             ("eos.node", s => s.Text("bind")),
