@@ -49,7 +49,13 @@ public sealed class TokenOperation(Administer request, VirtualIdentity who, Oper
         {
             Lineage = Lineage.Join(Lineage.Derive(Who, uid, Facts.Instance()), IssuedToken.IdOf(token)),
         };
-        if (!await IssuedToken.RecordAsync(Context, uid, token, Facts))
+        var recording = await IssuedToken.RecordAsync(Context, uid, token, Facts);
+        if (recording == TokenRecording.TooMany)
+            return Refuse(
+                Errno.QuotaExceeded,
+                "a user can have about 60,000 valid tokens; wait until some expire, or run 'eos user revoke --all'"
+            );
+        if (recording == TokenRecording.NoResponse)
             return new Unknown(Op, "the token could not be recorded: the metadata store does not respond");
         return new Report(Op, [], [SignedToken.Sign(token, Facts.TokenKey())]);
     }

@@ -9,6 +9,14 @@ using Eos.Operations;
 
 namespace Eos.Admin;
 
+/// <summary>The outcome of storing a token's record.</summary>
+internal enum TokenRecording
+{
+    Stored,
+    TooMany,
+    NoResponse,
+}
+
 /// <summary>
 /// The record used to list and revoke a token. It is stored outside the configuration, so that issuing a token does not
 /// change state that every node reads.
@@ -17,11 +25,11 @@ internal sealed record IssuedToken(string Row, string Id, long Created, long Exp
 {
     public const string Rows = Kv.SystemConfiguration.TokenPrefix;
 
-    /// <summary>One id in 16 ends with this digit. Only issuing such a token reads the user's other records.</summary>
-    private const char CleanupDigit = '0';
-
-    /// <summary>The max number of expired records that one cleanup removes.</summary>
-    private const int MaxCleaned = 1000;
+    /// <summary>
+    /// The max number of a user's records whose ids begin with the same digit. Issuing a token reads only that
+    /// sixteenth of the records.
+    /// </summary>
+    public const int MaxPerShard = 4096;
 
     private const int MaxLabel = 200;
 
@@ -79,15 +87,19 @@ internal sealed record IssuedToken(string Row, string Id, long Created, long Exp
     }
 
     /// <summary>Returns a user's records, or null if the metadata store does not respond.</summary>
-    public static async Task<IEnumerable<IssuedToken>?> ReadAsync(IOperationContext context, uint uid)
+    /// <param name="idPrefix">The start of the ids to read, or empty for all.</param>
+    public static async Task<IEnumerable<IssuedToken>?> ReadAsync(
+        IOperationContext context,
+        uint uid,
+        string idPrefix = ""
+    )
     {
-        var reply = await context.AskInstanceAsync(new InstanceProtocol.ReadRows(RowsOf(uid)));
+        var reply = await context.AskInstanceAsync(new InstanceProtocol.ReadRows(RowsOf(uid) + idPrefix));
         return (reply as InstanceProtocol.Rows)?.Values.Select(Parse);
     }
 
-    /// <summary>Stores a token's record, which stays until the token has expired.</summary>
-    /// <returns>False if the metadata store does not respond.</returns>
-    public static async Task<bool> RecordAsync(
+    /// <summary>Stores a token's record, which stays for as long as the token is valid.</summary>
+    public static async Task<TokenRecording> RecordAsync(
         IOperationContext context,
         uint uid,
         EosToken token,
@@ -96,20 +108,27 @@ internal sealed record IssuedToken(string Row, string Id, long Created, long Exp
     {
         var now = facts.Now;
         var id = IdOf(token);
-        if ((id.EndsWith(CleanupDigit) ? await ReadAsync(context, uid) : []) is not { } others)
-            return false;
+        if ((await ReadAsync(context, uid, id[..(CredentialIds.Token.Length + 1)]))?.ToList() is not { } others)
+            return TokenRecording.NoResponse;
+
+        var signers = SignersOf(facts);
+        var obsolete = others.FindAll(other =>
+            others.Count < MaxPerShard ? other.Expires <= now.Seconds : !other.IsValid(signers, facts.Instance(), now)
+        );
+        if (others.Count - obsolete.Count >= MaxPerShard)
+            return TokenRecording.TooMany;
+
         var label = PlainText.OneLine($"{token.Permission} {string.Join(' ', token.Paths)}");
         label = string.Concat(label.EnumerateRunes().Take(MaxLabel));
-        var text = $"{now.Seconds}\n{token.Expires.Seconds}\n{token.Lineage} {SignersOf(facts)[0]}\n{label}";
+        var text = $"{now.Seconds}\n{token.Expires.Seconds}\n{token.Lineage} {signers[0]}\n{label}";
         var scope = string.Join(PathSeparator, token.RealPaths.Prepend(token.Tree ? TreeFlag : ""));
         if (scope.Length <= MaxScope)
             text += $"\n{scope}";
-        var change = others
-            .Where(other => other.Expires <= now.Seconds)
-            .Take(MaxCleaned)
-            .Aggregate(Revision.None.AndRow(RowsOf(uid) + id, text), (all, old) => all.AndRow(old.Row, null));
-        return await context.AskInstanceAsync(new InstanceProtocol.WriteRows(change.Rows))
-            is InstanceProtocol.RowWritten;
+        var change = obsolete.Aggregate(Revision.None.AndRow(RowsOf(uid) + id, text), (all, old) =>
+            all.AndRow(old.Row, null)
+        );
+        var reply = await context.AskInstanceAsync(new InstanceProtocol.WriteRows(change.Rows));
+        return reply is InstanceProtocol.RowWritten ? TokenRecording.Stored : TokenRecording.NoResponse;
     }
 
     private static TokenScope ParseScope(string text)

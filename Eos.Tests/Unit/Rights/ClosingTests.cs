@@ -207,6 +207,22 @@ public sealed class ClosingTests
     }
 
     [Fact]
+    public void A_user_with_too_many_valid_tokens_gets_no_further_one()
+    {
+        var record = $"0\n{Eos.Now.Seconds + 60}\n\nrx {Paper}";
+        var full = Enumerable
+            .Range(0, 16 * IssuedToken.MaxPerShard)
+            .Aggregate(Revision.None, (all, n) => all.AndRow($"{IssuedToken.RowsOf(Ann)}token:{n:x4}", record));
+        Eos.Instance.Answer(new InstanceProtocol.WriteRows(full.Rows), Eos.Now);
+        var options = NoOptions.Add("path", Paper).Add("expires", $"{Eos.Now.Seconds + 3600}");
+
+        Assert.Equal(Errno.QuotaExceeded, Eos.Refusal(head => new Administer(head, "token", "", [], options), Ann));
+
+        Eos.Now += TimeSpan.FromMinutes(2);
+        Assert.True(IsAccepted(Issue(Paper)));
+    }
+
+    [Fact]
     public void A_token_of_root_stays_and_is_mentioned_without_its_id()
     {
         var token = Issue($"{Top}/", issuer: Root);
