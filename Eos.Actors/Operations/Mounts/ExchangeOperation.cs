@@ -122,11 +122,14 @@ internal sealed class ExchangeOperation(Head head, Rename request, VirtualIdenti
             : null;
 
     /// <returns>The error, or null.</returns>
-    private async Task<Refusal?> UndoAsync(Side one, Side other) =>
-        (await LookUpAgainAsync(one), await LookUpAgainAsync(other)) is ({ } first, { } second)
-        && (first.Child, second.Child) == (other.Child, one.Child)
-            ? await Facts.OwnIds.UseAsync(Caller.Root, call => MoveAsync(first, second, call))
-            : new(Errno.NoEntry, "one of the entries was moved concurrently");
+    private async Task<Refusal?> UndoAsync(Side one, Side other)
+    {
+        var first = await LookUpAgainAsync(one);
+        var second = await LookUpAgainAsync(other);
+        if (first is null || second is null || (first.Child, second.Child) != (other.Child, one.Child))
+            return new(Errno.NoEntry, "one of the entries was moved concurrently");
+        return await Facts.OwnIds.UseAsync(Caller.Root, call => MoveAsync(first, second, call));
+    }
 
     /// <returns>Null if the name's directory no longer exists.</returns>
     private async Task<Side?> LookUpAgainAsync(Side side)

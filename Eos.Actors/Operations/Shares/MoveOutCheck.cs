@@ -39,7 +39,9 @@ internal sealed class MoveOutCheck(DirectorySession mover)
         // Only its uploader can move a staged file.
         if (found.Entry is FileEntry && source.Role.IsUnfinished())
             return false;
-        return await LeavesTeamAsync(source, found.Self, target) || await LeavesShareAsync(source, target);
+
+        var leavesTeam = await LeavesTeamAsync(source, found.Self, target);
+        return leavesTeam || await LeavesShareAsync(source, target);
     }
 
     /// <summary>Checks a directory that has moved, and moves it back if it fails. Returns the error, or null.</summary>
