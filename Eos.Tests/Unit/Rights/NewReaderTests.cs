@@ -55,7 +55,7 @@ public sealed class NewReaderTests
         _lab.Run(Ann, $"share add {Doc} {share}");
         _lab.Put(Ann, draft);
         if (isMovedAside)
-            Assert.IsType<Done>(Move(Doc, $"{Doc}.old", NewReaderPolicy.Refuse));
+            Eos.Must(head => new Rename(ByWebDav(head), Doc, $"{Doc}.old", false), Ann);
 
         var refused = Assert.IsType<Refused>(Replace(NewReaderPolicy.Refuse));
         Assert.Equal($"{Doc}: could then also be read by {readers}", refused.Text);
@@ -68,6 +68,8 @@ public sealed class NewReaderTests
 
         IFinal Replace(NewReaderPolicy policy) =>
             Eos.Do(head => new Rename(head, draft, Doc, true) { NewReaders = policy }, Ann);
+
+        static Head ByWebDav(Head head) => head with { Claim = head.Claim with { HasNoModes = true } };
     }
 
     [Fact]
