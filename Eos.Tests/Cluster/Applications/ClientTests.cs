@@ -103,6 +103,7 @@ public sealed class ClientTests(SharedInstance instance)
 
         await notFound.StopAsync();
         await using var eos = await TemporaryInstance.StartAsync(options => options.HttpPort = endpoint.Port);
+        await RunAsync(eos.Client, "vid anonymous on"); // The client is older than any token.
 
         await Eventually.Is(() => client.StatAsync("/eos/dev"), entry => entry.Name == "dev", "the client is back");
     }

@@ -80,7 +80,11 @@ public sealed class EmbeddedNodeTests : IDisposable
             );
 
         await WriteTextAsync(node.Client, "/eos/dev/file", "hello");
-        Assert.Equal("hello", await http.GetStringAsync($"http://127.0.0.1:{node.Ports.Dav}/eos/dev/file"));
+        var token = await RunAsync(node.Client, "token --path /eos/dev/ --tree --expires 1d");
+        Assert.Equal(
+            "hello",
+            await http.GetStringAsync($"http://127.0.0.1:{node.Ports.Dav}/eos/dev/file?authz={token}")
+        );
         using var anonymous = await http.PutAsync(
             $"http://127.0.0.1:{node.Ports.Dav}/eos/dev/other",
             new StringContent("x")

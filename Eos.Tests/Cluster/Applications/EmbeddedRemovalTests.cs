@@ -58,6 +58,7 @@ public sealed class EmbeddedRemovalTests : IAsyncLifetime, IDisposable
     public async Task A_policy_decides_on_each_key(string names, int requests)
     {
         using var guest = await CreateUserAsync("--user 2002 --group 2002");
+        await Application.RunAsync(_node.Client, "s3 public on");
         await PutAsync(names.Split(' '));
         await _owner.PutBucketPolicyAsync(
             B,

@@ -41,7 +41,7 @@ public sealed class SharedDatabaseNameTests : IDisposable
     {
         const string path = "/eos/dev/f";
         var text = string.Concat(Enumerable.Range(0, 300_000));
-        await using var one = await StartAsync(akka => Share(akka, "one"));
+        await using var one = await StartAsync(akka => Share(Joinable(akka), "one"));
         await WriteTextAsync(one.Files, path, text);
         await using var two = await StartAsync(akka => Share(Join(akka, one), "two"));
         await Eventually.Is(() => two.Files.StatAsync(path), file => file.Replicas == 2, "the file has two replicas");
