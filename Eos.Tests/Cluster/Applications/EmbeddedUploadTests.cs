@@ -42,6 +42,7 @@ public sealed class EmbeddedUploadTests : IAsyncLifetime
     [Fact]
     public async Task A_relayed_PUT_is_verified_and_answered_as_at_a_data_port()
     {
+        await Application.RunAsync(_node.Client, "vid anonymous on");
         await _node.Client.MakeDirectoryAsync("/eos/dev/open");
         await Application.RunAsync(_node.Client, "attr set sys.acl=z:rwx /eos/dev/open");
         foreach (var size in Sizes)

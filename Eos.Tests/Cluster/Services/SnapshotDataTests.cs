@@ -145,6 +145,7 @@ public sealed class SnapshotDataTests(ServiceInstance instance) : IClassFixture<
             await WriteAsync(size + holeBytes);
         _old = await ReadAsync(Live);
         await instance.MustAsync("snapshot schedule /eos/dev off");
+        await instance.MustAsync("snapshot enable /eos/dev --limit=0"); // The test disks are very small.
         await instance.MustAsync($"snapshot include {_space.Directory}");
         await instance.MustAsync($"snapshot create /eos/dev {_space.Name}");
         return await _space.RecordAsync("f");
