@@ -30,7 +30,7 @@ public sealed class ManyNodesTests : IAsyncLifetime
             EosNode.Configuration
         );
         for (var i = 0; i < Nodes; i++)
-            _members.Add(await EosMember.StartAsync(_cluster[i], i + 1, _folder, $"default.{i + 1}"));
+            _members.Add(await EosMember.StartAsync(_cluster[i], i + 1, _folder, "default.0"));
         foreach (var member in _members)
             await Eventually.Is(
                 () => member.Client.FilesystemsAsync(),
