@@ -221,7 +221,15 @@ internal sealed class HandleClient : SimClient
         !Simulation.IsFaultFree
         || !HasItsFile
         || _mayLoseData
-        || (Simulation.HasDamagedDraft && refusal.Text.EndsWith("damaged on disk", StringComparison.Ordinal));
+        || (Simulation.HasDamagedDraft && refusal.Text.EndsWith("damaged on disk", StringComparison.Ordinal))
+        || AwaitsDelayedRepair(refusal);
+
+    /// <summary>The simulation may delay a repair's commit for longer than its servers retry an update.</summary>
+    private bool AwaitsDelayedRepair(TransferRefusal refusal) =>
+        refusal.Why == Errno.TryAgain
+        && Simulation.World.DelayedAttachments.Any(file =>
+            refusal.Text.Contains($"the repair of file {file} ", StringComparison.Ordinal)
+        );
 
     private void CheckResult(string deed, TransferRefusal? refusal)
     {

@@ -18,6 +18,7 @@ internal sealed class SimServers
 {
     private static readonly TimeSpan DirectoryTick = TimeSpan.FromSeconds(15);
 
+    private readonly List<IForDirectory> _delayed = [];
     private int _sessions;
     private TaskCompletionSource? _busyJob;
 
@@ -90,6 +91,10 @@ internal sealed class SimServers
 
     /// <summary>The probability that clients and later masters overtake a delayed location change.</summary>
     public double OvertakeProbability { get; set; }
+
+    /// <summary>The files whose new or repaired replica waits for a message that is being delayed.</summary>
+    public IEnumerable<FileId> DelayedAttachments =>
+        _delayed.OfType<FstProtocol.AttachReplica>().Select(one => one.Replica.File);
 
     /// <summary>The error that a transfer gets when data is lost.</summary>
     public Errno Loss { get; set; } = Errno.Communication;
@@ -192,9 +197,19 @@ internal sealed class SimServers
                 or DirectoryProtocol.DropReplica
                 or DirectoryProtocol.RemoveFile;
         if (HasServices && mayBeLate && Chances.Chance(OvertakeProbability))
-            Loop.After(Chances.Between(0, 6000), () => Deliver(message, answered));
+            DeliverLate(message, answered);
         else
             Deliver(message, answered);
+    }
+
+    private void DeliverLate(IForDirectory message, Action<object> answered)
+    {
+        _delayed.Add(message);
+        Loop.After(Chances.Between(0, 6000), () =>
+        {
+            _delayed.Remove(message);
+            Deliver(message, answered);
+        });
     }
 
     public void Order(FstProtocol.IOrder order)
