@@ -27,6 +27,7 @@ internal static class SavedConfiguration
     {
         var gone = SettingsOf(now)
             .Where(value => !values.ContainsKey(value.Key) && !DefaultReplicas.IsKept(value.Key))
+            .Where(value => !value.Key.EndsWith(TokenGenerationSuffix, StringComparison.Ordinal))
             .Select(value => KeyValuePair.Create(value.Key, (string?)null));
         var loaded = values
             .Where(value => value.Key != OmittedKey && !InstanceState.IsAccountSection(value.Key))

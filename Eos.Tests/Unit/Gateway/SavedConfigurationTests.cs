@@ -32,6 +32,16 @@ public sealed class SavedConfigurationTests
         Assert.Equal(expected, change.Values.GetValueOrDefault($"global:{Key}", atLoad));
     }
 
+    [Fact]
+    public void A_reset_keeps_the_token_generation_so_that_no_later_load_returns_to_an_earlier_one()
+    {
+        var now = InstanceState.Empty.With("global", $"/config/eosdev/space/default#{TokenRules.GenerationKey}", "2");
+
+        var reset = SavedConfiguration.Replace(now, ConfigText.Read(SavedConfiguration.Write(InstanceState.Empty)));
+
+        Assert.Empty(reset.Values);
+    }
+
     [Theory]
     [InlineData(20_000, 20_000)]
     [InlineData(2, 1)]
