@@ -144,6 +144,11 @@ internal sealed class LookupRequests(MountContext mount)
             request.Fail(Errno.NoEntry);
             return true;
         }
+        else if (FindForWriting(request, parent, name) is { } written)
+        {
+            (node, life) = (written, TimeSpan.Zero);
+            Nodes.CountLookup(node);
+        }
         else
         {
             return false;
@@ -152,6 +157,21 @@ internal sealed class LookupRequests(MountContext mount)
         AnswerLookup(request, parent, node, life);
         return true;
     }
+
+    /// <summary>
+    /// Stands in for the kernel's cache of names on a shared mount, for the first attempt to open a file for writing.
+    /// That open checks the name and the caller's access itself, so the caller's own recent lookup is enough.
+    /// </summary>
+    private Node? FindForWriting(FuseRequest request, Node parent, string name) =>
+        !mount.Options.KernelCachesNames
+        && Nodes.Find(parent, name) is { IsRemoved: false, StaleName: null, LastResolved: { } seen } node
+        && Node.TypeOf(node.Stored) == Modes.FileType
+        && (seen.Parent, seen.Name) == (parent, name)
+        && mount.Leases.UnleasedTtlOf(seen.Stamp, request.Caller, ignoresOwnChanges: true) is not null
+        && mount.Names.RetryOf(request) is null
+        && SystemCalls.OpensForWriting(request.Pid) == true
+            ? node
+            : null;
 
     /// <summary>
     /// Looks up a name for the second and last attempt of an <c>open</c>. A file is held open on the server, so that
@@ -208,6 +228,8 @@ internal sealed class LookupRequests(MountContext mount)
                 continue;
 
             var node = Nodes.Add(parent, name, found.Entry, asked.Tick);
+            if (!mount.Options.KernelCachesNames)
+                node.LastResolved = new NameObservation(asked, parent, name);
             mount.Leases.RecordLookup(node, asked);
             mount.Listings.CountLookup(parent, asked);
             return node;

@@ -76,6 +76,9 @@ internal sealed class Node(ulong id, Entry stored)
         }
     }
 
+    /// <summary>On a shared mount, the last lookup at the server. It outlasts the mount's own changes.</summary>
+    public NameObservation? LastResolved { get; set; }
+
     /// <summary>For a directory, the last request that resolved it by path.</summary>
     public RequestStamp? LastPathRequest { get; set; }
 

@@ -56,6 +56,17 @@ internal static class SystemCalls
             : Creating.Contains(call);
     }
 
+    /// <summary>Checks whether a thread's current call opens a file for writing, and accepts an existing one.</summary>
+    public static bool? OpensForWriting(uint thread)
+    {
+        if (Read(thread) is not [var call, ..] fields)
+            return null;
+        return OpenFlagsAt.TryGetValue(call, out var at)
+            && (OpenFlags)Convert.ToUInt64(fields[at], 16) is var flags
+            && (flags & (OpenFlags.WriteOnly | OpenFlags.ReadWrite)) != 0
+            && !flags.HasFlag(OpenFlags.Exclusive);
+    }
+
     /// <summary>Returns the number of a thread's current call, followed by its arguments.</summary>
     private static string[]? Read(uint thread)
     {
