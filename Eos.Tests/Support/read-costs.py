@@ -237,7 +237,8 @@ def snapshot_reader() -> None:
     file = os.open(f"{A}/.snap/one/f", os.O_RDONLY)
     assert os.pread(file, 5, MIB) == DATA[MIB : MIB + 5]
     curl = ("curl", "-s", "--noproxy", "*", "-o", os.devnull, "-w")
-    location = run(*curl, "%{redirect_url}", f"http://{NODES[0]['http']}{E}/.snap/one/f{AUTHZ}").decode()
+    token = run("eos", "token", "--path", f"{E}/.snap/", "--tree", "--expires", "1h").decode().strip()
+    location = run(*curl, "%{redirect_url}", f"http://{NODES[0]['http']}{E}/.snap/one/f?authz={token}").decode()
     assert run(*curl, "%{http_code}", location) == b"200"
     with open(f"{B}/f", "r+b") as live:
         os.pwrite(live.fileno(), b"newer", 3 * MIB)

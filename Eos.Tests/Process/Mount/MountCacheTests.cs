@@ -63,7 +63,9 @@ public sealed class MountCacheTests(CountedInstance eos)
             """
             requests() { eos ns stat -m | grep -oP 'cmd=(Stat|OpenRead|HoldFile|Prefetch) total=\K\d+' | paste -sd+; }
             home=$B/cache/packages/one; mkdir -p $home $B/envs/a $B/other m
-            (cd $home; seq 40 | split -l 1; head -c 100000 /dev/zero > large); ln $home/* $B/envs/a; ln $home/xab $B/other
+            (cd $home; seq 40 | split -l 1; head -c 100000 /dev/zero > large); chmod a+w $home/* $B/envs/a
+            # Links that the owner makes would work whatever the home allows.
+            as 4081 ln $A/cache/packages/one/* $A/envs/a; ln $home/xab $B/other
             eos mount m --path $E/envs --allow-other; d=m/a; user() { as 4080 "$@"; }
             use() { user sh -c "cat $d/* && stat $d/* && test -r $d/xaa" > /dev/null || exit 1; }
             costs() { local before=$(($(requests))); use; [ $(($(requests) - before)) -le $1 ]; }

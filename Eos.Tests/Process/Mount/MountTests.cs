@@ -257,6 +257,7 @@ public sealed class MountTests(MountedInstance eos)
             by() { printf '%s\n' "${@:2}" | as $1 sftp -b - -D "/usr/lib/openssh/sftp-server -d $A"; }
             seq 50000 > first; echo second > second
             by 1 'put first f' 'mkdir own' 'put first own/f'
+            fails 'Permission denied' by 65534 'put second f'; by 1 'chmod 666 f'
             by 65534 'put second f' 'rename f g' 'put second h' 'rm h'
             fails 'Permission denied' by 65534 'rm own/f'
             cmp first $B/own/f; is "g own second 1" "$(ls $B | xargs) $(cat $B/g) $(stat -c %u $B/g)"

@@ -178,7 +178,7 @@ class Home:
         ways = {
             "eos-mv": lambda a, b: eos("mv", a, b),
             "eos-cp": lambda a, b: eos("cp", "-r", a + "/", b + "/"),
-            "eos-sync": lambda a, b: [eos("sync", local(a), b) for _ in range(2)],
+            "eos-sync": lambda a, b: [eos("sync", "--widen", local(a), b) for _ in range(2)],
             "dav-move": lambda a, b: dav.rename(OWNER, a, b),
             "dav-copy": lambda a, b: dav.call(OWNER, "COPY", a, Destination=urllib.parse.quote(b)),
             "mount-mv": lambda a, b: shell("mv", local(a), local(b)),
