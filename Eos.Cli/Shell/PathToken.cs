@@ -18,14 +18,15 @@ internal static class PathToken
     /// </summary>
     public static (IReadOnlyList<string> Arguments, string? Token) Extract(IReadOnlyList<string> args)
     {
-        if (
-            args.ElementAtOrDefault(EosSyntax.IndexOfCommand(args)) == "token"
-            || !args.Any(arg => arg.Contains(SignedToken.Prefix, StringComparison.Ordinal))
-        )
+        var command = args.ElementAtOrDefault(EosSyntax.IndexOfCommand(args));
+        if (command == "token" || !args.Any(arg => arg.Contains(SignedToken.Prefix, StringComparison.Ordinal)))
             return (args, null);
         string? token = null;
         var plain = args.Select(arg =>
             {
+                // A sync reads a URL from another server, to which its token belongs.
+                if (command == "sync" && RootUrl.PathOf(arg) is not null)
+                    return arg;
                 var (path, found) = Split(arg);
                 if (found is null)
                     return arg;

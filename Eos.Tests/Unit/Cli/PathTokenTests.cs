@@ -67,6 +67,17 @@ public sealed class PathTokenTests
     }
 
     [Fact]
+    public void The_token_of_a_sync_source_stays_with_its_server()
+    {
+        var source = $"root://old.example.org//eos/lab?authz={Other}";
+
+        var (args, token) = PathToken.Extract(["sync", source, $"/eos/dev/lab?authz={Token}"]);
+
+        Assert.Equal(["sync", source, "/eos/dev/lab"], args);
+        Assert.Equal(Token, token);
+    }
+
+    [Fact]
     public void Conflicting_and_malformed_tokens_are_rejected()
     {
         Assert.Equal(Token, PathToken.Extract(["cp", $"/eos/a?authz={Token}", $"/eos/b?authz={Token}"]).Token);
