@@ -24,7 +24,7 @@ public abstract class S3Test(OneNode one) : IAsyncLifetime
     public async Task InitializeAsync()
     {
         if (HasPublicBuckets)
-            await MustAsync("s3", "public", "on");
+            await MustAsync("s3", "public", "on", "--yes");
         Ann = await CreateAsync(Node, 2001);
         await Ann.PutBucketAsync(B);
     }

@@ -111,9 +111,10 @@ public sealed class FeedTests(MountedInstance eos)
             link() { eos token --tree --owner root --path $E/$3/ --expires 1d > token
                 eos mirror $1 $E/$2 --from http://$(port http) $E/$3 --token-file token; }
             shows() { eos mirror status $E/$1 -m | grep "$2"; }
-            mkdir -p $A/t/{kept,z/private}; echo secret > $A/t/z/private/f; chmod 700 $A/t/z/private
-            eos mkdir -p /eos/dev/s3
-            ln $A/t/z/private/f $A/t/link; eos ln /eos/dev/s3/first $E/t/kept; eos tree add $E/t
+            mkdir -p $A/t/{kept,z/private}; echo secret > $A/t/z/private/f; eos mkdir -p /eos/dev/s3
+            # A link that the owner makes would work whatever the home allows.
+            chmod a+w $A/t $A/t/z/private/f; as 4002 ln $A/t/z/private/f $A/t/link; chmod 700 $A/t/z/private
+            eos ln /eos/dev/s3/first $E/t/kept; eos tree add $E/t
             s3 'first?versioning=' -X PUT --data-binary \
                 '<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>'
             replaced=$(put first/replaced one); removed=$(put first/removed two)

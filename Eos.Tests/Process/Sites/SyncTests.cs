@@ -72,7 +72,7 @@ public sealed class SyncTests(MountedInstance eos)
             chmod 0 $A/own/d; mkdir -p out/d; echo kept > out/d/f
             fails "$E/own/d" eos -r 4001 4001 sync $E/own out --delete; is kept "$(cat out/d/f)"
 
-            printf 'user 4001 4007 # ann\r\n' > map; eos sync in $E --map map; uncache; is 777 "$(stat -c %a $B)"
+            printf 'user 4001 4007 # ann\r\n' > map; eos sync in $E --map map; uncache; is 755 "$(stat -c %a $B)"
             is "4007 4002" "$(stat -c '%u %g' $A/private)"; fails denied as 4005 cat $A/private
             eos attr set 'sys.acl=u:4005:!r' $E/d
             fails '--widen to copy it' eos sync $E back; test ! -e back/d; eos sync $E back --widen; test -e back/d/f
@@ -109,8 +109,9 @@ public sealed class SyncTests(MountedInstance eos)
             mkdir all; cp -r in all/ann; eos sync all $E --widen; uncache; is "$before" "$(access)"
             chmod 700 in; fails 'would let other users read' eos sync in $E/lab; chmod 755 in
 
-            mkdir -m 700 out; eos sync $E/ann/d out 2>&1 | grep 'warning: .*stays closed'; is 700 "$(stat -c %a out)"
-            eos sync in $E/t; chmod 700 $A/t/d; echo new > in/d/g
+            eos sync in $E/t; mkdir -m 700 out
+            eos sync $E/t/d out 2>&1 | grep 'warning: .*stays closed'; is 700 "$(stat -c %a out)"
+            chmod 700 $A/t/d; echo new > in/d/g
             fails 'd: stays closed' eos sync in $E/t; is "700 new" "$(stat -c %a $B/t/d) $(cat $B/t/d/g)"
             eos sync in $E/t --widen; uncache; is 755 "$(stat -c %a $B/t/d)"
 
