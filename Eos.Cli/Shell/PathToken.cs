@@ -25,7 +25,7 @@ internal static class PathToken
         var plain = args.Select(arg =>
             {
                 // A sync reads a URL from another server, to which its token belongs.
-                if (command == "sync" && RootUrl.PathOf(arg) is not null)
+                if (command == "sync" && arg.Contains("://", StringComparison.Ordinal))
                     return arg;
                 var (path, found) = Split(arg);
                 if (found is null)

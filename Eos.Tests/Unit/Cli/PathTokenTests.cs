@@ -69,7 +69,7 @@ public sealed class PathTokenTests
     [Fact]
     public void The_token_of_a_sync_source_stays_with_its_server()
     {
-        var source = $"root://old.example.org//eos/lab?authz={Other}";
+        var source = $"roots://old.example.org//eos/lab?authz={Other}";
 
         var (args, token) = PathToken.Extract(["sync", source, $"/eos/dev/lab?authz={Token}"]);
 
