@@ -86,7 +86,7 @@ public sealed class PathRuleTests(NodeWithCertificate one) : IClassFixture<NodeW
     [InlineData(true, "roots://")]
     public async Task The_redirect_that_corrects_a_recursive_copy_keeps_TLS(bool isSecure, string scheme)
     {
-        using var client = await RootClient.OpenedAsync(PortOf("root"), isSecure);
+        using var client = await RootClient.LoggedInAsync(PortOf("root"), isSecure: isSecure);
 
         var answer = await client.AskAsync(Open, "0000 0010", "/eos/dev?authz=zteos64:abc/tree/f");
 
@@ -100,7 +100,7 @@ public sealed class PathRuleTests(NodeWithCertificate one) : IClassFixture<NodeW
 
     private async Task<string> StatAsync(string path, bool isSecure)
     {
-        using var client = await RootClient.OpenedAsync(PortOf("root"), isSecure);
+        using var client = await RootClient.LoggedInAsync(PortOf("root"), isSecure: isSecure);
         var answer = await client.AskAsync(Stat, "", path);
         return answer.Status switch
         {
@@ -116,7 +116,7 @@ public sealed class PathRuleTests(NodeWithCertificate one) : IClassFixture<NodeW
         var handler = DirectHttp.Handler(Eventually.Timeout);
         handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, sent, errors) =>
             new SourceAuthorities(one.Authorities).IsTrusted(shown, sent, errors);
-        using var http = new HttpClient(handler);
+        using var http = TestUser.LogIn(new HttpClient(handler));
         using var request = new HttpRequestMessage(new HttpMethod(method), url);
         request.Content = method == "PUT" ? new ByteArrayContent([1, 2, 3]) : null;
         if (method == "PROPFIND")

@@ -109,9 +109,13 @@ internal sealed class RootClient : IDisposable
     }
 
     /// <summary>Opens a session on a namespace port as the <see cref="TestUser"/>.</summary>
-    public static async Task<RootClient> LoggedInAsync(int port, string told = "xrd.appname=test")
+    public static async Task<RootClient> LoggedInAsync(
+        int port,
+        string told = "xrd.appname=test",
+        bool isSecure = false
+    )
     {
-        var client = await BeginSessionAsync(port, isSecure: false, told);
+        var client = await BeginSessionAsync(port, isSecure, told);
         var credentials = TestUser.SssKey.CreateCredentials(
             SystemClock.Instance.Now,
             SssClient.At(client.LocalEndPoint)
