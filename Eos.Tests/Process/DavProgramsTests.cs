@@ -131,7 +131,9 @@ public sealed class DavProgramsTests : IDisposable
         var output = await RunAsync("litmus -k https://$1/eos/dev/ games $2", place, password);
 
         var passed = Regex.Matches(output, @"(\d+) passed, 0 failed").Sum(suite => int.Parse(suite.Groups[1].Value));
-        Assert.True(passed == 104 && !output.Contains("WARNING"), output);
+
+        // Over TLS, litmus skips one of its 104 tests: expect100.
+        Assert.True(passed == 103 && !output.Contains("WARNING"), output);
     }
 
     /// <summary>

@@ -85,7 +85,7 @@ public sealed class GridNodesTests : IDisposable
     {
         await GridSites.RunCommandAsync(nodes[0], $"chmod 777 {Home}");
         var url = $"http://{nodes[0].Status.Dav}{Home}/cut";
-        using var http = OwnHttp.Client();
+        using var http = TestUser.LogIn(OwnHttp.Client());
         http.DefaultRequestHeaders.ExpectContinue = true;
         using var body = new InterruptedBody(_bytes, nodes[1].KillAsync);
         var isStored = false;

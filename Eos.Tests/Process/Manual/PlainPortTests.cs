@@ -1,3 +1,5 @@
+using Eos.Tests.Support;
+
 namespace Eos.Tests.Processes;
 
 /// <summary>Tests what other machines get without TLS from nodes that were started without options.</summary>
@@ -113,11 +115,18 @@ public sealed class PlainPortTests : IAsyncLifetime
             "admin network plain on; soon answers 200 -L http://10.9.0.2:8000/eos/dev/f"
         );
 
+    /// <summary>The path of this assembly in the repository. The optimized program's folder does not have it.</summary>
+    private static string TestAssembly =>
+        Path.GetRelativePath(
+            Path.GetDirectoryName(RepositoryFile.Path("eos"))!,
+            typeof(PlainPortTests).Assembly.Location
+        );
+
     /// <summary>The file gets two replicas only if its transfers use TLS, as the data ports require.</summary>
     private Task<string> RunEmbeddedAsync(string store, string lines) =>
         RunAsync(
             $$"""
-            run() { on "$1" dotnet /mnt/program/Eos.Tests.dll "${@:2}"; }
+            run() { on "$1" dotnet '/mnt/repository/{{TestAssembly}}' "${@:2}"; }
             admin() { on host1 eos --socket /mnt/node1/socket "$@"; }
             run host1 member 10.9.0.1 10.9.0.1 /mnt/node1 {{store}} >host1/log 2>&1 & soon admin ls /eos/dev
             run host2 member 10.9.0.2 10.9.0.1 /mnt/node2 {{store}} >host2/log 2>&1 & soon two

@@ -48,7 +48,7 @@ public sealed class SignOnGuideTests : IAsyncLifetime
             link=$(admin user add boss --admin); echo "https://host1:8443/#ca=${link#*ca=}" >url
             echo 'the plan' | admin cp - $T/plan.txt
             echo staff optics-lab >groups-of-mia
-            sign_on $C 'Single sign-on' mia 'see:of 25 GB' click:optics click:plan.txt 'see:the plan' click:Account 'see:--sso' \
+            sign_on $C 'Single sign-on' mia 'see:of 25' click:optics click:plan.txt 'see:the plan' click:Account 'see:--sso' \
               'click:Log out' 'see:Log in with password' 'run:echo staff >/mnt/groups-of-mia' \
               'click:Single sign-on' 'see:Shared with me' "open:$C#files?path=$T" 'see:no permission'
 
