@@ -79,9 +79,9 @@ public sealed class ConsoleLoginTests
 
         void Run(string line)
         {
-            var words = line.Split(' ');
+            var args = line.Split(' ');
             Assert.IsType<Report>(
-                _world.Eos.Do(head => new Administer(head, words[0], words[1], [.. words[2..]], NoOptions))
+                _world.Eos.Do(head => new Administer(head, args[0], args[1], [.. args[2..]], NoOptions))
             );
         }
     }
