@@ -144,9 +144,9 @@ internal sealed class LookupRequests(MountContext mount)
             request.Fail(Errno.NoEntry);
             return true;
         }
-        else if (FindForWriting(request, parent, name) is { } written)
+        else if (FindRecent(request, parent, name) is { } recent)
         {
-            (node, life) = (written, TimeSpan.Zero);
+            (node, life) = (recent, TimeSpan.Zero);
             Nodes.CountLookup(node);
         }
         else
@@ -159,17 +159,20 @@ internal sealed class LookupRequests(MountContext mount)
     }
 
     /// <summary>
-    /// Stands in for the kernel's cache of names on a shared mount, for the first attempt to open a file for writing.
-    /// That open checks the name and the caller's access itself, so the caller's own recent lookup is enough.
+    /// Stands in for the kernel's cache of names on a shared mount, with the caller's own recent lookup. It serves the
+    /// first attempt to open a file for writing, which checks the name itself, and the <c>stat</c> of an open file.
     /// </summary>
-    private Node? FindForWriting(FuseRequest request, Node parent, string name) =>
+    private Node? FindRecent(FuseRequest request, Node parent, string name) =>
         !mount.Options.KernelCachesNames
         && Nodes.Find(parent, name) is { IsRemoved: false, StaleName: null, LastResolved: { } seen } node
         && Node.TypeOf(node.Stored) == Modes.FileType
         && (seen.Parent, seen.Name) == (parent, name)
         && mount.Leases.UnleasedTtlOf(seen.Stamp, request.Caller, ignoresOwnChanges: true) is not null
         && mount.Names.RetryOf(request) is null
-        && SystemCalls.OpensForWriting(request.Pid) == true
+        && (
+            SystemCalls.OpensForWriting(request.Pid) == true
+            || (node.Open is not null && SystemCalls.IsStat(request.Pid) == true)
+        )
             ? node
             : null;
 

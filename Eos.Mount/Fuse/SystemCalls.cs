@@ -25,6 +25,8 @@ internal static class SystemCalls
 
     private static readonly string[] Renaming = (IsArm ? "38 276" : "82 264 316").Split();
 
+    private static readonly string[] Stating = (IsArm ? "79 291" : "4 6 262 332").Split();
+
     /// <summary>
     /// The variants of <c>mkdir</c>, <c>mknod</c>, <c>link</c> and <c>symlink</c>, and <c>bind</c>, <c>renameat2</c>
     /// and <c>openat2</c>.
@@ -45,6 +47,8 @@ internal static class SystemCalls
             : null;
 
     public static bool? IsRename(uint thread) => Read(thread) is [var call, ..] ? Renaming.Contains(call) : null;
+
+    public static bool? IsStat(uint thread) => Read(thread) is [var call, ..] ? Stating.Contains(call) : null;
 
     /// <summary>Checks whether the kernel may fail a thread's current call with EEXIST after a lookup alone.</summary>
     public static bool? NeedsUnusedName(uint thread)
