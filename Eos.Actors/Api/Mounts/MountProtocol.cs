@@ -47,6 +47,10 @@ internal static partial class MountProtocol
     [Message("gw.hard-link")]
     public sealed partial record MakeHardLink(Head Head, string Path, [Field(3)] string To) : IPathRequest
     {
+        /// <summary>The creator to record, as <c>UID:GID</c>, if root copies a link. Otherwise it is empty.</summary>
+        [Field(4)]
+        internal string Creator { get; init; } = "";
+
         string IRequest.Command => "Link";
     }
 

@@ -43,6 +43,10 @@ internal sealed partial record TreeEntry(
     [Field(12)]
     public string Settings { get; init; } = "";
 
+    /// <summary>Who has created this hard link, as <c>UID:GID</c>, or empty if that is unknown.</summary>
+    [Field(13)]
+    public string LinkedBy { get; init; } = "";
+
     /// <summary>Whether a local file has no readable replica. Not sent to other sites.</summary>
     [NotEncoded]
     public bool IsLost { get; init; }

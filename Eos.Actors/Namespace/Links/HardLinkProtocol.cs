@@ -24,6 +24,10 @@ internal static partial class HardLinkProtocol
         [Field(5, 6)] NewLinks Numbers
     ) : ICommand
     {
+        /// <inheritdoc cref="Api.MountProtocol.MakeHardLink.Creator"/>
+        [Field(8)]
+        internal string Creator { get; init; } = "";
+
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForAccess;
 
         IEnumerable<string> ICommand.NamesIn(DirectoryState directory) => [From, To];
@@ -42,6 +46,10 @@ internal static partial class HardLinkProtocol
         [Field(5, 6)] NewLinks Numbers
     ) : IMove
     {
+        /// <inheritdoc cref="Api.MountProtocol.MakeHardLink.Creator"/>
+        [Field(8)]
+        internal string Creator { get; init; } = "";
+
         IEnumerable<string> ICommand.NamesIn(DirectoryState directory) => [Name];
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>

@@ -19,12 +19,7 @@ internal static class HardLinkRules
     public const string CreatorKey = "sys.eos.linked-by";
 
     /// <summary>Returns the user who created a link, or null if that is not recorded.</summary>
-    public static Owner? CreatorOf(FileRecord link) =>
-        link.Attributes.GetValueOrDefault(CreatorKey)?.Split(':') is [var user, var group]
-        && uint.TryParse(user, out var uid)
-        && uint.TryParse(group, out var gid)
-            ? new Owner(uid, gid)
-            : null;
+    public static Owner? CreatorOf(FileRecord link) => ParseCreator(link.Attributes.GetValueOrDefault(CreatorKey));
 
     /// <summary>Checks whether the entry is the hidden target of hard links.</summary>
     public static bool IsShared(DirectoryEntry entry) =>
@@ -65,7 +60,7 @@ internal static class HardLinkRules
             return c.Refuse(Errno.Busy, $"the name '{c.To}' is taken");
 
         var stamp = c.StampAt(facts);
-        var (events, link) = CreateLink(source!, stamp, c.Numbers, c.Call.Caller);
+        var (events, link) = CreateLink(source!, stamp, c.Numbers, CreatorFor(c.Call.Caller, c.Creator));
         return new Decision(events.Add(new FileMade(stamp, c.To, link)), c.Done(), []);
     }
 
@@ -79,7 +74,7 @@ internal static class HardLinkRules
             return MoveRules.Abort(c, error, facts);
 
         var stamp = c.StampAt(facts);
-        var (events, link) = CreateLink(source!, stamp, c.Numbers, c.Call.Caller);
+        var (events, link) = CreateLink(source!, stamp, c.Numbers, CreatorFor(c.Call.Caller, c.Creator));
         return new Decision(
             events.Add(new LinkSent(stamp, c.Target, c.NewName, link)),
             new MoveCommitted(c.Directory, c.Call.Op, new FileEntry(c.NewName, link)),
@@ -111,6 +106,17 @@ internal static class HardLinkRules
             : MoveRules.Abort(c, new Refusal(Errno.NoEntry, $"no hard link refers to '{c.Name}'"), facts);
     }
 
+    private static Owner? ParseCreator(string? text) =>
+        text?.Split(':') is [var user, var group]
+        && uint.TryParse(user, out var uid)
+        && uint.TryParse(group, out var gid)
+            ? new Owner(uid, gid)
+            : null;
+
+    /// <summary>A link's creator decides what it opens, so only root may name another one.</summary>
+    private static Owner CreatorFor(Caller caller, string named) =>
+        (caller.IsRoot ? ParseCreator(named) : null) ?? new Owner(caller.Uid, caller.Gid);
+
     /// <summary>Returns the file to link to, or null if it was removed after the gateway looked it up.</summary>
     private static FileEntry? FindSource(DirectoryState s, string name) =>
         FindLink(s, name) is { } link ? FindShared(s, link.Link) : s.Entries.Find(name) as FileEntry;
@@ -139,13 +145,13 @@ internal static class HardLinkRules
         FileEntry source,
         Stamp stamp,
         NewLinks numbers,
-        Caller maker
+        Owner creator
     )
     {
         var file = source.File;
         var hidden = HiddenOf(source);
         var none = ImmutableSortedDictionary<string, string>.Empty;
-        var link = LinkOf(numbers.Link, new Owner(maker.Uid, maker.Gid));
+        var link = LinkOf(numbers.Link, creator);
         if (hidden == source.Name)
         {
             var names = SharedNames.Of(file);

@@ -84,6 +84,9 @@ internal sealed class ClosedIds
         var properties = entry.Properties;
         return entry with
         {
+            LinkedBy = entry.LinkedBy.Split(':') is [var user, var group]
+                ? $"{Translate(user, Uid)}:{Translate(group, Gid)}"
+                : "",
             Properties = properties with
             {
                 Owner = properties.Owner is { } owner ? new(Uid(owner.Uid), Gid(owner.Gid)) : null,

@@ -157,7 +157,10 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
         {
             LinkOutcome.Removed => new(null),
             LinkOutcome.Resolved(FileEntry { File: var file }, var home) => new(
-                await DescribeAsync(entry.Name, file, isAway: home != directory)
+                await DescribeAsync(entry.Name, file, isAway: home != directory) with
+                {
+                    LinkedBy = ((FileEntry)entry).File.Attributes.GetValueOrDefault(HardLinkRules.CreatorKey, ""),
+                }
             ),
             _ => new(null, Errno.TryAgain, $"the target of the hard link '{entry.Name}' was not found"),
         };

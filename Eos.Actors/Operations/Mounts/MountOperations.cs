@@ -216,13 +216,18 @@ internal sealed class MakeHardLinkOperation(MakeHardLink request, VirtualIdentit
         var numbers = new HardLinkProtocol.NewLinks(await NextAsync(), await NextAsync());
         var reply =
             home == target
-                ? await AskAsync(new HardLinkProtocol.AddName(home, Call, name, to.Name, numbers))
+                ? await AskAsync(
+                    new HardLinkProtocol.AddName(home, Call, name, to.Name, numbers) { Creator = request.Creator }
+                )
                 : await MoveAcrossAsync(
                     new DirectoryProtocol.PrepareMove(target, Call, to.Name, home, IsDirectory: false, Overwrite: false)
                     {
                         IsLink = true,
                     },
                     new HardLinkProtocol.CommitLink(home, Call, name, target, to.Name, numbers)
+                    {
+                        Creator = request.Creator,
+                    }
                 );
         if (reply is DirectoryProtocol.Gone)
             InvalidateCachedPath(directory.Path, directory.Path.Names.Length);

@@ -311,8 +311,14 @@ internal sealed record MirrorFiles(
 
         if (job.Existing is not null)
             await SetAsideAsync(job, job.At, isWalk, cancel);
+
+        // A link that root has created would open a file in a closed directory.
+        var creator = job.Wanted.LinkedBy is "" ? $"{Claim.Nobody.Uid}:{Claim.Nobody.Gid}" : job.Wanted.LinkedBy;
         await Dependencies.Client.AskAsync<Done>(
-            head => new MountProtocol.MakeHardLink(head, MirrorTransfers.PathOf(other), MirrorTransfers.PathOf(job.At)),
+            head => new MountProtocol.MakeHardLink(head, MirrorTransfers.PathOf(other), MirrorTransfers.PathOf(job.At))
+            {
+                Creator = creator,
+            },
             cancel
         );
         return file;

@@ -114,13 +114,14 @@ public sealed class FeedTests(MountedInstance eos)
             mkdir -p $A/t/{kept,z/private}; echo secret > $A/t/z/private/f; eos mkdir -p /eos/dev/s3
             # A link that the owner makes would work whatever the home allows.
             chmod a+w $A/t $A/t/z/private/f; as 4002 ln $A/t/z/private/f $A/t/link; chmod 700 $A/t/z/private
-            eos ln /eos/dev/s3/first $E/t/kept; eos tree add $E/t
+            ln $A/t/z/private/f $A/t/opened; eos ln /eos/dev/s3/first $E/t/kept; eos tree add $E/t
             s3 'first?versioning=' -X PUT --data-binary \
                 '<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>'
             replaced=$(put first/replaced one); removed=$(put first/removed two)
 
             link add copy t; soon shows copy state=in-sync; is secret "$(eos cat $E/copy/link)"
             for top in t copy; do fails errc=13 eos -r 4001 4001 cat $E/$top/link; done
+            for top in t copy; do is secret "$(eos -r 4001 4001 cat $E/$top/opened)"; done
 
             eos mirror demote $E/t; eos mirror promote $E/copy; link follow t copy; soon shows t state=in-sync
             echo new | eos cp -s - $E/copy/kept/replaced; eos rm $E/copy/kept/removed

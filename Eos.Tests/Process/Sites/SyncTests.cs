@@ -120,7 +120,8 @@ public sealed class SyncTests(MountedInstance eos)
             is "600 newer" "$(stat -c %a $B/t/d/g) $(cat $B/t/d/g)"
             eos sync in $E/t --widen; uncache; is 644 "$(stat -c %a $B/t/d/g)"
 
-            chmod 750 in; chgrp 4001 in; eos mkdir $E/group; eos chmod 750 $E/group; eos chown 0:4002 $E/group
+            chmod 750 in; chgrp 4001 in; eos mkdir $E/group; eos attr rm sys.permissions $E/group
+            eos chmod 750 $E/group; eos chown 0:4002 $E/group
             fails 'would let other users read' eos sync in $E/group
             eos mkdir $E/rules $E/linked; eos attr set sys.acl=u:4005:rx $E/rules; eos attr link $E/rules $E/linked
             fails 'because the ACL' eos sync in $E/linked/t
