@@ -2,6 +2,9 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Eos.Instance;
 using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Operations;
+using Eos.Views;
 using static Eos.Admin.AdminVerdict;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -162,7 +165,7 @@ internal static class ConfigVerbs
         Change(
             now =>
                 AddBackup(
-                    MappedSessions.EndWith(SavedConfiguration.Replace(now, NoOptions), now, f.Now) with
+                    MappedSessions.EndWith(SavedConfiguration.Replace(now, KeptByReset(now)), now, f.Now) with
                     {
                         Note = $"reset config {now.Name}",
                     },
@@ -172,6 +175,22 @@ internal static class ConfigVerbs
                 ),
             "success: the configuration has been reset; the previous one was saved as a backup"
         );
+
+    /// <summary>
+    /// Returns the bans and allow lists, whose removal would open access, and the settings that a new instance has.
+    /// </summary>
+    private static ImmutableSortedDictionary<string, string> KeptByReset(InstanceState now) =>
+        now
+            .All.Where(row =>
+                InstanceRows.Split(row.Key) switch
+                {
+                    (AccessBook.Section, var key) => key.Split(':')[0] is "ban" or "allow",
+                    (RecycleBin.Section, var key) => key == RecyclePolicy.AllowanceKey,
+                    (ViewConfiguration.Section, var key) => key.Split('#')[^1] == SpaceKeys.Lifecycle,
+                    _ => false,
+                }
+            )
+            .ToImmutableSortedDictionary(StringComparer.Ordinal);
 
     private static AdminVerdict ChangeLog(AdminFacts f)
     {

@@ -74,6 +74,20 @@ public sealed class AdminTests
         Assert.Equal(Errno.Invalid, Refusal("config", "save", "a/b"));
     }
 
+    [Theory]
+    [InlineData("access", "ban:user:4001", "1")]
+    [InlineData("access", "allow:group:4002", "1")]
+    [InlineData("recycle", "allowance", "100%")]
+    [InlineData("global", "/config/eosdev/space/default#lifecycle", "on")]
+    public void A_reset_keeps_bans_allow_lists_and_what_a_new_instance_has(string section, string key, string value)
+    {
+        _eos.Instance.Set(section, key, value);
+
+        Lines("config", "reset");
+
+        Assert.Equal(value, _eos.Instance.State[section, key]);
+    }
+
     [Fact]
     public void A_reset_creates_a_backup_and_the_change_log_records_every_change()
     {

@@ -213,7 +213,7 @@ internal static class BucketSettings
         )
             ? text
             : throw S3Error.Request(
-                "lifecycle rules have no effect until an administrator runs 'eos space config default space.lru=on'"
+                "lifecycle rules are off until an administrator runs 'eos space config default space.lifecycle=on'"
             );
     }
 }
