@@ -110,6 +110,7 @@ public static class RestoreCommand
                 restored.Members.All
             )})
             {next}; no node of the former group may serve any more
+            modes, ACLs and settings are those of the backup; repeat the later changes that closed access
             run 'eos ns salvage' when all nodes serve; automatic deletion is paused until 'eos service release'
             """;
     }

@@ -216,7 +216,7 @@ internal sealed class RevocationRecovery(IInstanceBook store, string cluster, In
                 all with
                 {
                     Values = all.Values.SetItem(row.Key, row.Value),
-                    Note = "after a restore, repeat revocations and bans",
+                    Note = "after a restore, repeated revocations and bans",
                 }
             );
 
@@ -250,7 +250,7 @@ internal sealed class RevocationRecovery(IInstanceBook store, string cluster, In
                 if (one.Values.IsEmpty)
                     return all;
 
-                var note = all.Note.Length > 0 ? $"{all.Note}," : "after a restore, repeat revocations in";
+                var note = all.Note.Length > 0 ? $"{all.Note}," : "after a restore, repeated revocations in";
                 return all with
                 {
                     Values = all.Values.SetItems(one.Values),
