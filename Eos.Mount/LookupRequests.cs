@@ -39,6 +39,13 @@ internal sealed class LookupRequests(MountContext mount)
             Nodes.Forget(node.Id, 1);
     }
 
+    /// <summary>Records that the server has resolved a name for a caller, if the kernel will not cache it.</summary>
+    public void RecordResolved(Node node, NameObservation seen)
+    {
+        if (!mount.Options.KernelCachesNames)
+            node.LastResolved = seen;
+    }
+
     public async Task<Node> GetNodeAsync(FuseRequest request, string name) =>
         await FindAsync(request, name) ?? throw new EosException(Errno.NoEntry, $"{name}: no such file or directory");
 
@@ -160,7 +167,7 @@ internal sealed class LookupRequests(MountContext mount)
 
     /// <summary>
     /// Stands in for the kernel's cache of names on a shared mount, with the caller's own recent lookup. It serves the
-    /// first attempt to open a file for writing, which checks the name itself, and the <c>stat</c> of an open file.
+    /// first attempt to remove a file or to open it for writing, because the server checks those by name.
     /// </summary>
     private Node? FindRecent(FuseRequest request, Node parent, string name) =>
         !mount.Options.KernelCachesNames
@@ -169,10 +176,7 @@ internal sealed class LookupRequests(MountContext mount)
         && (seen.Parent, seen.Name) == (parent, name)
         && mount.Leases.UnleasedTtlOf(seen.Stamp, request.Caller, ignoresOwnChanges: true) is not null
         && mount.Names.RetryOf(request) is null
-        && (
-            SystemCalls.OpensForWriting(request.Pid) == true
-            || (node.Open is not null && SystemCalls.IsStat(request.Pid) == true)
-        )
+        && (SystemCalls.OpensForWriting(request.Pid) == true || SystemCalls.IsUnlink(request.Pid) == true)
             ? node
             : null;
 
@@ -231,8 +235,7 @@ internal sealed class LookupRequests(MountContext mount)
                 continue;
 
             var node = Nodes.Add(parent, name, found.Entry, asked.Tick);
-            if (!mount.Options.KernelCachesNames)
-                node.LastResolved = new NameObservation(asked, parent, name);
+            RecordResolved(node, new NameObservation(asked, parent, name));
             mount.Leases.RecordLookup(node, asked);
             mount.Listings.CountLookup(parent, asked);
             return node;

@@ -85,6 +85,7 @@ internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequ
         var name = request.Skip(4).ReadName();
         await ProcessLogin.RequireNoSecretAsync(request.Pid);
         var rights = request.Opens = OpenFiles.RightsOf(flags & ~OpenFlags.Truncate);
+        var asked = mount.Leases.Stamp(request.Caller);
         (Node Node, IFinal Answer)? made = null;
         try
         {
@@ -103,7 +104,11 @@ internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequ
         // A later lookup may find another user's file, so that open needs a permission check.
         var isNew = made is not null;
         if (made is { Node: var created })
+        {
             RecordCreation(created, request, name);
+            lookups.RecordResolved(created, new NameObservation(asked, Nodes[request.Node], name));
+        }
+
         var node = made?.Node ?? await lookups.GetNodeAsync(request, name);
         try
         {

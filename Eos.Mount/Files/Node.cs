@@ -76,7 +76,7 @@ internal sealed class Node(ulong id, Entry stored)
         }
     }
 
-    /// <summary>On a shared mount, the last lookup at the server. It outlasts the mount's own changes.</summary>
+    /// <summary>On a shared mount, the last lookup or creation. It outlasts the mount's own changes.</summary>
     public NameObservation? LastResolved { get; set; }
 
     /// <summary>For a directory, the last request that resolved it by path.</summary>

@@ -25,7 +25,7 @@ internal static class SystemCalls
 
     private static readonly string[] Renaming = (IsArm ? "38 276" : "82 264 316").Split();
 
-    private static readonly string[] Stating = (IsArm ? "79 291" : "4 6 262 332").Split();
+    private static readonly string[] Unlinking = (IsArm ? "35" : "87 263").Split();
 
     /// <summary>
     /// The variants of <c>mkdir</c>, <c>mknod</c>, <c>link</c> and <c>symlink</c>, and <c>bind</c>, <c>renameat2</c>
@@ -48,7 +48,7 @@ internal static class SystemCalls
 
     public static bool? IsRename(uint thread) => Read(thread) is [var call, ..] ? Renaming.Contains(call) : null;
 
-    public static bool? IsStat(uint thread) => Read(thread) is [var call, ..] ? Stating.Contains(call) : null;
+    public static bool? IsUnlink(uint thread) => Read(thread) is [var call, ..] ? Unlinking.Contains(call) : null;
 
     /// <summary>Checks whether the kernel may fail a thread's current call with EEXIST after a lookup alone.</summary>
     public static bool? NeedsUnusedName(uint thread)
