@@ -74,7 +74,7 @@ public sealed class XRootDPeerTests(NodeWithCertificate one) : IClassFixture<Nod
         try
         {
             var theirs = new XRootDTools($"localhost:{port}", ("XRD_CONNECTIONWINDOW", "1"));
-            await Eventually.Is(() => theirs.AskAsync("stat", "/f"), said => said.Contains("IsDir"), "xrootd serves");
+            await AwaitServerAsync(theirs);
             await File.WriteAllBytesAsync(_folder.Of("f/source"), _bytes);
             string[] way =
             [
@@ -110,7 +110,7 @@ public sealed class XRootDPeerTests(NodeWithCertificate one) : IClassFixture<Nod
             try
             {
                 var theirs = new XRootDTools($"localhost:{port}", ("XRD_CONNECTIONWINDOW", "1"));
-                await Eventually.Is(() => theirs.AskAsync("stat", "/f"), said => said.Contains("IsDir"), "it serves");
+                await AwaitServerAsync(theirs);
                 await File.WriteAllBytesAsync(_folder.Of("f/source"), _bytes);
                 var far = $"http://127.0.0.1:{port}/f";
 
@@ -156,7 +156,7 @@ public sealed class XRootDPeerTests(NodeWithCertificate one) : IClassFixture<Nod
                     ("XRD_CONNECTIONWINDOW", "1"),
                     ("X509_CERT_DIR", one.Authorities)
                 );
-                await Eventually.Is(() => theirs.AskAsync("stat", "/f"), said => said.Contains("IsDir"), "it serves");
+                await AwaitServerAsync(theirs);
                 await File.WriteAllTextAsync(_folder.Of("f/source"), demand);
                 await _tools.CopyAsync("--tpc", "only", theirs.Url("/f/source"), _tools.Url($"/eos/dev/{demand}"));
                 Assert.Equal(demand, await _tools.AskAsync("cat", $"/eos/dev/{demand}"));
@@ -203,6 +203,16 @@ public sealed class XRootDPeerTests(NodeWithCertificate one) : IClassFixture<Nod
         Assert.True(outcome.Code == 0, $"{outcome}");
         Assert.Equal("b'root' 2500004\n1000\n", outcome.Output);
     }
+
+    /// <summary>Waits until the XRootD server answers. A failure shows the server's log.</summary>
+    private Task AwaitServerAsync(XRootDTools theirs) =>
+        Eventually.Is(
+            async () =>
+                await theirs.AskAsync("stat", "/f")
+                + (File.Exists(_folder.Of("log")) ? await File.ReadAllTextAsync(_folder.Of("log")) : ""),
+            said => said.Contains("IsDir"),
+            "xrootd serves"
+        );
 
     /// <summary>Starts an XRootD server, which cannot run as root.</summary>
     private async Task<System.Diagnostics.Process> StartServerAsync(
