@@ -50,14 +50,14 @@ public sealed class DavProgramsTests : IDisposable
         """;
 
     private const string Mount = """
-        mkdir -p m; printf 'ask_auth 0\ndelay_upload 0\n' > davfs.conf; chmod 755 .
-        echo "add_header Authorization \"Bearer $TOKEN\"" >> davfs.conf
-        mount -t davfs -o conf=$PWD/davfs.conf http://$1/eos/dev/ m
+        mkdir -p m; chmod 755 .; openssl s_client -connect $1 < /dev/null | openssl x509 > server.pem
+        printf 'delay_upload 0\ntrust_server_cert %s\n' $PWD/server.pem > davfs.conf
+        echo "$3" | mount -t davfs -o conf=$PWD/davfs.conf,username=games https://$1/eos/dev/ m
         trap 'cd /; umount -i -l $OLDPWD/m' EXIT
         mkdir m/mounted; echo 1 > m/mounted/log; echo 2 >> m/mounted/log; mv m/mounted/log m/mounted/moved
         source "$2"; waited_ms=0
         while ((waited_ms < 60000)); do
-            [ "$(curl -s -H "$AUTH" http://$1/eos/dev/mounted/moved | xargs)" = "1 2" ] && exit
+            [ "$(curl -sk -u "games:$3" https://$1/eos/dev/mounted/moved | xargs)" = "1 2" ] && exit
             backoff
         done
         exit 1
@@ -99,13 +99,13 @@ public sealed class DavProgramsTests : IDisposable
         );
     }
 
-    [FuseFact("/usr/sbin/mount.davfs", "curl")]
+    [FuseFact("/usr/sbin/mount.davfs", "curl", "openssl")]
     public async Task Appends_and_a_rename_on_a_davfs2_mount_reach_the_server()
     {
-        await using var node = await EosProcess.StartedAsync();
-        await IssueTokenAsync(node);
+        await using var node = await EosProcess.StartedAsync("--set", "eos.http.ssl.own-authority=on");
+        var password = await AdministerAsync(node, "password new test --user games");
 
-        await RunAsync(Mount, node.Status.Dav, RepositoryFile.Path("Eos.Tests/Support/checks.sh"));
+        await RunAsync(Mount, node.Status.Values["davs"], RepositoryFile.Path("Eos.Tests/Support/checks.sh"), password);
     }
 
     /// <summary>Returns the manual's first block of commands, whose first line issues the token.</summary>
