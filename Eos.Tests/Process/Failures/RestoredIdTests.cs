@@ -17,7 +17,9 @@ public sealed class RestoredIdTests
             set -eo pipefail; trap './eos down' EXIT
             ./eos up
             port=$(./eos status | sed 's/.* redis=[^:]*:\([0-9]*\).*/\1/')
-            exec 3<>/dev/tcp/127.0.0.1/$port; printf 'quarkdb-checkpoint %s\r\n' "$PWD/backup" >&3; read -r ok <&3
+            password=$(sed -n 's/^eos.resp.password = "\(.*\)"/\1/p' data/node1/keytab)
+            exec 3<>/dev/tcp/127.0.0.1/$port; printf 'auth %s\r\n' "$password" >&3; read -r ok <&3
+            printf 'quarkdb-checkpoint %s\r\n' "$PWD/backup" >&3; read -r ok <&3
             for cluster in two three; do
               ./eos down; rm -r data/node1/qdb
               ./eos restore backup --cluster $cluster >&2

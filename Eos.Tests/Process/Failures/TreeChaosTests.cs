@@ -12,6 +12,8 @@ public sealed class TreeChaosTests(ITestOutputHelper output)
     [Fact]
     public Task The_namespace_matches_an_in_memory_tree_while_nodes_are_killed() =>
         Seeds.RunAsync(async seed =>
-            Assert.Empty(await new TreeChaos((ulong)seed, output.WriteLine).RunAsync(rounds: 2))
-        );
+        {
+            var faults = await new TreeChaos((ulong)seed, output.WriteLine).RunAsync(rounds: 2);
+            Assert.True(faults.Count == 0, string.Join("\n\n", faults));
+        });
 }

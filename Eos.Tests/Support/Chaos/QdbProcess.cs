@@ -26,6 +26,12 @@ internal sealed class QdbProcess(string name, string folder, int redis, IReadOnl
     /// <summary>The machine for silent faults, or null outside of a chaos run that has them.</summary>
     public LoopbackMachine? Machine { get; init; }
 
+    /// <summary>The Redis password in the node's keytab, or null if it has none.</summary>
+    private string? Password =>
+        Path.Combine(folder, "keytab") is var keytab && File.Exists(keytab)
+            ? Eos.Client.Keytab.Read(keytab).GetString("eos.resp.password")
+            : null;
+
     public void Start()
     {
         if (Up)
@@ -84,6 +90,8 @@ internal sealed class QdbProcess(string name, string folder, int redis, IReadOnl
         try
         {
             using var client = await RespClient.ConnectAsync(redis).WaitAsync(within);
+            if (Password is { } password)
+                await client.AskAsync($"auth {password}").WaitAsync(within);
             return await client.AskAsync(command).WaitAsync(within);
         }
         catch (Exception e)
