@@ -253,9 +253,10 @@ internal sealed class PosixTree
         var at = ResolveWithSearchCheck(c);
         if (at.Node is null)
             throw new ErrnoException(Errno.NoEntry);
-        if (c.User != 0)
+        var owner = uint.Parse(c.Value, System.Globalization.CultureInfo.InvariantCulture);
+        if (c.User != 0 && (c.User != at.Node.Uid || owner != c.User))
             throw new ErrnoException(Errno.NotPermitted);
-        at.Node.Uid = uint.Parse(c.Value, System.Globalization.CultureInfo.InvariantCulture);
+        at.Node.Uid = owner;
     }
 
     private string List(TreeCommand c)
