@@ -91,8 +91,13 @@ internal sealed class LongPause(Action<string> tell)
     private static async Task<bool> ReportsMemberAsync(QdbProcess node)
     {
         using var http = DirectHttp.Client(Timeout);
-        var endpoint = NodeStatus.Read(System.IO.Path.Combine(node.Folder, "node.status"))!.Http;
-        var page = await http.GetStringAsync($"http://{endpoint}/metrics");
+        // A node that has rejoined answers its first requests before it writes its status.
+        var status = await Eventually.Is(
+            () => Task.FromResult(NodeStatus.Read(System.IO.Path.Combine(node.Folder, "node.status"))),
+            found => found is not null,
+            $"{node.Name} is up"
+        );
+        var page = await http.GetStringAsync($"http://{status!.Http}/metrics");
         return page.Contains("\neos_qdb_has_leader ", StringComparison.Ordinal);
     }
 
