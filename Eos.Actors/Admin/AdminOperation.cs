@@ -19,6 +19,9 @@ public sealed class AdminOperation(Administer request, AdminVerdict verdict, Vir
     /// <summary>Whether the caller chose the keys. Other commands store defaults, which get no warning.</summary>
     private bool SetsKeys => request.Verb is "config" or "txgw" or "proxygroupadd";
 
+    /// <summary>Commands for the storage end no access, and nodes send them before they can store a summary.</summary>
+    private bool MayRevoke => request.Noun is not ("fs" or "node" or "group" or "space");
+
     /// <summary>Creates the command's own operation if it has one, or else a generic one.</summary>
     public static Operation Create(Administer request, VirtualIdentity who, OperationFacts facts)
     {
@@ -125,10 +128,10 @@ public sealed class AdminOperation(Administer request, AdminVerdict verdict, Vir
                     break;
                 case AdminVerdict.Alter alter:
                     var warning = SetsKeys ? Views.IneffectiveSettings.WarnOf(alter.Revise(Facts.Instance())) : "";
-                    return await ChangeInstanceAsync(alter.Revise)
+                    return await ChangeOnceAsync(alter.Revise, MayRevoke)
                         ?? new Report(Op, [], alter.Lines) { Warning = warning };
                 case AdminVerdict.AlterInParts parts:
-                    return await ChangeUntilDoneAsync(parts.Revise) ?? new Report(Op, [], [parts.Line]);
+                    return await ChangeUntilDoneAsync(parts.Revise, MayRevoke) ?? new Report(Op, [], [parts.Line]);
                 case AdminVerdict.Tell tell:
                     return Part(request, new HeldReport(Who.Uid, tell.Records, tell.Lines), Facts);
                 case AdminVerdict.Finished finished:
@@ -160,7 +163,7 @@ public sealed class AdminOperation(Administer request, AdminVerdict verdict, Vir
             var change = new InstanceProtocol.Change(Op, now =>
                 now.Version == roster.Version ? amend.Revise(now) : stale
             );
-            switch (await Context.AskInstanceAsync(change))
+            switch (await Context.AskInstanceAsync(change with { MayRevoke = MayRevoke }))
             {
                 case InstanceProtocol.Changed:
                     return amend.Then;

@@ -198,12 +198,16 @@ public sealed class InstanceActor : ReceiveActor, IWithTimers
     private void CompleteChange(IReply reply)
     {
         var (change, asker) = _current!.Value;
-        if (
-            _barrier is not null
-            && reply is Changed changed
-            && (_edits is not null || changed.State.Recent.Contains(change.Op.ToString()))
-        )
-            _barrier.Tell(new Acknowledgement(changed, _edits), asker);
+        var needsBarrier = reply switch
+        {
+            Changed changed => change.MayRevoke
+                || _edits is not null
+                || changed.State.Recent.Contains(change.Op.ToString()),
+            NotChanged { Refusal.Why: Errno.NoEntry } => change.MayRevoke,
+            _ => false,
+        };
+        if (_barrier is not null && needsBarrier)
+            _barrier.Tell(new Acknowledgement(reply, _state!, _edits), asker);
         else
             asker.Tell(reply);
         _current = null;

@@ -42,8 +42,8 @@ public static partial class InstanceProtocol
     internal sealed record HoldAcknowledgements;
 
     /// <summary>Carries a reply that the receiver must pass on to the sender.</summary>
-    /// <param name="Edits">The edits of the change, or null if an earlier attempt has made them.</param>
-    internal sealed record Acknowledgement(Changed Reply, ImmutableArray<RowEdit>? Edits);
+    /// <param name="Edits">The edits of the change, or null if an earlier attempt may have made them.</param>
+    internal sealed record Acknowledgement(IReply Reply, InstanceState State, ImmutableArray<RowEdit>? Edits);
 
     public interface IRequest;
 
@@ -51,7 +51,11 @@ public static partial class InstanceProtocol
     /// Requests a change. <paramref name="Revise"/> must be pure. The reply is <see cref="Changed"/>,
     /// <see cref="NotChanged"/> or <see cref="NotKnown"/>.
     /// </summary>
-    public sealed record Change(OpId Op, Func<InstanceState, Revision> Revise) : IRequest;
+    public sealed record Change(OpId Op, Func<InstanceState, Revision> Revise) : IRequest
+    {
+        /// <summary>Whether the change may repeat a revocation, so that finding nothing to do confirms it.</summary>
+        internal bool MayRevoke { get; init; }
+    }
 
     /// <summary>
     /// Reads auxiliary rows under <see cref="InstanceRows.Log"/>, <see cref="InstanceRows.Saved"/> or
@@ -80,7 +84,10 @@ public static partial class InstanceProtocol
     /// <summary>The change is in effect, or was not needed, and this node's subscribers were notified.</summary>
     public sealed record Changed(InstanceState State) : IReply;
 
-    /// <summary>The change was rejected, and nothing was changed.</summary>
+    /// <summary>
+    /// The change was rejected, and nothing was changed. The exception is EAGAIN for a revocation that is in effect,
+    /// but that a restore could still undo.
+    /// </summary>
     public sealed record NotChanged(Refusal Refusal) : IReply;
 
     /// <summary>The metadata store timed out. The change may have been applied, or may still be.</summary>

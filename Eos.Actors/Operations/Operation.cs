@@ -45,12 +45,23 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
     /// </summary>
     internal virtual string? RealNameOf(string text) => PathsOfIds.GetValueOrDefault(text);
 
+    /// <summary>Makes the change of a command. Returns any error.</summary>
+    /// <param name="mayRevoke">See <see cref="InstanceProtocol.Change.MayRevoke"/>.</param>
+    private protected async Task<IFinal?> ChangeOnceAsync(Func<InstanceState, Revision> revise, bool mayRevoke) =>
+        await Context.AskInstanceAsync(new InstanceProtocol.Change(Op, revise) { MayRevoke = mayRevoke }) switch
+        {
+            InstanceProtocol.NotChanged not => Refuse(not.Refusal),
+            InstanceProtocol.NotKnown unknown => new Unknown(Op, unknown.Why),
+            _ => null,
+        };
+
     /// <summary>Makes a change again and again, until it has no values. Returns any error.</summary>
-    internal async Task<IFinal?> ChangeUntilDoneAsync(Func<InstanceState, Revision> revise)
+    internal async Task<IFinal?> ChangeUntilDoneAsync(Func<InstanceState, Revision> revise, bool mayRevoke = false)
     {
         while (true)
         {
-            var reply = await Context.AskInstanceAsync(new InstanceProtocol.Change(Facts.NewOp(), revise));
+            var change = new InstanceProtocol.Change(Facts.NewOp(), revise) { MayRevoke = mayRevoke };
+            var reply = await Context.AskInstanceAsync(change);
             if (reply is InstanceProtocol.NotChanged not)
                 return Refuse(not.Refusal);
             if (reply is not InstanceProtocol.Changed changed)

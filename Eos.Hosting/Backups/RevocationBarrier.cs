@@ -13,7 +13,8 @@ namespace Eos.Host;
 
 /// <summary>
 /// Delays the acknowledgement of a revocation until the running members have stored it in their summaries, so that it
-/// outlives the metadata store. Other changes pass at once.
+/// outlives the metadata store, and replaces it with an error if none has. The same applies to a command that finds
+/// nothing to change, since it may be the repetition after that error. Other changes pass at once.
 /// </summary>
 internal sealed class RevocationBarrier : ReceiveActor
 {
@@ -29,6 +30,14 @@ internal sealed class RevocationBarrier : ReceiveActor
     /// <summary>The max wait for the other members, so that a silent one delays a revocation only briefly.</summary>
     private static readonly TimeSpan TimeoutForAll = TimeSpan.FromSeconds(2);
 
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(250);
+
+    private static readonly Refusal NotStored = new(
+        Errno.TryAgain,
+        "the change is in effect, but a restore of the metadata could undo it, because no node has recorded it yet; "
+            + "repeat the command"
+    );
+
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Func<IEnumerable<ActorSelection>> _members;
 
@@ -39,10 +48,10 @@ internal sealed class RevocationBarrier : ReceiveActor
         instance.Tell(new InstanceProtocol.HoldAcknowledgements(), Self);
         Receive<InstanceProtocol.Acknowledgement>(held =>
         {
-            if (held.Edits is { } edits && !edits.Any(edit => Revokes(held.Reply.State, edit)))
+            if (held.Edits is { } edits && !edits.Any(edit => Revokes(held.State, edit)))
                 Sender.Tell(held.Reply);
             else
-                WaitForSummariesAsync(held.Reply).PipeTo(Sender);
+                WaitForSummariesAsync(held).PipeTo(Sender);
         });
     }
 
@@ -82,30 +91,39 @@ internal sealed class RevocationBarrier : ReceiveActor
                     .Any(),
         };
 
+    /// <summary>Asks again after a failure, which may be brief, as during an election.</summary>
     private static async Task<bool> StoreAsync(ActorSelection member, Order order)
     {
+        using var timeout = new CancellationTokenSource(TimeoutForAny);
+        using var retries = new PeriodicTimer(RetryInterval);
         try
         {
-            return await member.Ask<INodeReply>(order, TimeoutForAny).ConfigureAwait(false) is Answer;
+            while (true)
+            {
+                var reply = await member.Ask<INodeReply>(order, TimeoutForAny, timeout.Token).ConfigureAwait(false);
+                if (reply is not Admin.NodeAdminProtocol.Failed)
+                    return reply is Answer;
+                await retries.WaitForNextTickAsync(timeout.Token).ConfigureAwait(false);
+            }
         }
-        catch (AskTimeoutException)
+        catch (Exception e) when (e is AskTimeoutException or OperationCanceledException)
         {
             return false;
         }
     }
 
-    private async Task<InstanceProtocol.Changed> WaitForSummariesAsync(InstanceProtocol.Changed reply)
+    private async Task<InstanceProtocol.IReply> WaitForSummariesAsync(InstanceProtocol.Acknowledgement held)
     {
-        var order = new Order(Noun, "store", [$"{reply.State.Changes}"], NoOptions, IsFirst: false);
+        var order = new Order(Noun, "store", [$"{held.State.Changes}"], NoOptions, IsFirst: false);
         var stored = _members().Select(member => StoreAsync(member, order)).ToList();
         await ((Task)Task.WhenAll(stored).WaitAsync(TimeoutForAll)).ConfigureAwait(
             ConfigureAwaitOptions.SuppressThrowing
         );
         await foreach (var one in Task.WhenEach(stored).ConfigureAwait(false))
             if (await one.ConfigureAwait(false))
-                return reply;
+                return held.Reply;
 
-        _log.Warning("change {0} is in effect, but no node has stored it in its summary yet", reply.State.Changes);
-        return reply;
+        _log.Warning("change {0} is in effect, but no node has stored it in its summary yet", held.State.Changes);
+        return new InstanceProtocol.NotChanged(NotStored);
     }
 }

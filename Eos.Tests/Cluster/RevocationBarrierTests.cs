@@ -58,6 +58,31 @@ public sealed class RevocationBarrierTests : IAsyncLifetime, IInstanceBook
         }
     }
 
+    [Fact]
+    public async Task A_revocation_and_its_repetitions_fail_until_a_member_has_stored_it()
+    {
+        var removal = Revision.None.And(AccountSections.Password, "laptop", null);
+        Revision[] attempts = [removal, removal, Revision.Refuse(Errno.NoEntry, "no such password")];
+
+        foreach (var reply in await Task.WhenAll(attempts.Select(RevokeAsync)))
+            Assert.Equal(Errno.TryAgain, Assert.IsType<InstanceProtocol.NotChanged>(reply).Refusal.Why);
+
+        for (var unanswered = 0; unanswered < 2 * attempts.Length; unanswered++)
+            await NextAskerAsync();
+        var repeated = RevokeAsync(removal);
+        (await NextAskerAsync()).Tell(Stored);
+        (await NextAskerAsync()).Tell(Stored);
+        Assert.IsType<InstanceProtocol.Changed>(await repeated);
+
+        Task<IActorRef> NextAskerAsync() => _askers.Reader.ReadAsync().AsTask().WaitAsync(Timeout);
+
+        Task<InstanceProtocol.IReply> RevokeAsync(Revision revision) =>
+            _instance.Ask<InstanceProtocol.IReply>(
+                new InstanceProtocol.Change(_ops.Next(), _ => revision) { MayRevoke = true },
+                Timeout
+            );
+    }
+
     Task<IAnswer> IInstanceBook.ReadAsync(ReadConfiguration question, TimeSpan within) =>
         Task.FromResult(_store.Configuration.Read(question));
 

@@ -154,7 +154,7 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
         var dormant = await DormantShares.FindAsync(admin.Instance, Revise(admin.Instance, path), Facts, Context);
         _lines.AddRange(dormant.Describe(admin.Users));
         var change = new InstanceProtocol.Change(Op, now => dormant.EndWith(Revise(now, path), now));
-        return await Context.AskInstanceAsync(change) switch
+        return await Context.AskInstanceAsync(change with { MayRevoke = Directory is null }) switch
         {
             InstanceProtocol.Changed changed => changed.State,
             InstanceProtocol.NotChanged not => Refuse(not.Refusal),

@@ -48,7 +48,7 @@ internal abstract class ShareOperation(AdminFacts admin, OperationFacts facts)
     protected async Task<IFinal?> ChangeSharesAsync(Func<InstanceState, Revision> revise)
     {
         var revision = Revision.None;
-        var failure = await ChangeInstanceAsync(now => revision = revise(now));
+        var failure = await ChangeOnceAsync(now => revision = revise(now), mayRevoke: true);
         if (failure is null && revision.Note.Length > 0)
             Facts.LogAccess(revision.Note);
         return failure;
