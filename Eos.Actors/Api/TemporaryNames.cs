@@ -10,9 +10,6 @@ internal static class TemporaryNames
 
     private const string JournalSuffix = "-journal";
 
-    /// <summary>The age up to which a file in a temporary folder counts as the result of a save.</summary>
-    public static readonly TimeSpan MaxAge = TimeSpan.FromHours(1);
-
     private static readonly Regex Auxiliary = new(
         """
         \A(
@@ -23,6 +20,19 @@ internal static class TemporaryNames
         """,
         RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture
     );
+
+    private static readonly Regex Backup = new(
+        """
+        \A(
+          .+~ | .+___jb_old___ | .+\.osl-tmp  # Vim, Emacs, cp -b, JetBrains and LibreOffice
+        | .+~RF[0-9a-f]+\.TMP | [0-9A-F]{6,8}\.tmp  # Windows and Microsoft Office
+        )\z
+        """,
+        RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture
+    );
+
+    /// <summary>Checks for a name under which programs keep the old file during a save.</summary>
+    public static bool IsBackup(string name) => Backup.IsMatch(name) || IsAuxiliary(name);
 
     /// <summary>Checks for a name that programs choose and people don't, so that pages can leave it out.</summary>
     public static bool IsAuxiliary(string name) => Auxiliary.IsMatch(name);

@@ -13,7 +13,8 @@ internal static class VacatedNames
         if (c is Rename rename)
         {
             var successor = (s.Entries.Find(rename.From) as FileEntry)?.File.Inode ?? 0;
-            var backup = EntryRoles.OfName(rename.To).IsListed() && MayBeEditor(c.Call) ? rename.To : "";
+            var isBackup = EntryRoles.OfName(rename.To).IsListed() && TemporaryNames.IsBackup(rename.To);
+            var backup = isBackup && MayBeEditor(c.Call) ? rename.To : "";
             decision = Record(s, c, FindFile(s, rename.From), decision, facts, backup);
             return Record(s, c, FindFile(s, rename.To), decision, facts, successor: successor);
         }

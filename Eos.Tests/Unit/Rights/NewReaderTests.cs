@@ -55,7 +55,7 @@ public sealed class NewReaderTests
         _lab.Run(Ann, $"share add {Doc} {share}");
         _lab.Put(Ann, draft);
         if (isMovedAside)
-            Eos.Must(head => new Rename(ByWebDav(head), Doc, $"{Doc}.old", false), Ann);
+            Eos.Must(head => new Rename(ByWebDav(head), Doc, $"{Doc}~", false), Ann);
 
         var refused = Assert.IsType<Refused>(Replace(NewReaderPolicy.Refuse));
         Assert.Equal($"{Doc}: could then also be read by {readers}", refused.Text);

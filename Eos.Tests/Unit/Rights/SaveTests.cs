@@ -27,9 +27,13 @@ public sealed class SaveTests : SaveScenario
     [InlineData("put new; mv new doc")]
     [InlineData("create new 600; chmod new 644; mv new doc")]
     [InlineData("create new 600; mv new doc; chmod doc 644")]
-    [InlineData("mv doc old; create doc 644; put doc; rm old")]
-    [InlineData("mv doc old; put doc")]
-    [InlineData("put new; mv doc old; mv new doc")]
+    [InlineData("put new; wait; mv new doc")]
+    [InlineData("put sub/new; mv sub/new new; mv new doc")]
+    [InlineData("mv doc doc~; create doc 644; put doc; rm doc~")]
+    [InlineData("mv doc doc~; put doc")]
+    [InlineData("put new; wait; mv doc doc~; mv new doc")]
+    [InlineData("put new; mv doc A9A97EC7.tmp; mv new doc; rm A9A97EC7.tmp")]
+    [InlineData("put new; mv doc ~WRL0001.tmp; mv new doc; rm ~WRL0001.tmp")]
     public void A_share_survives_the_saves_of_every_writer_and_leaves_the_backup(string steps)
     {
         World.Run(Ann, $"share add {Top} --with=bob --write");
@@ -40,7 +44,7 @@ public sealed class SaveTests : SaveScenario
             Play(writer, steps);
 
             Assert.True(World.Reads(Cem, Doc));
-            Assert.False(World.Reads(Cem, $"{Top}/old"));
+            Assert.False(World.Reads(Cem, $"{Top}/doc~"));
             if (writer == Bob)
                 BucketInMemory.MakeVersioned(Eos, Top);
         }
@@ -48,7 +52,7 @@ public sealed class SaveTests : SaveScenario
 
     [Theory]
     [InlineData("put doc.sb-1/new; mv doc.sb-1/new doc", "old")]
-    [InlineData("put doc.sb-1/new; wait; mv doc old; mv doc.sb-1/new doc", "old")]
+    [InlineData("put doc.sb-1/new; wait; mv doc doc~; mv doc.sb-1/new doc", "doc~")]
     [InlineData("put doc.sb-1/new; mv doc doc.sb-1/old; mv doc.sb-1/new doc", "doc.sb-1/old")]
     [InlineData("put .TemporaryItems/a/new; mv .TemporaryItems/a/new doc", "old")]
     public void A_share_survives_a_save_through_a_temporary_folder(string steps, string backup)
@@ -85,15 +89,15 @@ public sealed class SaveTests : SaveScenario
     [Theory]
     [InlineData("mkdir a.sb-1; create a.sb-1/new 600; mv a.sb-1/new doc")]
     [InlineData("mkdir a.sb-1; put a.sb-1/new; mv doc sub/old; mv a.sb-1/new doc")]
-    [InlineData("mkdir a.sb-1; put a.sb-1/new; mv doc old; wait; mv a.sb-1/new doc")]
+    [InlineData("mkdir a.sb-1; put a.sb-1/new; mv doc doc~; wait; mv a.sb-1/new doc")]
+    [InlineData("mkdir a.sb-1; put a.sb-1/new; mv doc old; mv a.sb-1/new doc")]
     [InlineData("mkdir a.sb-1; put a.sb-1/new; rm doc; mv a.sb-1/new doc")]
     [InlineData("create new 600; mv new doc")]
     [InlineData("create new 600; mv new doc; wait; chmod doc 644")]
-    [InlineData("put new; wait; mv new doc")]
     [InlineData("put sub/new; mv sub/new doc")]
-    [InlineData("put sub/new; mv sub/new new; mv new doc")]
-    [InlineData("mv doc old; wait; put doc")]
-    [InlineData("mv doc old; rm old; put doc")]
+    [InlineData("mv doc old; put doc; rm old")]
+    [InlineData("mv doc doc~; wait; put doc")]
+    [InlineData("mv doc doc~; rm doc~; put doc")]
     [InlineData("mv doc sub/old; put doc")]
     [InlineData("rm doc; put doc")]
     public void A_share_passes_to_no_other_file(string steps)
@@ -106,16 +110,29 @@ public sealed class SaveTests : SaveScenario
     }
 
     [Theory]
-    [InlineData("mv doc old; put doc")]
-    [InlineData("mv doc old; create doc 644")]
-    [InlineData("put new; mv doc old; mv new doc")]
+    [InlineData("mv doc old; put doc", "old")]
+    [InlineData("mv doc doc.bak; create doc 644; chmod doc 664", "doc.bak")]
+    [InlineData("put new; mv doc doc.tmp; mv new doc", "doc.tmp")]
+    public void A_share_stays_with_a_file_that_a_person_renames(string steps, string renamed)
+    {
+        World.Run(Ann, $"share add {Doc} --with=cem");
+
+        Play(Ann, steps);
+
+        Assert.Equal((true, false), (World.Reads(Cem, $"{Top}/{renamed}"), World.Reads(Cem, Doc)));
+    }
+
+    [Theory]
+    [InlineData("mv doc doc~; put doc")]
+    [InlineData("mv doc doc~; create doc 644")]
+    [InlineData("put new; mv doc doc~; mv new doc")]
     public void A_share_stays_with_a_file_that_a_command_renames(string steps)
     {
         World.Run(Ann, $"share add {Doc} --with=cem");
 
         Play(Ann, steps, isCommand: true);
 
-        Assert.Equal((true, false), (World.Reads(Cem, $"{Top}/old"), World.Reads(Cem, Doc)));
+        Assert.Equal((true, false), (World.Reads(Cem, $"{Top}/doc~"), World.Reads(Cem, Doc)));
     }
 
     [Theory]
@@ -160,12 +177,12 @@ public sealed class SaveTests : SaveScenario
     public void A_share_of_the_backup_is_separate_from_that_of_the_document()
     {
         World.Run(Ann, $"share add {Doc} --with=cem");
-        Play(Ann, "mv doc old; put doc");
+        Play(Ann, "mv doc doc~; put doc");
 
-        World.Run(Ann, $"share add {Top}/old --with=bob");
+        World.Run(Ann, $"share add {Top}/doc~ --with=bob");
 
         Assert.False(World.Reads(Bob, Doc));
-        Assert.False(World.Reads(Cem, $"{Top}/old"));
+        Assert.False(World.Reads(Cem, $"{Top}/doc~"));
     }
 
     [Theory]
@@ -238,28 +255,6 @@ public sealed class SaveTests : SaveScenario
         Play(Ann, "put f2", hasNoModes: true);
         Assert.True(World.Reads(Cem, $"{Top}/f2"));
         Assert.Empty(Eos.State(TopId).Saves.Vacated);
-    }
-
-    [Theory]
-    [InlineData("mv new doc", false)]
-    [InlineData("put own; mv own doc", true)]
-    public void A_file_that_was_moved_in_takes_no_share_however_many_follow_it(string steps, bool isShared)
-    {
-        World.Run(Ann, $"share add {Doc} --with=cem");
-        Play(Ann, "put sub/new; mv sub/new new");
-        Repeat(SaveSteps.MaxArrivals + 9, "create sub/f 644; mv sub/f f#");
-
-        Play(Ann, steps);
-
-        Assert.Equal(isShared, World.Reads(Cem, Doc));
-    }
-
-    [Fact]
-    public void A_directory_lists_the_files_that_were_moved_in()
-    {
-        Play(Ann, "put sub/new; mv sub/new new");
-
-        Assert.Single(Eos.State(TopId).Saves.Arrivals);
     }
 
     private void Repeat(int times, string steps)
