@@ -143,7 +143,7 @@ public sealed partial class DirectoryActor
         if (decision.Until is { } handover)
             ReplyAfterHandover(handover, asker, decision.Reply, unknown);
         else
-            SendReply(asker, decision.Reply, unknown, turn.IsQuery);
+            SendReply(asker, _reservations.ReplyTo(turn, _dependencies), unknown, turn.IsQuery);
         foreach (var effect in decision.Effects)
             RunEffect(effect);
         if (turn.After.Life == Life.Gone && TombstoneTimer.IsNeeded(turn))

@@ -25,6 +25,7 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
     private readonly DirectoryPager _pager;
     private readonly DirectorySnapshots _snapshots;
     private readonly NameGate? _names;
+    private readonly QuotaReservations _reservations = new();
     private DirectoryState _state = DirectoryState.Unborn;
     private PendingReports _reports = PendingReports.None;
     private BufferedOpens _opens = new(0, 0);

@@ -50,12 +50,18 @@ public static partial class GatewayProtocol
         [Field(32, 33, 37, 120, 170)]
         internal Publication Publication { get; init; } = new();
 
+        /// <summary>The final size of a running upload, for which a trial reserves quota; otherwise 0.</summary>
+        [Field(190)]
+        internal ulong FinalSize { get; init; }
+
         internal static Refusal ResentError { get; } =
             new(Errno.Exists, "an earlier attempt has stored the file") { Reason = ErrorReason.AlreadyStored };
 
         string IRequest.Command => "OpenWrite";
 
         internal OpenWrite AsTrial() => this with { Intent = Intent with { IsTrial = true } };
+
+        internal OpenWrite AsQuotaCheck(ulong finalSize) => AsTrial() with { FinalSize = finalSize };
 
         /// <summary>Returns a request that first ends the unfinished upload with the given capability.</summary>
         internal OpenWrite Abandoning(string capability)
@@ -308,6 +314,10 @@ public static partial class GatewayProtocol
         /// <summary>Whether endpoints serve the storage resource report instead of the file to read.</summary>
         [Field(70)]
         internal bool IsReport { get; init; }
+
+        /// <summary>The max size that the quota allows an upload of unknown size at its open; otherwise null.</summary>
+        [Field(190)]
+        internal ulong? QuotaLeft { get; init; }
 
         /// <summary>The URL to PUT to or GET from.</summary>
         public Uri Url

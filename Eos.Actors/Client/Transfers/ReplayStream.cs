@@ -41,6 +41,9 @@ internal sealed class ReplayStream(Stream inner, long limit, CancellationToken c
     /// <summary>The longest wait for a read from the source since the last rewind.</summary>
     public TimeSpan LongestWait { get; private set; }
 
+    /// <summary>Gets the size of the source before its end is reported. An exception fails the source.</summary>
+    public Func<ulong, Task>? BeforeEnd { get; set; }
+
     public void ThrowIfFailed() => _failure?.Throw();
 
     public void Rewind()
@@ -89,6 +92,12 @@ internal sealed class ReplayStream(Stream inner, long limit, CancellationToken c
             if (_read > _size || (read > 0 && _read == _size && await inner.ReadAsync(new byte[1], cancel) > 0))
                 throw WrongSize("more");
             cancel.ThrowIfCancellationRequested();
+            if (read == 0 && !buffer.IsEmpty && BeforeEnd is { } beforeEnd)
+            {
+                BeforeEnd = null;
+                await beforeEnd(_read);
+            }
+
             return read == 0 && !buffer.IsEmpty && _read < _size ? throw WrongSize($"{_read}") : read;
         }
         catch (Exception failure) when (failure is not OperationCanceledException || !attempt.IsCancellationRequested)

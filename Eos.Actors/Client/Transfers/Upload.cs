@@ -1,6 +1,7 @@
 using System.Buffers;
 using Eos.Fst;
 using Eos.Kernel;
+using Eos.Namespace;
 using Eos.Transfers;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -193,6 +194,10 @@ internal sealed class Upload(UploadTarget target)
     {
         _tried.Add(to.File);
         wanted.OnOpened?.Invoke();
+        source.BeforeEnd =
+            to.QuotaLeft is { } left && wanted.Opening != Opening.Join
+                ? size => CheckQuotaAsync(wanted, size, left, cancel)
+                : null;
         TransferFault fault;
         try
         {
@@ -218,6 +223,25 @@ internal sealed class Upload(UploadTarget target)
         if (stored is null)
             progress?.Report(0);
         return stored;
+    }
+
+    /// <summary>
+    /// Reserves quota for an upload whose size was unknown at its open, since others may have used it meanwhile. The
+    /// commit refuses a size above <paramref name="left"/>, and reports any other error.
+    /// </summary>
+    private async Task CheckQuotaAsync(PutOptions wanted, ulong size, ulong left, CancellationToken cancel)
+    {
+        if (size > left || !QuotaReservations.IsNeeded(size, left))
+            return;
+
+        try
+        {
+            await target.Client.AskAsync<Done>(head => wanted.ToRequest(head, _path).AsQuotaCheck(size), cancel);
+        }
+        catch (EosException error) when (error.Why != Errno.QuotaExceeded)
+        {
+            // The upload was authorized at its open, and stays within the quota that was left then.
+        }
     }
 
     /// <inheritdoc cref="AttemptAsync"/>

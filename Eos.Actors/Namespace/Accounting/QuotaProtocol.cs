@@ -100,6 +100,12 @@ public static partial class QuotaProtocol
         /// <summary>Whether the bytes leave the recycle bin, whose excess then does not count.</summary>
         internal bool IsRestore { get; init; }
 
+        /// <summary>The request to reserve the bytes for (<see cref="QuotaReservations"/>), or null for none.</summary>
+        internal OpId? Upload { get; init; }
+
+        /// <summary>The depth of the upload's directory, which bounds the lag of its totals.</summary>
+        internal uint Depth { get; init; }
+
         IEnumerable<string> IQuery.NamesIn(DirectoryState directory) => [];
 
         IReply IQuery.Answer(DirectoryState directory) => QuotaRules.AskQuota(directory, this);
@@ -150,6 +156,10 @@ public static partial class QuotaProtocol
         /// <summary>Whether every limit is so far away that small files need no query for a while.</summary>
         [Field(5)]
         internal bool IsAmple { get; init; }
+
+        /// <summary>Whether earlier uploads have reserved the bytes, so that the query must be repeated.</summary>
+        [Field(6)]
+        internal bool MustWait { get; init; }
     }
 
     [Message("dir.share-said")]

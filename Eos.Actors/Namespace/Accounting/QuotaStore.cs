@@ -64,6 +64,9 @@ public static class QuotaStore
                     w.Flag(7, m.AllowsUnlimited);
                     w.Parts(8, OwnerUsage.Codec, m.Outside);
                     w.Flag(9, m.IsRestore);
+                    if (m.Upload is { } upload)
+                        w.Value(10, OpId.Codec, upload);
+                    w.UInt(11, m.Depth);
                 },
                 r => new AskQuota(
                     new DirectoryId(r.UInt(1)),
@@ -77,6 +80,8 @@ public static class QuotaStore
                     AllowsUnlimited = r.Flag(7),
                     Outside = r.Parts(8, OwnerUsage.Codec),
                     IsRestore = r.Flag(9),
+                    Upload = r.OptionalValue(10, OpId.Codec),
+                    Depth = r.UInt32(11),
                 }
             ),
         ];

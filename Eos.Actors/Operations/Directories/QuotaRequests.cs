@@ -14,6 +14,8 @@ namespace Eos.Operations;
 /// </summary>
 internal sealed class QuotaRequests(DirectorySession session)
 {
+    private static readonly TimeSpan ReservationPollInterval = TimeSpan.FromMilliseconds(250);
+
     /// <summary>A quota node whose limits apply to a write.</summary>
     /// <param name="Buckets">The usage in buckets that counts against the node's limits.</param>
     /// <param name="AllowsUnlimited">Whether an owner without a limit may write.</param>
@@ -36,6 +38,7 @@ internal sealed class QuotaRequests(DirectorySession session)
     /// <param name="replaces">Whether an existing file of that name is removed.</param>
     /// <param name="credit">Other usage that is freed when the file is stored.</param>
     /// <param name="isInline">Whether the file is so small that a recent reply with ample quota covers it.</param>
+    /// <param name="reserves">Whether to reserve the volume, which may wait for earlier uploads.</param>
     /// <returns>EDQUOT if the quota is exceeded; otherwise the remaining volume, if it is limited.</returns>
     public async Task<(Refusal? Exceeded, ulong? Left)> AskQuotaAsync(
         KnownPlace place,
@@ -45,7 +48,8 @@ internal sealed class QuotaRequests(DirectorySession session)
         bool replaces,
         Usage credit = default,
         ulong files = 1,
-        bool isInline = false
+        bool isInline = false,
+        bool reserves = false
     )
     {
         if (session.Who.Uid == 0 || !MayApply(place))
@@ -59,7 +63,7 @@ internal sealed class QuotaRequests(DirectorySession session)
             if (isInline && Facts.Cache.HasAmpleQuota(charge.Node, owner, charge.AllowsUnlimited, now))
                 continue;
 
-            var said = await AskAsync(charge, owner, volume, files, credit);
+            var said = await AdmitAsync(charge, credit);
             if (said is { IsAmple: true } && credit == default)
                 Facts.Cache.RememberAmpleQuota(charge.Node, owner, charge.AllowsUnlimited, now);
             if (said is { Refusal.Length: > 0 })
@@ -68,7 +72,7 @@ internal sealed class QuotaRequests(DirectorySession session)
                     new QuotaProtocol.AskShare(place.Directory, Facts.NewOp(), name, owner, session.Op, replaces)
                 );
                 if (share is QuotaProtocol.ShareSaid { Share: var counted } && counted != default)
-                    said = await AskAsync(charge, owner, volume, files, counted + credit);
+                    said = await AdmitAsync(charge, counted + credit);
             }
             if (said is { Refusal.Length: > 0 })
             {
@@ -78,6 +82,15 @@ internal sealed class QuotaRequests(DirectorySession session)
             left = Min(left, said?.Left);
         }
         return (null, left);
+
+        async Task<QuotaProtocol.QuotaSaid?> AdmitAsync(Charge charge, Usage replaced)
+        {
+            var query = QueryOf(charge, owner, volume, files, replaced);
+            var said = await AskAsync(query);
+            return reserves && NeedsReservation(query, said, place, name)
+                ? await ReserveAsync(query, place, Accounts.UserOfHome(charge.Path))
+                : said;
+        }
     }
 
     /// <summary>Returns EDQUOT if files from the recycle bin, which keep their owners, exceed a limit.</summary>
@@ -113,7 +126,7 @@ internal sealed class QuotaRequests(DirectorySession session)
         var left = default(ulong?);
         foreach (var charge in owner.Uid == 0 ? [] : await FindChargesAsync(place, space, owner))
         {
-            var said = await AskAsync(charge, owner, 0, 0, default);
+            var said = await AskAsync(QueryOf(charge, owner, 0, 0, default));
             left = Min(left, said is { Refusal.Length: > 0 } ? 0 : said?.Left);
         }
         return left;
@@ -213,20 +226,45 @@ internal sealed class QuotaRequests(DirectorySession session)
     public async Task<ImmutableArray<OwnerUsage>> ReadBucketsAsync(Account? user) =>
         user is { CountsBuckets: true } ? await Facts.BucketUsage.ReadAsync(user.Uid, Facts, session.Context) : [];
 
-    private async Task<QuotaProtocol.QuotaSaid?> AskAsync(
-        Charge charge,
-        Owner owner,
-        ulong volume,
-        ulong files,
-        Usage credit
+    private QuotaProtocol.AskQuota QueryOf(Charge charge, Owner owner, ulong volume, ulong files, Usage credit) =>
+        new(charge.Node, Facts.NewOp(), owner, volume, files, credit)
+        {
+            AllowsUnlimited = charge.AllowsUnlimited,
+            Outside = charge.Buckets,
+        };
+
+    private async Task<QuotaProtocol.QuotaSaid?> AskAsync(QuotaProtocol.AskQuota query) =>
+        await session.AskAsync(query) as QuotaProtocol.QuotaSaid;
+
+    /// <summary>A caller who may not create files reserves nothing, so that it cannot delay those who may.</summary>
+    private bool NeedsReservation(
+        QuotaProtocol.AskQuota query,
+        QuotaProtocol.QuotaSaid? said,
+        KnownPlace place,
+        string name
     ) =>
-        await session.AskAsync(
-            new QuotaProtocol.AskQuota(charge.Node, Facts.NewOp(), owner, volume, files, credit)
-            {
-                AllowsUnlimited = charge.AllowsUnlimited,
-                Outside = charge.Buckets,
-            }
-        ) as QuotaProtocol.QuotaSaid;
+        said?.Left is { } left
+        && QuotaReservations.IsNeeded(QuotaReservations.GrowthOf(query.Volume, query.Share), left)
+        && session.Authorize(EntryAction.Create.WithoutLocks, place.Path.Child(name), place.Record) is null;
+
+    /// <summary>Waits for a reservation or a refusal. The request's deadline ends the wait.</summary>
+    private async Task<QuotaProtocol.QuotaSaid?> ReserveAsync(
+        QuotaProtocol.AskQuota query,
+        KnownPlace place,
+        Account? bucketUser
+    )
+    {
+        query = query with { Upload = session.Op, Depth = (uint)place.Path.Names.Length };
+        while (true)
+        {
+            var said = await AskAsync(query with { Op = Facts.NewOp() });
+            if (said is not { MustWait: true })
+                return said;
+
+            await session.Context.DelayAsync(ReservationPollInterval);
+            query = query with { Outside = await ReadBucketsAsync(bucketUser) };
+        }
+    }
 
     /// <summary>Returns a node's tightest limits for an owner. Both are zero if the owner may not write.</summary>
     /// <returns>Null if the caller may not see them.</returns>

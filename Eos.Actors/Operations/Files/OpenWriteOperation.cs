@@ -310,7 +310,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
                     directory,
                     choice.Layout
                 ),
-                isInline: inline is not null
+                isInline: inline is not null,
+                reserves: Held is null
             );
         // A user who is over quota can still shrink a file, but only to zero if the old data is kept as a version.
         var stored = Held?.Content.Size ?? 0;

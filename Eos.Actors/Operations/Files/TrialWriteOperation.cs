@@ -1,11 +1,15 @@
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
+using Eos.Scheduling;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>Checks whether the caller may upload to a path, without opening anything.</summary>
+/// <summary>
+/// Checks whether the caller may upload to a path, without opening anything. For an upload of unknown size that has
+/// reached its end, it also reserves the quota.
+/// </summary>
 internal sealed class TrialWriteOperation(EosPath path, OpenWrite request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {
@@ -23,7 +27,34 @@ internal sealed class TrialWriteOperation(EosPath path, OpenWrite request, Virtu
         {
             ChildEntry => Refuse(Errno.IsADirectory, $"{path}: is a directory"),
             not null when !request.Overwrite => Refuse(Errno.Exists, $"{path}: file exists"),
+            _ when request.FinalSize > 0 => await ReserveQuotaAsync(real),
             _ => new Done(Op),
         };
+    }
+
+    private async Task<IFinal> ReserveQuotaAsync(EosPath real)
+    {
+        var (directory, missing) = await GetEffectiveDirectoryAsync(real.Parent);
+        if (missing is not null)
+            return missing;
+
+        var (options, _) = RequestOptions.Parse(request.Options);
+        var question = Facts.QuestionOf(directory.Record.Attributes) with { Asked = options, MayPass = Who.IsSudoer };
+        var choice = LayoutPolicy.FindSpace(question).Choice;
+        var keepsOld =
+            PlanRemoval(new Removal.ByUpload(directory.Record, options.Versions)) is EntryFate.Version
+            || BucketRulesOf(directory) is { IsEnabled: true };
+
+        // The open has counted the file already.
+        var (exceeded, _) = await Quota.AskQuotaAsync(
+            directory,
+            choice.Space,
+            choice.Layout.PhysicalOf(request.FinalSize),
+            real.Name,
+            replaces: request.Overwrite && !keepsOld,
+            files: 0,
+            reserves: true
+        );
+        return exceeded is null ? new Done(Op) : Refuse(exceeded, path);
     }
 }

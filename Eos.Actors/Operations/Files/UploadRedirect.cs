@@ -73,6 +73,9 @@ internal sealed class UploadRedirect(OpenWrite request, VirtualIdentity who, Ope
             IsHeld = way.IsHeld,
             FansOut = true,
         };
+
+        // The writes to an open file were acknowledged already, so its quota must not be checked again.
+        var isOpenFile = request.Head.Open is not null || MountAuthor.Of(request.Head.Op) != 0;
         return new Redirect(
             request.Head.Op,
             places[0].Host,
@@ -85,6 +88,7 @@ internal sealed class UploadRedirect(OpenWrite request, VirtualIdentity who, Ope
         )
         {
             Locations = plan.Locations,
+            QuotaLeft = plan.Size is null && !isOpenFile ? plan.Limit : null,
             IsOutdated = !plan.Locations.All(facts.Places.IsWritable),
             ServerKeys = facts.KeysOf(places[0]),
             Warning = TeamDirectory.Warn(directory, plan)

@@ -94,8 +94,7 @@ internal sealed class SaveRequests(DirectorySession session)
 
     /// <summary>Marks the move of a file out of a temporary folder as the last step of a save.</summary>
     public MoveOrder PlanFileMove(MoveOrder order, EosPath source) =>
-        order.Source != order.Target
-        && TemporaryNames.IsInSaveFolder(source.Names.AsSpan())
+        order.Source != order.Target && TemporaryNames.IsInSaveFolder(source.Names.AsSpan())
             ? order with
             {
                 Displaces = (order.Displaces ?? new(null, null)) with { Saver = session.Caller.Uid },
