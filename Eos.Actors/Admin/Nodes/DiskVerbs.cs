@@ -28,12 +28,16 @@ internal static class DiskVerbs
         var id = fs.Report.Identity.Id;
         var isOnline = ViewRules.Serves(fs, f.Now, f.Settings.OfflineAfter);
         var status = isOnline && !f.Has("dead") ? "drain" : "draindead";
-        var retires = f.Has("replaced") ? DrainStatus.Replaced : "1";
+        var retires = f.Has("replaced") ? MarkOfReplaced(f) : DrainStatus.Retired;
         return Change(
             _ => FsKeys.Set(fs, FsConfiguration.StatusKey, status).With(id, DrainStatus.RetiresKey, retires),
             $"success: filesystem {id} is set to {status} and will be removed once its files have been moved"
         );
     }
+
+    /// <summary>Format 9 stores a replaced filesystem like any other that is retired.</summary>
+    private static string MarkOfReplaced(AdminFacts f) =>
+        f.Format >= Levels.SafeDefaultsFormat ? DrainStatus.Replaced : DrainStatus.Retired;
 
     /// <summary>
     /// Implements <c>fs number UUID HOST:PORT PATH GROUP [-m ID]</c>, which a node sends to get the <c>id</c> of a disk
@@ -92,7 +96,7 @@ internal static class DiskVerbs
                 revision = revision
                     .WithoutDrain(lost)
                     .With(lost, FsConfiguration.StatusKey, "draindead")
-                    .With(lost, DrainStatus.RetiresKey, DrainStatus.Replaced)
+                    .With(lost, DrainStatus.RetiresKey, MarkOfReplaced(admin))
                     .With(assigned, FsConfiguration.GroupKey, keys[FsConfiguration.GroupKey]);
             return revision;
         }

@@ -20,6 +20,9 @@ public sealed record DrainStatus(string State, Instant Started, ulong Total, ulo
     /// <summary>The key that, if set, causes the filesystem to be removed once it is drained.</summary>
     internal const string RetiresKey = "local.drain.retires";
 
+    /// <summary>The usual value of <see cref="RetiresKey"/>.</summary>
+    internal const string Retired = "1";
+
     /// <summary>The value of <see cref="RetiresKey"/> if a new disk takes the place of the filesystem.</summary>
     internal const string Replaced = "replaced";
 

@@ -2,14 +2,17 @@ using System.Collections.Immutable;
 using Eos.Admin;
 using Eos.Api;
 using Eos.Fst;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Operations;
 using Eos.Tests.Support;
+using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;
 using Caller = Eos.Identity.Caller;
 using IndexChange = Eos.Kv.SystemProtocol.IndexChange;
 using IndexOp = Eos.Kv.SystemProtocol.IndexOp;
+using VirtualIdentity = Eos.Identity.VirtualIdentity;
 
 namespace Eos.Tests.Unit.Gateway;
 
@@ -41,6 +44,24 @@ public sealed class FsAdminCommandTests
     private Errno ErrnoOf(string line, uint uid = 0) => Assert.IsType<Refused>(Ask(line, 0, uid)).Why;
 
     private FileRecord File(string path) => Assert.IsType<FileInformation>(_eos.Do(h => new Inform(h, path))).File;
+
+    [Theory]
+    [InlineData(9, DrainStatus.Retired)]
+    [InlineData(10, DrainStatus.Replaced)]
+    public void A_replaced_filesystem_is_marked_as_such_only_from_format_10(int format, string mark)
+    {
+        var request = new Administer(_eos.Head(), "fs", "retire", ["1"], NoOptions.Add("replaced", ""));
+        var root = VirtualIdentity.Nobody("localhost", "") with { Caller = Caller.Root };
+        var facts = new AdminFacts(request, root, _eos.Instance.State, _eos.View, _eos.Now, _eos.Settings)
+        {
+            Format = format,
+        };
+
+        var change = Assert.IsType<AdminVerdict.Alter>(AdminTable.Decide(facts));
+        _eos.Instance.Answer(new InstanceProtocol.Change(request.Head.Op, change.Revise), _eos.Now);
+
+        Assert.Equal(mark, ConfiguredFilesystems.Find(_eos.Instance.State, new FsId(1))[DrainStatus.RetiresKey]);
+    }
 
     [Fact]
     public void Fs_clone_queues_copies_of_the_files_that_the_target_lacks()
