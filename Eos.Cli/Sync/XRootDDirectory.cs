@@ -71,6 +71,7 @@ internal sealed class XRootDDirectory(XRootDDirectory.Server server, string path
     /// <param name="expected">The number of data servers, or null if the user has not given it.</param>
     public async Task RequireAllServersAsync(int? expected, CancellationToken cancel)
     {
+        await IdentifyAsync(cancel); // Its error for a wrong URL or missing credentials is more precise.
         var locator = await CallAsync("", _ => server.Locator.Value, cancel);
         if (locator is null || await EosCommands.IsEosAsync(server, cancel))
             return;

@@ -66,7 +66,7 @@ internal static class SyncCommand
         var dataServers = new Option<int?>("--data-servers")
         {
             Description =
-                "The number of data servers behind an XRootD redirector, which must all be up. Required there for --delete and --exit-code.",
+                "The number of data servers behind an XRootD redirector, which must all be up. Required for such a source.",
             HelpName = "n",
         };
         var bandwidth = Value(
@@ -229,10 +229,8 @@ internal static class SyncCommand
                 var (remote, local) = isImport ? (to.Path, from?.Path) : (from!.Path, to.Path);
                 if (typed[0] != S3Bucket.Scheme)
                     await Overlap.RejectAsync(session.Client, remote, sourceParent, local, options, cancel);
-                var servers = parsed.GetValue(dataServers);
-                var needsAllFiles = options.Deletes || parsed.GetValue(exitCode) || servers is not null;
-                if (needsAllFiles && sourceParent is XRootDDirectory cluster)
-                    await cluster.RequireAllServersAsync(servers, cancel);
+                if (!options.CopiesAll && sourceParent is XRootDDirectory cluster) // --all accepts only EOS.
+                    await cluster.RequireAllServersAsync(parsed.GetValue(dataServers), cancel);
 
                 using var report = new SyncReport(
                     session,

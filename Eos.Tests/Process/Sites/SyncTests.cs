@@ -300,6 +300,7 @@ public sealed class SyncTests(MountedInstance eos)
 
             # A third server, which holds this file, is down.
             eos touch $E/t/c
+            fails 'not those that are down' eos sync $url $E/t
             fails 'not those that are down' eos sync $url $E/t --delete
             fails 'not those that are down' eos sync $url $E/t --dry-run --exit-code
             fails 'knows 2 data servers' eos sync $url $E/t --delete --data-servers 3; eos stat $E/t/c
