@@ -43,7 +43,7 @@ internal static class EntryText
         if (style.IsDetailed)
         {
             var owner = entry.Attributes.Owner;
-            line.Append(Mode(entry.Kind, entry.Attributes))
+            line.Append(Mode(entry.Kind, entry.Attributes with { Mode = entry.ShownMode }))
                 .Append(' ')
                 .Append(Number(entry.Replicas + (entry.IsOnTape ? 1u : 0)).PadLeft(3))
                 .Append(' ')
@@ -128,7 +128,7 @@ internal static class EntryText
             )
             .Add("id", entry.Id)
             .Add("size", entry.Size)
-            .Add("mode", OctalMode(entry.Kind, entry.Attributes.Mode))
+            .Add("mode", OctalMode(entry.Kind, entry.ShownMode))
             .Add("uid", entry.Attributes.Owner.Uid)
             .Add("gid", entry.Attributes.Owner.Gid)
             .Add("nrep", entry.Replicas)

@@ -121,7 +121,7 @@ internal static class DirectoryPages
         $"{{\"name\":\"{JsonEncodedText.Encode(entry.Name)}\",\"type\":\"{(entry.Kind == EntryKind.Directory ? "directory" : "file")}\",\"id\":{entry.Id},"
         + string.Create(
             CultureInfo.InvariantCulture,
-            $"\"size\":{entry.Size},\"mode\":\"{Convert.ToString(entry.Attributes.Mode, 8)}\",\"uid\":{entry.Attributes.Owner.Uid},\"gid\":{entry.Attributes.Owner.Gid},"
+            $"\"size\":{entry.Size},\"mode\":\"{Convert.ToString(entry.ShownMode, 8)}\",\"uid\":{entry.Attributes.Owner.Uid},\"gid\":{entry.Attributes.Owner.Gid},"
         )
         + $"\"mtime\":{entry.Attributes.Times.Modified},\"checksumtype\":\"{entry.Checksum.Type.Name()}\",\"checksum\":\"{entry.Checksum.Hex}\"}}";
 

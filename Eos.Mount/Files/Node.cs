@@ -221,7 +221,7 @@ internal sealed class Node(ulong id, Entry stored)
     private FuseAttributes StoredAttributes()
     {
         var entry = Stored;
-        var (mode, owner, times, _) = entry.Attributes;
+        var (_, owner, times, _) = entry.Attributes;
         var (size, links) = entry.Kind switch
         {
             EntryKind.Directory => (4096ul, IsSynthetic ? 1ul : 2 + entry.OtherLinks),
@@ -229,12 +229,10 @@ internal sealed class Node(ulong id, Entry stored)
             _ => (entry.Size, 1 + entry.OtherLinks),
         };
 
-        if (entry.IsModeInherited)
-            mode = Api.PrivateEntries.Shown(mode);
         var accessed = entry.Accessed == Instant.Epoch ? times.Born : entry.Accessed;
         return new FuseAttributes(
             InodeOf(entry),
-            TypeOf(entry) | (mode & PermissionBits) | entry.SetIds,
+            TypeOf(entry) | (entry.ShownMode & PermissionBits) | entry.SetIds,
             size,
             IsRemoved ? 0 : links,
             owner,

@@ -151,6 +151,9 @@ public static partial class GatewayProtocol
         [Field(45)]
         internal bool IsModeInherited { get; init; }
 
+        /// <summary>The mode that listings show. An inherited one must not look private.</summary>
+        internal uint ShownMode => IsModeInherited ? PrivateEntries.Shown(Attributes.Mode) : Attributes.Mode;
+
         /// <summary>Whether the entry is private, although the mask of its POSIX ACL hides that.</summary>
         [Field(71)]
         internal bool HasPrivateAcl { get; init; }

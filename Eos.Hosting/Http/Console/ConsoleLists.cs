@@ -31,7 +31,7 @@ internal static class ConsoleLists
             entry.Name,
             Type = entry.Kind.ToString().ToLowerInvariant(),
             entry.Size,
-            entry.Attributes.Mode,
+            Mode = entry.ShownMode,
             User = users.DisplayName(entry.Attributes.Owner.Uid),
             Group = users.Group(entry.Attributes.Owner.Gid),
             Modified = entry.Attributes.Times.Modified.Seconds,

@@ -25,13 +25,13 @@ internal static class StatText
     /// <remarks>The permission flags reflect only the mode. Access rules are checked on actual access.</remarks>
     public static string Of(GatewayProtocol.Entry entry, UserBook users)
     {
-        var (mode, owner, times, _) = entry.Attributes;
+        var (_, owner, times, _) = entry.Attributes;
         var isDirectory = entry.Kind == GatewayProtocol.EntryKind.Directory;
         var id = (long)(isDirectory ? entry.Id : new FileId(entry.Id).Inode); // The id is signed in the protocol.
         return string.Create(
             CultureInfo.InvariantCulture,
             $"{id} {entry.Size} {FlagsOf(entry)} {times.Modified.Seconds} {times.Changed.Seconds} "
-                + $"{times.Modified.Seconds} {Modes.Format(mode)} {WithoutSpaces(users.User(owner.Uid))} {WithoutSpaces(users.Group(owner.Gid))}"
+                + $"{times.Modified.Seconds} {Modes.Format(entry.ShownMode)} {WithoutSpaces(users.User(owner.Uid))} {WithoutSpaces(users.Group(owner.Gid))}"
         );
     }
 
@@ -40,7 +40,7 @@ internal static class StatText
     {
         const int blockSize = 4096,
             sectorSize = 512;
-        var (mode, owner, times, _) = entry.Attributes;
+        var (_, owner, times, _) = entry.Attributes;
         var (type, inode) = entry.Kind switch
         {
             GatewayProtocol.EntryKind.Directory => (Modes.DirectoryType, entry.Id),
@@ -51,7 +51,7 @@ internal static class StatText
         var (modified, changed) = (times.Modified, times.Changed);
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"stat: 0 {inode} {type | (mode & Modes.AllButType)} 1 {owner.Uid} {owner.Gid} 0 {entry.Size} {blockSize} {sectors} "
+            $"stat: 0 {inode} {type | (entry.ShownMode & Modes.AllButType)} 1 {owner.Uid} {owner.Gid} 0 {entry.Size} {blockSize} {sectors} "
                 + $"{modified.Seconds} {modified.Seconds} {changed.Seconds} "
                 + $"{modified.NanosecondOfSecond} {modified.NanosecondOfSecond} {changed.NanosecondOfSecond}\n"
         );

@@ -40,6 +40,17 @@ public class EntryTextTests
             Line(Entry(EntryKind.File, 0x1a4, 1234, TimeSpan.FromHours(1)), Long)
         );
 
+    [Theory]
+    [InlineData(false, "-rw-------", "mode=100600")]
+    [InlineData(true, "-rw-r--r--", "mode=100644")]
+    public void Only_a_private_file_is_listed_as_600(bool isInherited, string letters, string pair)
+    {
+        var entry = Entry(EntryKind.File, Modes.Parse("600"), 1, TimeSpan.Zero) with { IsModeInherited = isInherited };
+
+        Assert.StartsWith(letters, Line(entry, Long), StringComparison.Ordinal);
+        Assert.Contains(pair, EntryText.Record(entry).Line(), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Entries_older_than_six_months_show_the_year() =>
         Assert.Equal(
