@@ -12,6 +12,9 @@ namespace Eos.Cli;
 /// <summary>Opens the single connection that a CLI invocation uses.</summary>
 internal static class Connection
 {
+    /// <summary>The environment variable with the sockets that may appear before the default one does.</summary>
+    public const string AwaitedSocketsVariable = "EOS_AWAITED_SOCKETS";
+
     /// <summary>Preloads the client settings and message table in the background during argument parsing.</summary>
     public static void Preload() =>
         ThreadPool.UnsafeQueueUserWorkItem(
@@ -25,6 +28,13 @@ internal static class Connection
 
     public static bool NamesNoInstance(GlobalOptions options) =>
         options is { Sockets.Count: 0, KeyFile: null, Endpoints: [GlobalOptions.DefaultEndpoint] };
+
+    /// <summary>Returns the sockets of which the first to respond is used, or none if the node is known.</summary>
+    public static string[] FindAwaitedSockets(GlobalOptions options) =>
+        options is { Sockets: [GlobalOptions.DefaultSocket], AllowsNetworkFallback: true, KeyFile: null }
+        && Environment.GetEnvironmentVariable(AwaitedSocketsVariable) is { Length: > 0 } others
+            ? [.. others.Split(','), GlobalOptions.DefaultSocket]
+            : [];
 
     /// <summary>Fails fast if no instance was specified and none listens on the default local endpoint.</summary>
     /// <exception cref="EosException">ENONET if no local instance is running.</exception>
@@ -74,6 +84,8 @@ internal static class Connection
             return HttpLink.To(options.Urls, LoadCertificates(options), notices);
         if (options.Sockets.Count == 0)
             return ClusterLink.To(options.Endpoints, options.KeyFile, notices);
+        if (FindAwaitedSockets(options) is [_, ..] awaited)
+            return SocketLink.ToFirst(awaited, notices);
         var hasOther = options.AllowsNetworkFallback && options.KeyFile is not null;
         return SocketLink.To(options.Sockets, hasOther ? (options.Endpoints, options.KeyFile!) : null, notices);
     }

@@ -88,12 +88,14 @@ internal static class MountCommands
                     messages
                 );
 
-            // All workers inherit the instance that is selected now.
+            // All workers inherit the instance that is selected now, or the first one that responds.
             LocalInstanceDiscovery.ConfigureClient(home);
             // At boot, the mount may come before the service, and so before the directory of its socket.
             if (options.WaitsForNodes && Connection.NamesNoInstance(ConnectionOf(given)))
                 Environment.SetEnvironmentVariable("EOS_SOCKET", GlobalOptions.DefaultSocket);
             Connection.RequireInstance(ConnectionOf(given));
+            if (Connection.FindAwaitedSockets(ConnectionOf(given)) is [_, ..] awaited)
+                _ = LocalInstanceDiscovery.KeepFirstSocketAsync(awaited);
             return await SuperviseAsync(options.Folder, args, messages);
         }
         catch (EosException failure) when (messages.IsDetached)

@@ -66,6 +66,20 @@ public sealed class SocketEndpointTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_client_finds_an_awaited_socket_that_appears_later_and_then_uses_no_other()
+    {
+        var link = SocketLink.ToFirst([_folder.Of("later"), _folder.Of("other")]);
+        await using var client = new EosClient(link, Claim.Nobody, TimeSpan.FromSeconds(60));
+        var request = client.AdministerAsync("whoami", "", []);
+        await using (Open(Reference, "later"))
+            await request;
+
+        await using var other = Open(Reference, "other");
+        using var cancel = new CancellationTokenSource(TimeSpan.FromSeconds(1));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => client.StatAsync("/", cancel.Token));
+    }
+
+    [Fact]
     public async Task A_socket_that_accepts_but_does_not_respond_is_named_as_the_reason_for_the_wait()
     {
         var path = _folder.Of("silent");

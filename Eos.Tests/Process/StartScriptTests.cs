@@ -40,6 +40,20 @@ public sealed class StartScriptTests : IDisposable
     }
 
     [Fact]
+    public async Task A_command_finds_a_first_node_that_is_still_starting()
+    {
+        var outcome = await _script.RunAsync(
+            """
+            export EOS_DATA=$PWD/data; ./eos up > up.log & up=$!
+            until ./eos status | grep -q 'pid=[0-9]'; do kill -0 $up || exit 1; done
+            ./eos --timeout 120 whoami && wait $up
+            """
+        );
+
+        Assert.True(outcome.Code == 0, outcome.Error);
+    }
+
+    [Fact]
     public async Task A_node_starts_although_outgoing_connections_use_its_previous_ports()
     {
         using var server = new TcpListener(IPAddress.Loopback, 0);

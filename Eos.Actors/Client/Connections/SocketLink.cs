@@ -29,4 +29,12 @@ public static class SocketLink
             : new SocketTransport(paths, settings.Silence, null);
         return new GatewayLink(transport, settings) { Notices = notices };
     }
+
+    /// <summary>Creates a link over the first socket that responds, and never over another one after that.</summary>
+    internal static GatewayLink ToFirst(IReadOnlyList<string> paths, Action<string>? notices = null)
+    {
+        var settings = ClientSettings.From(new Settings(Settings.Reference, "eos.client"));
+        var transport = new SocketTransport(paths, settings.Silence, null) { KeepsFirst = true };
+        return new GatewayLink(transport, settings) { Notices = notices };
+    }
 }

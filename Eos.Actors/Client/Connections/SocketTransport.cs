@@ -30,6 +30,9 @@ internal sealed class SocketTransport(IReadOnlyList<string> paths, TimeSpan sile
     private volatile string _problem = $"{paths[0]}: connecting";
     private Socket? _connected;
 
+    /// <summary>Whether the sockets may belong to different instances, so that the first to respond is kept.</summary>
+    public bool KeepsFirst { get; init; }
+
     public void Start(ITransportListener user) =>
         new Thread(() => Run(user)) { IsBackground = true, Name = "eos-socket" }.Start();
 
@@ -61,6 +64,8 @@ internal sealed class SocketTransport(IReadOnlyList<string> paths, TimeSpan sile
         for (var next = 0; !_closing.IsSet; next = (next + 1) % paths.Count)
         {
             refusals = RunConnection(paths[next], user) ? 0 : refusals + 1;
+            if (refusals == 0 && KeepsFirst)
+                paths = [paths[next]];
             if (_ticket.Task.IsCompleted)
                 _ticket = NewTicket();
             if (refusals < paths.Count || _closing.IsSet)
