@@ -164,6 +164,11 @@ public sealed class StatOperation(Stat request, VirtualIdentity who, OperationFa
             ? EntryListing.ToEntry(file.Entry.Name, file.ShownTo(Caller))
             : EntryListing.ToEntry(path.Name, ((FoundDirectory)found).Record, ((FoundDirectory)found).Tree.Bytes);
         var status = new Status(Op, path.ToString(), entry) { RealPath = request.IsOfStored ? $"{found.Path}" : "" };
+        if (request.ChecksLink && found is FoundFile { Record: var linked })
+            status = status with
+            {
+                IsProtectedLink = await new ProtectedLinks(Facts, Context).ContainsAsync(path, linked),
+            };
         return await new SyncStates(Session).AddAsync(status, found);
     }
 }

@@ -180,6 +180,11 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
         if (Authorize(EntryAction.Inspect, real, home.Self, file) is not null || (isForBin && file.File.IsOffline()))
             return false;
 
+        // Root can read every file, but those who restore from the bin cannot.
+        var path = directory.Path.Child(link.Name);
+        if (isForBin && Caller.IsRoot && await new ProtectedLinks(Facts, Context).ContainsAsync(path, file.File))
+            return false;
+
         var (copy, end) = await CopyVersionOperation.CopyAsync(
             directory,
             home.Directory,
@@ -207,7 +212,7 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
                 }
             )
         );
-        return reply is DirectoryProtocol.Done ? true : Refuse(reply, directory.Path.Child(link.Name));
+        return reply is DirectoryProtocol.Done ? true : Refuse(reply, path);
     }
 
     /// <summary>Adds a delete marker above a key's earlier versions after its file was moved or removed.</summary>

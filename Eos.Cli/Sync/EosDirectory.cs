@@ -326,13 +326,29 @@ internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = 
                     ),
                 HasOtherReaders = rules.GrantRead || (described.IsDirectory && self is { IsSharedByBucket: true }),
                 IsSharedByBucket = rules.BucketGrantsRead || self is { IsSharedByBucket: true },
-                WideningReason = FindWideningOutside(described, rules, isPosix),
+                WideningReason = FindWideningOutside(described, rules, isPosix)
+                    ?? await FindLinkWideningAsync(entry, cancel),
             };
         }
         catch (EosException failure) when (failure.Why != Errno.NoNetwork)
         {
             return described with { Failure = failure };
         }
+    }
+
+    /// <summary>Returns why a copy of a source's hard link would be less private than the link, or null.</summary>
+    private async Task<string?> FindLinkWideningAsync(Entry entry, CancellationToken cancel)
+    {
+        var mayLeadElsewhere =
+            entry is { IsSpread: true } or { Kind: EntryKind.File, SnapshotEpoch: > 0, OtherLinks: > 0 };
+        if (!mayLeadElsewhere || tree.Buckets is not null)
+            return null;
+
+        var status = await _client.AskAsync<Status>(
+            head => new Stat(head, PathOf(entry.Name)) { IsOfStored = true, ChecksLink = true },
+            cancel
+        );
+        return status.IsProtectedLink ? "it is a hard link to a file that another directory protects" : null;
     }
 
     /// <summary>Returns why a copy outside Eos, where only modes and POSIX ACLs apply, would be less private.</summary>

@@ -140,6 +140,10 @@ public static partial class GatewayProtocol
         [Field(3)]
         internal bool IsOfStored { get; init; }
 
+        /// <summary>Whether to report <see cref="Status.IsProtectedLink"/>. Needs <see cref="IsOfStored"/>.</summary>
+        [Field(4)]
+        internal bool ChecksLink { get; init; }
+
         string IRequest.Command => "Stat";
     }
 
@@ -171,6 +175,10 @@ public static partial class GatewayProtocol
         /// <summary>The path with links resolved if the stored state was requested; otherwise empty.</summary>
         [Field(4)]
         internal string RealPath { get; init; } = "";
+
+        /// <summary>Whether the path is a hard link whose file only the directories of its home keep closed.</summary>
+        [Field(5)]
+        internal bool IsProtectedLink { get; init; }
     }
 
     /// <summary>Carries the metadata of a file and the state of the filesystems that store it.</summary>

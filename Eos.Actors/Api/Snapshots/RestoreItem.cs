@@ -59,6 +59,15 @@ internal sealed record RestoreItem(string Name, RestoreAction Action)
     /// <summary>Whether the file had several names.</summary>
     public bool IsLinked { get; init; }
 
+    /// <summary>Who had created this hard link, as <c>UID:GID</c>, or empty if that is unknown.</summary>
+    public string LinkedBy { get; init; } = "";
+
+    /// <summary>Whether this was a hard link in the directory that stored its file.</summary>
+    public bool IsAtHome { get; init; }
+
+    /// <summary>Whether this was a hard link to a file that only the directories of its home kept closed.</summary>
+    public bool IsProtectedLink { get; init; }
+
     /// <summary>Whether the entry is in a bucket with S3 versions.</summary>
     public bool IsVersioned { get; init; }
 
@@ -96,6 +105,9 @@ internal sealed record RestoreItem(string Name, RestoreAction Action)
             Live = Number("live"),
             IsDirectory = Number("directory") != 0,
             IsLinked = Number("linked") != 0,
+            LinkedBy = record["linkedby"] ?? "",
+            IsAtHome = Number("athome") != 0,
+            IsProtectedLink = Number("protected") != 0,
             IsVersioned = Number("versioned") != 0,
             IsReadOnly = Number("readonly") != 0,
             Widens = Number("widens") != 0,
@@ -119,6 +131,9 @@ internal sealed record RestoreItem(string Name, RestoreAction Action)
             .Add("live", Live)
             .Add("directory", Convert.ToUInt64(IsDirectory))
             .Add("linked", Convert.ToUInt64(IsLinked))
+            .Add("linkedby", LinkedBy)
+            .Add("athome", Convert.ToUInt64(IsAtHome))
+            .Add("protected", Convert.ToUInt64(IsProtectedLink))
             .Add("versioned", Convert.ToUInt64(IsVersioned))
             .Add("readonly", Convert.ToUInt64(IsReadOnly))
             .Add("widens", Convert.ToUInt64(Widens))

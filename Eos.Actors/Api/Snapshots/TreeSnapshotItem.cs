@@ -33,9 +33,17 @@ internal sealed record TreeSnapshotItem(DirectoryId Mark)
     /// <summary>The number of a file's hard links in the snapshot, or 0 if it had only its name.</summary>
     public int Links { get; init; }
 
+    /// <summary>Null unless the name that was looked up is a hard link.</summary>
+    public HardLinkOrigin? Link { get; init; }
+
     /// <summary>The live or preserved file with the same id, if the lookup has found it.</summary>
     public (DirectoryId Directory, FileRecord File)? Holder { get; init; }
 }
+
+/// <summary>What decides on the access that a hard link gives.</summary>
+/// <param name="Creator">The user who made the link, or null if that is not recorded.</param>
+/// <param name="HomeWay">The file's home and the directories above it, or empty if they are unknown.</param>
+internal sealed record HardLinkOrigin(Owner? Creator, ImmutableArray<DirectoryRecord> HomeWay);
 
 /// <summary>Permissions that an entry has had after a snapshot, and that other users need to read it there.</summary>
 /// <param name="Owner">The uid of the entry's owner in the snapshot, to whom the limit does not apply.</param>

@@ -25,11 +25,7 @@ internal sealed class CopiedPermissions(Head head, VirtualIdentity who, Operatio
     )
     {
         if (options.ContainsKey(CopyOptions.Private))
-            return plan with
-            {
-                Mode = Modes.OwnerReadWrite,
-                Headers = (plan.Headers ?? NoOptions).SetItem(PosixRules.Key, PosixRules.Posix),
-            };
+            return AsPrivate(plan);
         if (Modes.TryParse(options.GetValueOrDefault(CopyOptions.SourceMode, "")) is { } local)
             plan = plan with { Mode = plan.Mode ?? ((local & Modes.OthersRead) == 0 ? local & Modes.OwnerBits : null) };
         if (!options.TryGetValue(CopyOptions.Source, out var text))
@@ -39,6 +35,8 @@ internal sealed class CopiedPermissions(Head head, VirtualIdentity who, Operatio
         var (found, _) = await StatEntryAsync(path, follow: true);
         if (found is not FoundFile { Above: { } above, Record: var source })
             return plan;
+        if (await new ProtectedLinks(Facts, Context).ContainsAsync(path, source))
+            return AsPrivate(plan);
         return Find(Caller, above, source, target) is var (mode, marks)
             ? plan with
             {
@@ -100,6 +98,13 @@ internal sealed class CopiedPermissions(Head head, VirtualIdentity who, Operatio
             return copy with { Mode = mode, Attributes = attributes.Remove(PrivateEntries.InheritedKey) };
         return copy with { Mode = TeamDirectory.Is(parent) ? PrivateEntries.ForTeam(mode) : mode };
     }
+
+    private static DirectoryProtocol.OpenPlan AsPrivate(DirectoryProtocol.OpenPlan plan) =>
+        plan with
+        {
+            Mode = Modes.OwnerReadWrite,
+            Headers = (plan.Headers ?? NoOptions).SetItem(PosixRules.Key, PosixRules.Posix),
+        };
 
     /// <summary>Returns the mode and the attributes that keep a copy closed, or null if it needs none.</summary>
     private static (uint Mode, ImmutableSortedDictionary<string, string> Marks)? Find(

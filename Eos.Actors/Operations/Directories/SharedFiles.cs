@@ -209,7 +209,14 @@ internal sealed class SharedFiles(DirectorySession session)
             return false;
         if (await session.AskAsync(session.Lookup(home.Directory, "")) is not DirectoryProtocol.Found { Self: var own })
             return true;
+        return IsOutsider(holder, own, there);
+    }
 
+    /// <summary>Checks whether a user is outside the team or share that holds a file.</summary>
+    /// <param name="own">The file's home.</param>
+    /// <param name="there">The link's directory.</param>
+    public bool IsOutsider(Owner holder, DirectoryRecord own, DirectoryRecord there)
+    {
         var user = session.Caller.As(Mapping.WithGroups(holder.Uid, holder.Gid, session.Facts.Users()));
         if (TeamDirectory.Is(own))
             return !user.IsIn(own.Owner.Gid) && !(TeamDirectory.Is(there) && there.Owner.Gid == own.Owner.Gid);

@@ -190,6 +190,7 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
 
         var same = isOtherKind ? null : live;
         item = PlanRestore(item, past, same, parent?.Record ?? past.Directory with { InSnapshot = null });
+        item = await AddLinkAsync(item, source!, past);
         item = await AddSharesAsync(item, source!, past, same);
         return isOtherKind ? [PlanRemoval(target!, parent!, live!), item] : [item];
     }
@@ -256,6 +257,22 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
             Holes = past.File?.Holes ?? "",
             Changes = changes,
             Warning = missing.Length > 0 ? $"not restored: {missing}" : "",
+        };
+    }
+
+    /// <summary>Describes a hard link. Only root can make a protected one again, in its creator's name.</summary>
+    private async Task<RestoreItem> AddLinkAsync(RestoreItem item, EosPath source, EntryState past)
+    {
+        if (past.File is not { InSnapshot.Link: { } link } file)
+            return item;
+
+        var isProtected = await new ProtectedLinks(Facts, Context).ContainsAsync(source, file);
+        return item with
+        {
+            IsLinked = item.IsLinked && (Caller.IsRoot || !isProtected),
+            LinkedBy = link.Creator is { } creator ? $"{creator.Uid}:{creator.Gid}" : "",
+            IsAtHome = link.HomeWay is [var home, ..] && home.Id == TreeSnapshotIds.Real(past.Directory.Id),
+            IsProtectedLink = isProtected,
         };
     }
 

@@ -170,6 +170,7 @@ internal sealed class TreeSnapshotView(
         {
             if (await _reader.FindTargetAsync(directory.Record.Id, file.Link) is not (var home, FileEntry target))
                 return null;
+            var creator = HardLinkRules.CreatorOf(file);
             file = target.File;
             // The target stays when its directory is purged, but the permissions above it are then unknown.
             item = await _reader.ReadWayAsync(home) is { } way
@@ -177,10 +178,12 @@ internal sealed class TreeSnapshotView(
                 {
                     Directories = way[0].Records,
                     Ancestors = AncestorsOf(way),
+                    Link = new(creator, [.. way.Select(one => one.Record)]),
                     Limits = await _last.OfDirectoryAsync(way),
                 }
                 : item with
                 {
+                    Link = new(creator, []),
                     Limits = [HistoryLimit.Unknown(file.Owner)],
                 };
         }

@@ -136,9 +136,15 @@ internal sealed class ExactRestore(Session session, IRestoreCopier copier, Cance
     {
         if (node.Item.Live != 0)
             await ApplyAsync(node, RestoreAction.Remove);
+
+        // A link that root has created would open a file in a closed directory.
+        var creator = node.Item.LinkedBy is "" ? $"{Claim.Nobody.Uid}:{Claim.Nobody.Gid}" : node.Item.LinkedBy;
         await session
             .Client.At([.. node.Parent!.Anchors, new(original.Target, original.Item.Live, IsFile: true)])
-            .AskAsync<Done>(head => new MountProtocol.MakeHardLink(head, original.Target, node.Target), cancel);
+            .AskAsync<Done>(
+                head => new MountProtocol.MakeHardLink(head, original.Target, node.Target) { Creator = creator },
+                cancel
+            );
     }
 
     private void Show(List<RestoreNode> plan, string target)

@@ -51,6 +51,9 @@ internal sealed class RestorePlan(
     CancellationToken cancel
 )
 {
+    private const string ProtectedLinkWarning =
+        "is skipped, because it was a hard link to a file that another directory protects";
+
     private int _directories;
 
     /// <summary>The number of entries that the gateway has listed, and that need no step or message.</summary>
@@ -74,14 +77,23 @@ internal sealed class RestorePlan(
         List<RestoreNode> nodes = [.. above.Walk().Skip(1)];
         foreach (var names in nodes.Where(node => node.Item.IsLinked).GroupBy(node => node.Item.Past))
             PlanLinks([.. names]);
+        foreach (var node in nodes.Where(node => node is { IsStep: true, Original: null, Item.IsProtectedLink: true }))
+            node.Item = node.Item with { Action = RestoreAction.Skip, Warning = ProtectedLinkWarning };
         return nodes;
     }
 
-    /// <summary>Restores a file under one of its names, preferably an intact one, and links the others to it.</summary>
+    /// <summary>
+    /// Restores a file under one of its names, preferably an intact one, and links the others to it. That name's
+    /// directory becomes the file's home, so it is never a protected link.
+    /// </summary>
     private static void PlanLinks(List<RestoreNode> names)
     {
-        var intact = names.Find(name => name.Item.Action is RestoreAction.None or RestoreAction.Update);
-        var original = intact ?? names[0];
+        var candidates = names.FindAll(name => !name.Item.IsProtectedLink);
+        if (candidates.Count == 0)
+            return;
+
+        var intact = candidates.Find(name => name.Item.Action is RestoreAction.None or RestoreAction.Update);
+        var original = intact ?? candidates.Find(name => name.Item.IsAtHome) ?? candidates[0];
         foreach (var name in names.Where(name => name != original))
         {
             name.Original = original;
