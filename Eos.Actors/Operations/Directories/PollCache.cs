@@ -25,8 +25,6 @@ internal sealed class PollCache
     private readonly ConcurrentDictionary<string, Row<SystemProtocol.IndexRows>> _rows = new();
     private long _bytes;
 
-    public PollForecast Forecast { get; } = new();
-
     /// <param name="ReadAt">The time at which the query was sent.</param>
     private sealed record Row<T>(T Value, Instant ReadAt)
     {
@@ -55,9 +53,6 @@ internal sealed class PollCache
             }
             : null;
     }
-
-    public bool Has(DirectoryId directory, Instant at) =>
-        _directories.TryGetValue(directory, out var row) && row.IsRecent(at);
 
     public SystemProtocol.IndexRows? Find(string query, Instant now) =>
         _rows.TryGetValue(query, out var row) && row.IsRecent(now) ? row.Value : null;

@@ -17,9 +17,6 @@ internal sealed class PollContext(IOperationContext inner, PollCache cache, IClo
     /// <summary>Set when an entry is missing. The operation then retries, and must not get the same replies.</summary>
     private bool _bypassesCache;
 
-    /// <summary>Whether the poll has had to query a directory.</summary>
-    public bool HasMissed { get; private set; }
-
     public int OpenQuestions => inner.OpenQuestions;
 
     public int Resends => inner.Resends;
@@ -30,12 +27,9 @@ internal sealed class PollContext(IOperationContext inner, PollCache cache, IClo
             return await inner.AskDirectoryAsync(message, timeout);
 
         var now = clock.Now;
-        if (lookup.Name.Length == 0)
-            cache.Forecast.Add(lookup.Directory, now);
         if (!_bypassesCache && cache.Find(lookup, now) is { } cached)
             return cached;
 
-        HasMissed = true;
         var reply = await inner.AskDirectoryAsync(lookup, timeout);
         if (reply is DirectoryProtocol.Found found)
             cache.Add(lookup, found, now);

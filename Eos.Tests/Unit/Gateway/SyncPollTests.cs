@@ -28,9 +28,9 @@ public sealed class SyncPollTests
     private NamespaceInMemory Eos => _lab.Eos;
 
     [Theory]
-    [InlineData(3, 0)]
-    [InlineData(8, 1)]
-    public void A_poll_after_that_of_a_teammate_queries_at_most_the_home(int seconds, int queries)
+    [InlineData(3)]
+    [InlineData(8)]
+    public void A_poll_after_that_of_a_teammate_queries_only_the_home(int seconds)
     {
         _lab.Run(Root, "team join lab cem");
         var gap = TimeSpan.FromSeconds(seconds);
@@ -48,23 +48,7 @@ public sealed class SyncPollTests
         var queried = Eos.SentMessages.Select(message => message.Directory.Value).ToList();
         var home = Assert.IsType<Status>(Eos.Do(head => new Stat(head, $"{Homes}/cem"))).Entry.Id;
         Assert.Equal(reads, Eos.IndexReads);
-        Assert.Equal(Enumerable.Repeat(home, queries), queried);
-    }
-
-    [Fact]
-    public void The_home_of_a_client_that_has_stopped_is_read_ahead_only_once()
-    {
-        var home = Assert.IsType<Status>(Eos.Do(head => new Stat(head, $"{Homes}/cem"))).Entry.Id;
-        Poll(Cem);
-        Eos.SentMessages.Clear();
-
-        for (var round = 0; round < 4; round++)
-        {
-            Wait(Interval);
-            Poll(Bob);
-        }
-
-        Assert.Single(Eos.SentMessages, message => message.Directory.Value == home);
+        Assert.Equal([home], queried);
     }
 
     [Fact]
