@@ -11,6 +11,9 @@ internal sealed record TopFolderItem(string Name, string Path, bool IsFile)
     /// <summary>The <see cref="SyncState.Tag"/> of the entry, or empty if it was not requested.</summary>
     public string Tag { get; init; } = "";
 
+    /// <summary>The bytes at or below the entry, or 0 if the tag was not requested.</summary>
+    public ulong Size { get; init; }
+
     /// <summary>Returns the name of a path at or below this item, or null for any other path.</summary>
     public string? NameOf(string path) => TopFolder.IsWithin(path, Path) ? Name + path[Path.Length..] : null;
 }
@@ -29,6 +32,8 @@ internal sealed class TopFolder(IReadOnlyList<TopFolderItem> items)
 
     /// <summary>The name of the history of the instance's data, which only sync clients get. Otherwise null.</summary>
     public string? Epoch { get; private init; }
+
+    public IReadOnlyList<TopFolderItem> Items => items;
 
     /// <summary>Parses the response to <c>share top</c>.</summary>
     public static TopFolder Of(Report report) =>
@@ -58,6 +63,10 @@ internal sealed class TopFolder(IReadOnlyList<TopFolderItem> items)
         return MirrorKeys.Digest(string.Join('\0', members.Order(StringComparer.Ordinal).Prepend(Epoch)));
     }
 
+    /// <summary>Returns the bytes below a folder that only groups items.</summary>
+    public ulong SizeOf(string folder) =>
+        items.Where(item => IsWithin(item.Name, folder)).Aggregate(0ul, (sum, item) => sum + item.Size);
+
     public IEnumerable<string> ChildrenOf(string folder) =>
         items
             .Select(item => item.Name)
@@ -68,5 +77,9 @@ internal sealed class TopFolder(IReadOnlyList<TopFolderItem> items)
             .Order(StringComparer.Ordinal);
 
     private static TopFolderItem ItemOf(AdminRecord row) =>
-        new(row["name"]!, row["path"]!, row["type"] == "file") { Tag = row["tag"] ?? "" };
+        new(row["name"]!, row["path"]!, row["type"] == "file")
+        {
+            Tag = row["tag"] ?? "",
+            Size = Digits.Parse<ulong>(row["size"]) ?? 0,
+        };
 }

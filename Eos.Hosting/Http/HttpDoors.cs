@@ -235,7 +235,11 @@ public sealed class HttpDoors : IAsyncDisposable
                 SocketFrames.HttpPath => users.RunAsync(http),
                 ResourceReportEndpoint.Path => new ResourceReportEndpoint(report).RunAsync(http),
                 var path when SyncEndpoint.Serves(path) => sync.RunAsync(http, path),
-                var path when SyncRequests.Serves(path) => files.RunAsync(http, path, isDav: true),
+                var path when SyncRequests.Serves(path) || NextcloudUploads.Serves(path) => files.RunAsync(
+                    http,
+                    path,
+                    isDav: true
+                ),
                 var path when TapeEndpoint.Serves(path) => tape.RunAsync(http, path),
                 "/" when console is not null && StartPage.IsOpenedByBrowser(http.Request) =>
                     StartPage.RedirectToConsoleAsync(http),

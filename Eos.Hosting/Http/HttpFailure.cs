@@ -111,6 +111,8 @@ internal static class HttpFailure
         response.Headers[FstProtocol.ErrnoHeader] = ((int)error.Why).ToString(CultureInfo.InvariantCulture);
         if (error.Reason != ErrorReason.None)
             response.Headers[FstProtocol.ReasonHeader] = ((int)error.Reason).ToString(CultureInfo.InvariantCulture);
+        if (SyncRequests.IsDesktopClient(http.Request)) // It shows this header to its user, but no plain body.
+            response.Headers["OC-ErrorString"] = ReasonPhraseOf(error.Text);
         if (error.Failed is { } fs)
             response.Headers[FstProtocol.FailedHeader] = fs.ToString();
         if (response.StatusCode == StatusCodes.Status503ServiceUnavailable)

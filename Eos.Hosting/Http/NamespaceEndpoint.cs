@@ -39,7 +39,9 @@ internal sealed class NamespaceEndpoint(
         using var measured = meter.Begin("mgm", http);
         try
         {
-            await ServeAsync(http, path, isDav);
+            var target = NextcloudUploads.Serves(path) ? await ServeChunksAsync(http, path) : path;
+            if (target is not null)
+                await ServeAsync(http, target, isDav);
         }
         catch (RoutedException routed) when (Redirects.FindUrl(http, routed.To) is { } url)
         {
@@ -79,6 +81,15 @@ internal sealed class NamespaceEndpoint(
         );
     }
 
+    /// <inheritdoc cref="NextcloudUploads.ServeAsync"/>
+    private async Task<string?> ServeChunksAsync(HttpContext http, string path)
+    {
+        contents.RequireTls(http.Request);
+        var credentials = await logins.ReadAsync(http) with { HasNoModes = true };
+        var call = new NamespaceCall(http, callers.ClientFor(client(), credentials), path, IsDav: true);
+        return await new NextcloudUploads(call, credentials.Login).ServeAsync();
+    }
+
     private async Task ServeAsync(HttpContext http, string path, bool isDav)
     {
         var isBrowsing = IsBrowsing(path);
@@ -98,7 +109,11 @@ internal sealed class NamespaceEndpoint(
             IsSyncClient = meant.Length == 0 && SyncRequests.Serves(path),
         };
         if (credentials.IsSyncClient)
+        {
+            SyncLimits.Apply(http, path);
             SyncRequests.Prepare(http);
+        }
+
         var call = new NamespaceCall(
             http,
             callers.ClientFor(client(), credentials),
@@ -224,7 +239,7 @@ internal sealed class NamespaceEndpoint(
             var attributes = entry.Attributes.Extended
                 ? await DavLocks.AttributesAsync(call, call.Path)
                 : GatewayProtocol.NoOptions;
-            ContentTypes.Write(response, call.Path, attributes);
+            ContentTypes.Write(call, attributes);
         }
 
         if (call.IsDav)

@@ -79,7 +79,7 @@ internal sealed class SyncEndpoint(
             ["versionstring"] = ProtocolVersion,
         };
 
-    /// <summary>Without <c>dav.chunking</c>, the client sends the parts of <see cref="ChunkedUploads"/>.</summary>
+    /// <summary>With <c>dav.chunking</c>, the client sends large files as <see cref="NextcloudUploads"/>.</summary>
     private static object Capabilities() =>
         new
         {
@@ -91,6 +91,7 @@ internal sealed class SyncEndpoint(
                     SupportedTypes = SyncProperties.ChecksumNames.Values,
                     PreferredUploadType = SyncProperties.ChecksumNames[ChecksumType.Adler32],
                 },
+                Dav = new { Chunking = "1.0" },
                 Files = new { Bigfilechunking = true },
                 Files_sharing = new { Api_enabled = false },
                 UploadConflictFiles = true,

@@ -10,7 +10,7 @@ namespace Eos.Admin;
 /// <summary>
 /// Implements <c>share top [NAME]</c>, which returns the items of the caller's <see cref="TopFolder"/> at, above or
 /// below a name. WebDAV sends it for each request, so it resolves no others. A sync client also gets the
-/// <see cref="SyncEpoch"/> as a line, and the tags of the items below the name.
+/// <see cref="SyncEpoch"/> as a line, and the tags and sizes of the items below the name.
 /// </summary>
 internal sealed class TopFolderOperation(AdminFacts admin, OperationFacts facts) : ShareOperation(admin, facts)
 {
@@ -57,9 +57,9 @@ internal sealed class TopFolderOperation(AdminFacts admin, OperationFacts facts)
                 continue;
             }
 
-            (var tag, end) = await ReadTagAsync(item);
+            (var entry, end) = await StatAsync(item);
             if (end is null)
-                records.Add(record.Add("tag", tag));
+                records.Add(record.Add("tag", entry.Sync!.Tag).Add("size", $"{entry.Size}"));
             else if (end is Refused { Why: Errno.NoEntry })
                 return new Unknown(Op, $"{item.Path}: was moved during the request");
             else if (!MayOmit(item.Name, end))
@@ -69,14 +69,14 @@ internal sealed class TopFolderOperation(AdminFacts admin, OperationFacts facts)
         return AdminOperation.Part(Admin, Facts, [.. records], IsForSync ? [epoch] : []);
     }
 
-    private async Task<Result<string>> ReadTagAsync(TopFolderItem item)
+    private async Task<Result<Entry>> StatAsync(TopFolderItem item)
     {
         var stat = new Stat(Admin.Request.Head, item.Path) { IsOfStored = true };
         return await new StatOperation(stat, Who, Facts).RunAsync(Context) switch
         {
-            Status { Entry.Sync: { } state } when state.Rights.HasFlag(SyncRights.Read) => state.Tag,
+            Status { Entry.Sync: { } state } status when state.Rights.HasFlag(SyncRights.Read) => status.Entry,
             Status => Refuse(Errno.AccessDenied, $"{item.Path}: no permission to read"),
-            var failure => new Result<string>(failure),
+            var failure => new Result<Entry>(failure),
         };
     }
 

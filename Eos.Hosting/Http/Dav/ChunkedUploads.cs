@@ -1,10 +1,11 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using System.IO.Pipelines;
+using System.Text;
 using System.Text.RegularExpressions;
 using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
+using Eos.Namespace;
 using Microsoft.AspNetCore.Http;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -12,7 +13,8 @@ namespace Eos.Host.Http;
 
 /// <summary>
 /// Handles ownCloud chunked uploads: PUTs of <c>NAME-chunking-ID-COUNT-INDEX</c>, in any order and to any node. Parts
-/// are stored in a hidden directory, and the request with the last part joins them.
+/// are stored in a hidden directory, and the request with the last part joins them. The desktop client uses
+/// <see cref="NextcloudUploads"/> instead.
 /// </summary>
 internal static partial class ChunkedUploads
 {
@@ -27,78 +29,55 @@ internal static partial class ChunkedUploads
     public static async Task PutAsync(NamespaceCall call, ImmutableSortedDictionary<string, string> query)
     {
         var (path, id, count, index) = Parse(call.Path);
-        var sums = UploadHeaders.FileSums(call.Request);
-        var (upload, owner) = await BeginAsync(call, path, id);
+        UploadHeaders.FileSums(call.Request); // A malformed checksum fails the first part already.
+        var upload = await BeginAsync(call, path, id);
+        var owner = await RequireOwnerAsync(call, upload);
         var size = new PutOptions((ulong?)call.Request.ContentLength);
         await call.Client.PutAsync($"{upload.Folder}/{index}", call.Request.Body, size, cancel: call.Cancel);
         call.Response.StatusCode = StatusCodes.Status201Created;
 
-        var parts = (await upload.ListPartsAsync("", MaxParts, call.Cancel))
-            .Where(one => one.Number < count && one.Part.File.Owner.Uid == owner)
-            .DistinctBy(one => one.Number)
-            .OrderBy(one => one.Number)
-            .Select(one => one.Part)
-            .ToList();
+        var parts = (await ReadPartsAsync(upload, owner, call.Cancel)).FindAll(one => one.Number < count);
         if (parts.Count < count)
             return;
 
-        try
-        {
-            await JoinAsync(
-                call with
-                {
-                    Path = await UnicodeNames.ResolveAsync(call, path),
-                },
-                upload,
-                parts,
-                query,
-                sums
-            );
-        }
-        catch (EosException wrong)
-            when (wrong.Why == Errno.Invalid || (call.IsSync && wrong.Why is Errno.Stale or Errno.Exists))
-        {
-            await upload.DropAsync(); // After any other failure, the client retries only the last part.
-            throw;
-        }
-
-        await upload.DropAsync();
+        var whole = call with { Path = await UnicodeNames.ResolveAsync(call, path) };
+        await new StoredChunks(upload, [.. parts.Select(one => one.Part)]).PutAsync(whole, query);
     }
 
-    private static async Task JoinAsync(
-        NamespaceCall call,
-        PartsFolder upload,
-        List<FileSnapshot> parts,
-        ImmutableSortedDictionary<string, string> query,
-        List<Checksum> sums
-    )
+    /// <summary>Creates the directory <c>.sys.a#.NAME.ID</c> for the parts, unless it exists.</summary>
+    public static async Task<PartsFolder> CreateFolderAsync(NamespaceCall call, string parent, string name, string id)
     {
-        var total = parts.Sum(part => part.Size);
-        if (call.Request.Headers["OC-Total-Length"] is [var said] && said != $"{total}")
-            throw new EosException(Errno.Invalid, $"OC-Total-Length is {said}, but the parts have {total} bytes");
-
-        if (sums.Count > 0)
-            await BytePipe.PassAsync(
-                (to, cancel) => FileJoin.CopyAsync(parts, to, cancel),
-                bytes => VerifyAsync(bytes, sums, call.Cancel),
-                call.Cancel
-            );
-
-        // The verification takes time, so the conditions are checked after it.
-        var whole = new PutOptions(Overwrite: call.Request.Headers.IfNoneMatch != "*")
-        {
-            Query = ContentTypes.AddToOptions(query, call),
-        };
-        whole = whole.Replacing(await Preconditions.CheckAsync(call));
-        whole = await SyncRequests.KeepReplacedAsync(call, whole);
-        var stored = await upload.JoinAsync(call.Path, parts, whole, call.Cancel);
-
-        // The ETag must be that of this upload, even if another one has followed it.
-        var modified = stored.Modified
-            ?? (await call.Client.StatStoredAsync(call.Path, call.Cancel)).Attributes.Times.Modified;
-        FileHeaders.Write(call.Response, stored.File, stored.Checksum, modified);
-        UploadHeaders.Acknowledge(call.Response);
+        var above = await call.Client.StatStoredAsync(parent, call.Cancel);
+        var at = new KeyAddress(parent, new DirectoryId(above.Id), name) { Upload = id, UploadOf = name };
+        return above.Kind == EntryKind.Directory
+            ? await PartsFolder.BeginAsync(call.Client, at, call.Cancel)
+            : throw new EosException(Errno.NotADirectory, $"{parent}: is not a directory");
     }
+
+    /// <summary>Returns the owner of an upload's directory, and fails if that is another uploader.</summary>
+    public static async Task<uint> RequireOwnerAsync(NamespaceCall call, PartsFolder upload)
+    {
+        var owner = await OwnerOfAsync(upload.Folder);
+        return owner == await OwnerOfAsync(upload.At.Bucket) || owner == await call.UidAsync()
+            ? owner
+            : throw new EosException(Errno.NotPermitted, $"{upload.Folder} belongs to another user");
+
+        async Task<uint> OwnerOfAsync(string path) =>
+            (await call.Client.StatStoredAsync(path, call.Cancel)).Attributes.Owner.Uid;
+    }
+
+    /// <summary>Returns the parts in the order of their numbers, without those that other users have added.</summary>
+    public static async Task<List<(int Number, FileSnapshot Part)>> ReadPartsAsync(
+        PartsFolder upload,
+        uint owner,
+        CancellationToken cancel
+    ) =>
+        [
+            .. (await upload.ListPartsAsync("", MaxParts, cancel))
+                .Where(one => one.Part.File.Owner.Uid == owner)
+                .DistinctBy(one => one.Number)
+                .OrderBy(one => one.Number),
+        ];
 
     private static (string Path, string Id, int Count, int Index) Parse(string path)
     {
@@ -113,39 +92,14 @@ internal static partial class ChunkedUploads
         int Number(int group) => int.Parse(match.Groups[group].ValueSpan, CultureInfo.InvariantCulture);
     }
 
-    /// <summary>Creates the directory for the parts, and checks that it does not belong to another user.</summary>
-    private static async Task<(PartsFolder Upload, uint Owner)> BeginAsync(NamespaceCall call, string path, string id)
+    private static async Task<PartsFolder> BeginAsync(NamespaceCall call, string path, string id)
     {
         var (parent, name) = (NamespaceCall.ParentOf(path), path[(path.LastIndexOf('/') + 1)..]);
         if (call.Alias is { IsFile: true }) // Nothing can be created beside a file that is shared on its own.
             parent = await DavTopFolder.FindHomeAsync(call) ?? parent;
-        var above = await call.Client.StatStoredAsync(parent, call.Cancel);
-        var at = new KeyAddress(parent, new DirectoryId(above.Id), name) { Upload = id, UploadOf = name };
-        var upload =
-            above.Kind == EntryKind.Directory
-                ? await PartsFolder.BeginAsync(call.Client, at, call.Cancel)
-                : throw new EosException(Errno.NotADirectory, $"{parent}: is not a directory");
-        var owner = (await call.Client.StatStoredAsync(upload.Folder, call.Cancel)).Attributes.Owner.Uid;
-        return owner == above.Attributes.Owner.Uid || owner == await call.UidAsync()
-            ? (upload, owner)
-            : throw new EosException(Errno.NotPermitted, $"{upload.Folder} belongs to another user");
-    }
-
-    private static async Task<bool> VerifyAsync(PipeReader bytes, List<Checksum> expected, CancellationToken cancel)
-    {
-        using var sums = new ChecksumSet(expected);
-        for (var isAtEnd = false; !isAtEnd; )
-        {
-            var read = await bytes.ReadAsync(cancel);
-            foreach (var segment in read.Buffer)
-                sums.Append(segment.Span);
-            bytes.AdvanceTo(read.Buffer.End);
-            isAtEnd = read.IsCompleted;
-        }
-
-        return expected.Except(sums.Finish().Values).Select(sum => sum.Hex).FirstOrDefault() is { } wrong
-            ? throw new EosException(Errno.Invalid, $"the parts do not match the checksum {wrong}")
-            : true;
+        if (Encoding.UTF8.GetByteCount(HiddenNames.PartsOf(name, id)) > EosPath.MaxName)
+            name = MirrorKeys.Digest(name);
+        return await CreateFolderAsync(call, parent, name, id);
     }
 
     [GeneratedRegex(@"^(.*[^/])-chunking-([0-9A-Za-z]{1,64})-([0-9]{1,9})-([0-9]{1,9})\z", RegexOptions.Singleline)]

@@ -25,6 +25,10 @@ internal static class DavTopFolder
     public static async Task<string?> FindHomeAsync(NamespaceCall call) =>
         (await ReadAsync(call, TopFolder.Home)).Find(TopFolder.Home)?.Path;
 
+    /// <summary>Returns the item at or above a URL path, or null if there is none.</summary>
+    public static async Task<TopFolderItem?> FindItemAsync(NamespaceCall call, string url) =>
+        (await FindAsync(call, url)).Item;
+
     /// <summary>Returns the items at, above or below a name.</summary>
     public static async Task<TopFolder> ReadAsync(NamespaceCall call, string name)
     {
@@ -95,6 +99,7 @@ internal static class DavTopFolder
     private static Entry DescribeFolder(TopFolder top, string name) =>
         TopFolder.DescribeFolder(name[(name.LastIndexOf('/') + 1)..], SystemClock.Instance.Now) with
         {
+            Size = top.SizeOf(name),
             Sync = top.Epoch is null ? null : new(top.TagOf(name), SyncRights.Read),
         };
 

@@ -38,6 +38,7 @@ internal static class SyncProperties
         yield return new(OwnCloud + "id", entry.Id == 0 ? $"0-{MirrorKeys.Digest(name)}" : IdOf(entry));
         yield return new(OwnCloud + "permissions", PermissionsOf(name, entry.Kind, state.Rights, isInItem));
         yield return new(OwnCloud + "data-fingerprint", call.Top!.Epoch);
+        yield return new(DavXml.Dav + "getlastmodified", SyncLimits.DateOf(entry.Attributes.Times.Modified.Seconds));
         if (entry.Kind == EntryKind.Directory)
             yield return new(DavXml.Dav + "getetag", $"\"{state.Tag}\"");
         else if (Format(entry.Checksum) is { } checksum)

@@ -54,11 +54,11 @@ internal static class ContentTypes
         );
 
     /// <summary>Returns the query parameters that pass the headers to a data port, which has no attributes.</summary>
-    public static string ToQuery(string path, Redirect file)
+    public static string ToQuery(NamespaceCall call, Redirect file)
     {
-        var type = StoredOrGuessed(path, file.ContentType);
+        var type = call.IsSync ? Default : StoredOrGuessed(call.Path, file.ContentType);
         var query = type == Default ? "" : $"&{TypeKey}={Uri.EscapeDataString(type)}";
-        return ObjectAttributes.IsHeaderValue(file.ContentEncoding)
+        return SendsEncoding(call) && ObjectAttributes.IsHeaderValue(file.ContentEncoding)
             ? $"{query}&{EncodingKey}={Uri.EscapeDataString(file.ContentEncoding)}"
             : query;
     }
@@ -68,8 +68,15 @@ internal static class ContentTypes
         Write(http.Response, http.Request.Query[TypeKey].ToString(), http.Request.Query[EncodingKey].ToString());
 
     /// <summary>Sets the content headers from a file's attributes.</summary>
-    public static void Write(HttpResponse response, string path, IReadOnlyDictionary<string, string> attributes) =>
-        Write(response, Find(path, attributes), attributes.GetValueOrDefault(ObjectAttributes.ContentEncoding, ""));
+    public static void Write(NamespaceCall call, IReadOnlyDictionary<string, string> attributes) =>
+        Write(
+            call.Response,
+            call.IsSync ? Default : Find(call.Path, attributes),
+            SendsEncoding(call) ? attributes.GetValueOrDefault(ObjectAttributes.ContentEncoding, "") : ""
+        );
+
+    /// <summary>The programs that copy the top folder need the stored bytes, but would decode them.</summary>
+    private static bool SendsEncoding(NamespaceCall call) => call.Alias is null;
 
     private static void Write(HttpResponse response, string type, string encoding)
     {

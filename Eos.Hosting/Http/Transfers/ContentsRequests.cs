@@ -50,6 +50,12 @@ internal sealed class ContentsRequests(ContentsRelay relay, ResourceReport repor
         if (call.Path.EndsWith('/'))
             throw new EosException(Errno.IsADirectory, $"{call.Path} names a directory");
         query = await SyncRequests.AddOriginalAsync(call, query);
+        if (call.Http.Features.Get<StoredChunks>() is { } chunks)
+        {
+            await chunks.PutAsync(call, query);
+            return;
+        }
+
         if (request.Headers.ContainsKey(ChunkedUploads.Header))
         {
             RequireTls(request);
@@ -146,7 +152,7 @@ internal sealed class ContentsRequests(ContentsRelay relay, ResourceReport repor
         if (redirect.Warning.Length > 0)
             call.Response.Headers["X-Eos-Warning"] = redirect.Warning;
 
-        string QueryFor(GatewayProtocol.Redirect to) => sendsType ? query + ContentTypes.ToQuery(call.Path, to) : query;
+        string QueryFor(GatewayProtocol.Redirect to) => sendsType ? query + ContentTypes.ToQuery(call, to) : query;
     }
 
     /// <summary>
