@@ -46,6 +46,7 @@ internal static class NodeShards
             View = () => view.State,
             ConfigurationVersion = () => view.ConfigurationVersion,
             CountsChanges = () => roster is not null,
+            NotifiesLinks = () => roster?.Format >= Levels.SafeDefaultsFormat,
             Awake = awake,
             Changed = changed,
             Holders = holders,
@@ -54,6 +55,7 @@ internal static class NodeShards
                 UsesRaftJournal(system)
                     ? FileIndex.HomeOf(KvGroup.Get(system).Client, hidden, stores.Patience)
                     : Task.FromResult<DirectoryId?>(null),
+            FindFile = file => FileIndex.OwnerOf(KvGroup.Get(system).Client, file, stores.Patience),
             Pages = stores.Pages,
             MostClean = budget / 8,
             Memory = (system.StartActor(DirectoryMemory.Props(budget), "directory-memory"), memory.ReportInterval),

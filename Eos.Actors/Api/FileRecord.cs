@@ -129,6 +129,10 @@ public sealed partial record FileRecord(
     /// <summary>The inode number, which stays the same when a mount rewrites the file.</summary>
     internal ulong Inode => Origin == default ? Id.Value : Origin.Value;
 
+    /// <summary>The id by which sync clients know a file that they have saved, or 0 for the inode.</summary>
+    [Field(410)]
+    internal FileId SyncId { get; init; }
+
     /// <inheritdoc cref="AttributeKeys.ShareId"/>
     internal ulong? ShareId =>
         ulong.TryParse(Attributes.GetValueOrDefault(AttributeKeys.ShareId), out var id) ? id : null;

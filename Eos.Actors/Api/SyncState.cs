@@ -25,4 +25,8 @@ internal sealed partial record SyncState([Field(1)] string Tag, [Field(2)] SyncR
     /// <summary>Whether the entry is private.</summary>
     [Field(3)]
     public bool IsPrivate { get; init; }
+
+    /// <inheritdoc cref="FileRecord.SyncId"/>
+    [Field(410)]
+    public FileId Id { get; init; }
 }

@@ -26,6 +26,9 @@ public sealed record Facts(Instant Now, DirectorySettings Settings)
 
     /// <summary>Whether the instance's format allows <see cref="ChangeCountRules"/> to start counting.</summary>
     internal bool CountsChanges { get; init; }
+
+    /// <summary>Whether the instance's format allows <see cref="LinkNotices"/>.</summary>
+    internal bool NotifiesLinks { get; init; }
 }
 
 /// <summary>A side effect that runs after a decision's events are persisted.</summary>
@@ -45,6 +48,9 @@ public abstract record Effect
     /// none. It is retried until it is acknowledged.
     /// </summary>
     internal sealed record SendToHome(HardLinkProtocol.ForgetLink Command) : Effect;
+
+    /// <summary>Sends a command to each directory that has one of the links, until all have acknowledged it.</summary>
+    internal sealed record NotifyLinks(HardLinkProtocol.NoteLinkChange Command, ImmutableArray<FileId> Links) : Effect;
 
     /// <summary>Sends a totals message to another directory. Reports are retried until acknowledged.</summary>
     public sealed record SendTotals(IForDirectory Message) : Effect;

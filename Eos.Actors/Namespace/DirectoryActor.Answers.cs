@@ -89,6 +89,9 @@ public sealed partial class DirectoryActor
             case Effect.SendToHome tell:
                 _ = SendToHomeAsync(_dependencies, tell.Command, Self);
                 break;
+            case Effect.NotifyLinks links:
+                _ = LinkNotifier.SendAsync(_dependencies, links, Self);
+                break;
             case TapeNotice notice:
                 Context.ActorSelection($"/user/{Context.System.NameOf(TapeNotice.Relay)}").Tell(notice, Self);
                 break;

@@ -43,6 +43,9 @@ public sealed record DirectoryParts(
     /// <summary>Finds the directory that holds a hard link's hidden file, or null if the file does not exist.</summary>
     internal Func<string, Task<DirectoryId?>> FindHome { get; init; } = _ => Task.FromResult<DirectoryId?>(null);
 
+    /// <summary>Finds the directory that holds a file or link, or null if it does not exist.</summary>
+    internal Func<FileId, Task<DirectoryId?>> FindFile { get; init; } = _ => Task.FromResult<DirectoryId?>(null);
+
     /// <summary>Returns the time since the node's last outage. Mounts could not renew their locks before.</summary>
     internal Func<TimeSpan> Uptime { get; init; } = () => TimeSpan.MaxValue;
 
@@ -51,6 +54,9 @@ public sealed record DirectoryParts(
 
     /// <inheritdoc cref="Facts.CountsChanges"/>
     internal Func<bool> CountsChanges { get; init; } = () => false;
+
+    /// <inheritdoc cref="Facts.NotifiesLinks"/>
+    internal Func<bool> NotifiesLinks { get; init; } = () => false;
 
     /// <summary>The gateways that lease the names of subdirectories, or null if no leases are granted.</summary>
     internal LeaseHolders? Holders { get; init; }
@@ -69,6 +75,7 @@ public sealed record DirectoryParts(
             Uptime = Uptime(),
             ConfigurationVersion = ConfigurationVersion(),
             CountsChanges = CountsChanges(),
+            NotifiesLinks = NotifiesLinks(),
         };
     }
 }

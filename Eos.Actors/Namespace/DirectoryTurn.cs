@@ -71,6 +71,7 @@ internal static class DirectoryTurn
             : DecideEntries(s, message, facts);
         decision = VersionModes.Add(s, decision);
         decision = TapeNotices.Add(s, message, decision);
+        decision = LinkNotices.Add(s, decision, facts);
         return decision;
     }
 

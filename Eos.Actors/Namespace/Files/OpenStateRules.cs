@@ -139,7 +139,7 @@ internal static class OpenStateRules
         if (c.Next is not null && open.Plan.Series is not null)
             return OpenRules.CommitFile(s, c, facts);
 
-        var after = Return(before, mount, facts.Now) with { Successor = open.Plan.Continues ? open.File : default };
+        var after = Return(before, mount, facts.Now) with { Successor = open.Plan.InheritsInode ? open.File : default };
         if (after.IsOverdue(facts.Now))
             after = Revoke(after, facts.Now);
         var ended = EventFor(new Stamp(c.Op, 0, facts.Now), open.Name, file, after);

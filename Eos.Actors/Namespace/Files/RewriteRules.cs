@@ -66,11 +66,28 @@ internal static class RewriteRules
             };
 
     /// <summary>
-    /// Prepares a file to become a version or a bin entry. If the upload inherits its inode and its hard links, the old
-    /// file gets the upload's unused inode.
+    /// Prepares a file to become a version or a bin entry. It gives up the hard links and the ids that the upload
+    /// inherits. The hidden name of a file with hard links is made from its inode, so that counts as inherited too.
     /// </summary>
-    public static FileEntry AsVersion(FileEntry old, OpenRecord open) =>
-        open.Plan.Continues ? old with { File = SharedNames.Without(old.File) with { Origin = open.File } } : old;
+    public static FileEntry AsVersion(FileEntry old, OpenRecord open)
+    {
+        if (!open.Plan.Continues)
+            return old;
+
+        var (file, spare) = (SharedNames.Without(old.File), open.Plan.SpareId);
+        var kept = open.Plan.InheritsInode
+            ? file with
+            {
+                Origin = open.File,
+                SyncId = default,
+            }
+            : file with
+            {
+                Origin = SharedNames.HasLinks(old.File) ? spare : file.Origin,
+                SyncId = spare,
+            };
+        return old with { File = kept };
+    }
 
     /// <summary>Checks whether the caller is filling their own empty file, which needs no update right.</summary>
     public static bool FillsOwnEmptyFile(DirectoryState s, OpenFile c, DirectoryEntry entry, Facts facts) =>
@@ -86,6 +103,20 @@ internal static class RewriteRules
     public static bool IsPlaceholder(FileRecord old) =>
         old.Content.Size == 0 && !old.Attributes.ContainsKey(ObjectAttributes.ETag);
 
+    /// <summary>
+    /// Returns an upload's file with what it inherits. A sync client's save gets its own inode, so that a program that
+    /// has the old file open cannot write into it.
+    /// </summary>
+    /// <param name="leaves">The handover of the old file, or null if that is deleted.</param>
+    public static FileRecord Continue(FileRecord old, FileRecord uploaded, OpenRecord open, Handover? leaves)
+    {
+        if (open.Plan.InheritsInode)
+            return Continue(old, uploaded, isOldKept: leaves is not null && leaves.File.Origin != open.File);
+
+        var id = old.SyncId == default ? new FileId(old.Inode) : old.SyncId;
+        return Continue(old, uploaded, isOldKept: true) with { SyncId = id };
+    }
+
     /// <param name="isOldKept">Whether the old file remains as a version and keeps its inode.</param>
     public static FileRecord Continue(FileRecord old, FileRecord uploaded, bool isOldKept) =>
         uploaded with
@@ -99,6 +130,7 @@ internal static class RewriteRules
             Appends = old.RecentUpdates.Length > 0 ? AppendMarks.OfMounts(old.Appends) : "",
             Opened = old.Opened is { } state && !isOldKept ? state with { Successor = default } : null,
             Origin = isOldKept || old.Inode == uploaded.Id.Value ? default : new Kernel.FileId(old.Inode),
+            SyncId = isOldKept ? default : old.SyncId,
             Attributes = uploaded.Attributes.SetItems(
                 old.Attributes.Where(attribute => attribute.Key is EntryAcl.SysKey or EntryAcl.UserKey)
             ),

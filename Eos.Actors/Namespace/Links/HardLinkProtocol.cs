@@ -75,6 +75,36 @@ internal static partial class HardLinkProtocol
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => LinkCounts.Forget(directory, this, facts);
     }
 
+    /// <summary>Reports that the target of a link here has changed. See <see cref="LinkNotices"/>.</summary>
+    [Message("dir.note-link-change")]
+    public sealed partial record NoteLinkChange(DirectoryId Directory, Call Call) : ICommand
+    {
+        LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.Unused;
+
+        IEnumerable<string> ICommand.NamesIn(DirectoryState directory) => [];
+
+        Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
+            Decision.Accept(new LinkChangeNoted(this.StampAt(facts)), this.Done());
+    }
+
+    /// <summary>Counts the change of a link's target as a change of this directory.</summary>
+    [Message("dir.e.link-change-noted")]
+    public sealed partial record LinkChangeNoted(Stamp Stamp) : IRepeatableEvent
+    {
+        DirectoryState IEvent.ApplyTo(DirectoryState directory) => ChangeCountRules.Increment(directory);
+
+        Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
+    }
+
+    /// <summary>Records the change of a file that has links elsewhere. The notice waits in the outbox.</summary>
+    [Message("dir.e.link-notice-queued")]
+    public sealed partial record LinkNoticeQueued(Stamp Stamp, [Field(2)] Handover Notice) : IRepeatableEvent
+    {
+        DirectoryState IEvent.ApplyTo(DirectoryState directory) => LinkNotices.Apply(directory, Notice);
+
+        Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
+    }
+
     /// <summary>Records that a file got a hidden name and a link took its old one, invisibly to clients.</summary>
     [Message("dir.e.file-hidden")]
     public sealed partial record FileHidden(Stamp Stamp, [Field(2)] string Name, [Field(3)] FileRecord Link)

@@ -301,6 +301,8 @@ public static class HandoverRules
         var call = CallOf(s, handover, ofBegin: false);
         if (TapeNotices.IsNotice(handover))
             return new TapeNotice(call.Op, s.Self!, handover.Name, handover.File);
+        if (!handover.ChangedLinks.IsEmpty)
+            return new Effect.NotifyLinks(new(default, call), handover.ChangedLinks);
         if (handover.File.IsHardLink)
             return new Effect.SendToHome(
                 new HardLinkProtocol.ForgetLink(default, call, handover.Name, handover.File.Id)

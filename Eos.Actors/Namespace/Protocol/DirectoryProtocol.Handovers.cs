@@ -161,7 +161,7 @@ public static partial class DirectoryProtocol
 
     // Values.
 
-    /// <summary>An outbox item: a file for another directory, a hard link removal notice, or a tape notice.</summary>
+    /// <summary>An outbox item: a file for another directory, a notice about hard links, or a tape notice.</summary>
     /// <param name="Number">The sequence number in this directory's outbox, which is never reused.</param>
     /// <param name="Op">The operation that started the handover.</param>
     /// <param name="Name">The file's name in the target directory.</param>
@@ -188,6 +188,10 @@ public static partial class DirectoryProtocol
         /// <summary>If set, an existing file with the same name in the target becomes a version.</summary>
         [Field(9)]
         public VersionPlan? Versions { get; init; }
+
+        /// <summary>The links that one of the <see cref="LinkNotices"/> is for, or empty for any other item.</summary>
+        [Field(410)]
+        internal ImmutableArray<FileId> ChangedLinks { get; init; } = [];
     }
 
     /// <summary>The target directory and name of a handover.</summary>

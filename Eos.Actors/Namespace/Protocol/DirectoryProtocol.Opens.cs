@@ -195,6 +195,13 @@ public static partial class DirectoryProtocol
         [Field(380)]
         internal bool IsOnLastDisk { get; init; }
 
+        /// <summary>For a sync client's save, an unused id for the replaced file. Otherwise 0.</summary>
+        [Field(410)]
+        internal FileId SpareId { get; init; }
+
+        /// <summary>Whether the new file takes over the inode, and so the mounts' open descriptors.</summary>
+        internal bool InheritsInode => Continues && SpareId == default;
+
         /// <summary>Returns the content of the new file that this plan stores.</summary>
         internal Content ContentOf(FileCommitted commit) =>
             new(commit.Size, commit.Checksum, Layout, commit.Locations) { Lineage = Lineage, FirstEpoch = FirstEpoch };

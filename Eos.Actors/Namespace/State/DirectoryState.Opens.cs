@@ -110,7 +110,7 @@ public sealed partial record DirectoryState
             file = file with { Attributes = file.Attributes.SetItems(headers) };
         file = PosixCreation.Committed(Self!, old, file, open.Plan);
         if (open.Plan.Continues && old is not null)
-            file = RewriteRules.Continue(old, file, isOldKept: x.Leaves is { } kept && kept.File.Origin != open.File);
+            file = RewriteRules.Continue(old, file, open, x.Leaves);
         file = open.Plan.Settings?.ApplyTo(file) ?? file;
         if (open.Plan.Import is { } import)
             file = ImportRules.Apply(Self!, file with { Owner = open.Owner }, import);

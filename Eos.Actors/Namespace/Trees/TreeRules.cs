@@ -157,6 +157,7 @@ internal static class TreeRules
             or Begin
             or TreeProtocol.MarkTree
             or HardLinkProtocol.ForgetLink
+            or HardLinkProtocol.NoteLinkChange
             or HardLinkProtocol.ClaimName => 0,
             ICommand c => IsMirror(c.Call.Caller) ? Feeds.ByMirror : Feeds.ByUser,
             FstProtocol.CommitFile c => (

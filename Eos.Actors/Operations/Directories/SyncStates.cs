@@ -14,8 +14,8 @@ internal sealed class SyncStates(DirectorySession session)
 
     private bool AreWanted => session.Head.Claim.IsSyncClient;
 
-    /// <summary>A new group may give access anywhere in a tree, so it changes the tags of all directories.</summary>
-    private string Groups => field ??= string.Join(',', session.Who.Gids.Order());
+    /// <summary>A group or a share may give access anywhere in a tree, so each changes all directories' tags.</summary>
+    private string Grants => field ??= string.Join(',', session.Who.Gids.Order()) + DescribeShares();
 
     public async Task<IFinal> AddAsync(Status status, FoundEntry found)
     {
@@ -69,6 +69,21 @@ internal sealed class SyncStates(DirectorySession session)
         };
     }
 
+    /// <summary>A share gives at most what its owner has, so the owner's groups count too.</summary>
+    private string DescribeShares()
+    {
+        if (session.Shares.Count == 0)
+            return "";
+
+        var owners =
+            from share in session.Shares.OrderBy(share => share.Id, StringComparer.Ordinal)
+            group share by share.Owner into shares
+            let groups = ShareWalk.FindOwner(shares.First(), session.Who.Host, session.Facts)?.Gids.Order()
+            let rights = shares.Select(share => $"{share.Id}={share.Access}")
+            select $"{(groups is null ? "inactive" : string.Join(',', groups))} {string.Join(',', rights)}";
+        return $" {MirrorKeys.Digest(string.Join(' ', owners))}";
+    }
+
     private async Task<IFinal?> ReadEpochAsync()
     {
         (_epoch, var end) = await SyncEpoch.ReadAsync(session);
@@ -95,7 +110,7 @@ internal sealed class SyncStates(DirectorySession session)
         var rights =
             Check(SyncRights.Read, caller, EntryAction.List, directory, null)
             | Check(SyncRights.Write, caller, EntryAction.Create, directory, null);
-        return new(MirrorKeys.Digest($"{_epoch} {directory.Id} {changes} {rights} {Groups}"), rights)
+        return new(MirrorKeys.Digest($"{_epoch} {directory.Id} {changes} {rights} {Grants}"), rights)
         {
             IsPrivate = PrivateEntries.IsPrivate(directory),
         };
@@ -110,6 +125,7 @@ internal sealed class SyncStates(DirectorySession session)
         var state = new SyncState($"{file.Id} {file.Content.Generation} {rights}", rights)
         {
             IsPrivate = PrivateEntries.IsPrivate(directory, file),
+            Id = file.SyncId,
         };
         return WithRightsOnName(state, directory, entry);
     }

@@ -18,13 +18,18 @@ internal sealed class RecycleOverwrittenOperation(
 {
     private DirectoryProtocol.BinPlan? _bin;
 
-    /// <summary>Adds the bin to the plan if that is the file's fate. Fails if the bin cannot take the file.</summary>
+    /// <summary>
+    /// Completes the plan of a sync client's save: it gets its own inode, and the bin if that is the old file's fate.
+    /// Fails if the bin cannot take the file.
+    /// </summary>
     public async Task<(DirectoryProtocol.OpenPlan? Plan, Refusal? Refusal)> PlanAsync(
         DirectoryProtocol.OpenPlan plan,
         EntryFate fate,
         IOperationContext context
     )
     {
+        if (Facts.Format >= Levels.SafeDefaultsFormat)
+            plan = plan with { SpareId = new(await context.NextNumberAsync(IdProtocol.Counter.File)) };
         if (fate is not EntryFate.Recycle)
             return (plan, (fate as EntryFate.Rejected)?.Error);
 

@@ -34,7 +34,7 @@ internal sealed class ChunkFolders(NamespaceCall call, uint uid, string? destina
         return null;
     }
 
-    /// <summary>Creates an upload's directory, and removes those of the device's earlier attempts at the file.</summary>
+    /// <summary>Creates an upload's directory, and removes the device's earlier ones for the file.</summary>
     /// <param name="device">A text that tells the user's devices apart.</param>
     public async Task BeginAsync(string upload, string device)
     {

@@ -9,7 +9,7 @@ namespace Eos.Host.Http;
 /// <summary>The chunks of a complete upload. As a feature of a PUT, they take the place of its body.</summary>
 internal sealed class StoredChunks(PartsFolder folder, List<FileSnapshot> parts)
 {
-    /// <summary>Stores the chunks as the file at the call's path, and removes them unless a retry may succeed.</summary>
+    /// <summary>Stores the chunks at the call's path, and removes them unless a retry may succeed.</summary>
     /// <param name="query">The EOS options for the file.</param>
     public async Task PutAsync(NamespaceCall call, ImmutableSortedDictionary<string, string> query)
     {

@@ -47,9 +47,13 @@ internal static class SyncProperties
 
     /// <summary>Returns an id that stays the same when the entry is renamed, or saved by a sync client.</summary>
     public static string IdOf(Entry entry) =>
-        entry.Kind == EntryKind.Directory
-            ? $"{entry.Id}"
-            : $"{(entry.Origin == default ? new FileId(entry.Id) : entry.Origin).Inode}";
+        entry switch
+        {
+            { Kind: EntryKind.Directory } => $"{entry.Id}",
+            { Sync.Id: { Value: > 0 } saved } => $"{saved.Inode}",
+            { Origin: { Value: > 0 } origin } => $"{origin.Inode}",
+            _ => $"{new FileId(entry.Id).Inode}",
+        };
 
     /// <summary>Returns a checksum as the client prints it, or null if the client does not know its type.</summary>
     public static string? Format(Checksum checksum)

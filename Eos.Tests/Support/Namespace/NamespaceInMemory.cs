@@ -247,6 +247,7 @@ public sealed partial class NamespaceInMemory : IClock
             Uptime = Uptime,
             ConfigurationVersion = Instance.State.Version,
             CountsChanges = HasRoster,
+            NotifiesLinks = HasRoster,
         };
         var decision = Activate(id).Tell(message, facts, gateway);
         foreach (var effect in decision.Effects)
@@ -278,6 +279,11 @@ public sealed partial class NamespaceInMemory : IClock
                     Rows.Scan(NamespaceIndex.Homes, NamespaceIndex.HomeKey(command.Name), default, 1).Rows is [var home]
                     ? Tell(command with { Directory = NamespaceIndex.DirectoryOf(home.Value.Span) })
                     : command.Done();
+            case Effect.NotifyLinks { Command: var note, Links: var links } when !LosesNotices:
+                foreach (var link in links)
+                foreach (var row in Rows.Scan(NamespaceIndex.Files, NamespaceIndex.Key(link), default, 1).Rows)
+                    Tell(note with { Directory = NamespaceIndex.DirectoryOf(row.Value.Span) });
+                return note.Done();
             case TapeNotice notice when !LosesNotices:
                 Assert.IsType<Done>(
                     Do(new TapeDeleteOperation(notice, Head() with { Op = notice.Op }, Facts).RunAsync)

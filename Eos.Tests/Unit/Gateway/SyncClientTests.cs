@@ -173,7 +173,7 @@ public sealed class SyncClientTests
     }
 
     [Fact]
-    public void An_overwrite_by_a_sync_client_keeps_the_inode_and_the_share_and_recycles_the_old_contents()
+    public void An_overwrite_by_a_sync_client_keeps_the_sync_id_and_the_share_and_recycles_the_old_contents()
     {
         const string path = $"{Deep}/f";
         _lab.Run(Ann, $"share add {path} --with=cem");
@@ -191,7 +191,7 @@ public sealed class SyncClientTests
             Eos.Commit(Assert.IsType<Redirect>(Eos.Do(open)), size);
         }
 
-        Assert.Equal((first.Inode, 5ul), (RecordOf(path).Inode, RecordOf(path).Content.Size));
+        Assert.Equal((first.Inode, 5ul), (RecordOf(path).SyncId.Value, RecordOf(path).Content.Size));
         Assert.True(_lab.Reads(Cem, path));
         Assert.Equal([path, path], _lab.Listed(Ann));
         Assert.Equal(["3", "4"], _lab.Run(Ann, "recycle ls").Records.Select(row => row["size"]).Order());
