@@ -283,12 +283,12 @@ public sealed class NextcloudTests(NextcloudSite site) : IClassFixture<Nextcloud
             export OWNCLOUD_{,MIN_,MAX_}CHUNK_SIZE=1000000 OWNCLOUD_PARALLEL_CHUNK=false
             synced gil-1; head -c 20000000 /dev/urandom >gil-1/home/large; touch -d @1000000000 gil-1/home/large
             try_sync gil-1 --uplimit 1000 &
-            soon grep 'chunking-[0-9]*-20-2' gil-1.log; kill -9 $(pgrep -P $!); wait
+            soon grep 'uploads/gil/[0-9]*/00003' gil-1.log; kill -9 $(pgrep -P $!); wait
             fails 404 dav gil /my/home/large -I
 
             synced gil-1
-            chunks=" $(requests gil-1 | grep -oP 'chunking-\d+-20-\K\d+' | xargs)"
-            has ' 18 19' "$chunks"; [[ $chunks != *' 0 '* ]]
+            chunks=" $(requests gil-1 | grep -oP 'uploads/gil/\d+/0*\K\d+' | xargs)"
+            has ' 19 20' "$chunks"; [[ $chunks != *' 1 '* ]]
             dav gil /my/home/large | cmp - gil-1/home/large
             has 1000000000 "$(field gil large mtime)"
 
