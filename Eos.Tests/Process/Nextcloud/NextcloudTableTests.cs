@@ -6,10 +6,18 @@ namespace Eos.Tests.Processes;
 /// <summary>Runs <c>Support/Sync/table.py</c>, which crosses changes on a laptop with those in Eos.</summary>
 public sealed class NextcloudTableTests(ITestOutputHelper output)
 {
+    /// <summary>Divides the table, so that each half ends in time on a busy machine.</summary>
+    private const string KeepingChanges = "none|edit|add-inside|new-[^/]+|close|open|read-only";
+
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(14);
 
     [NextcloudFact]
-    public Task No_pair_of_changes_loses_a_save_publishes_a_private_one_or_stops_the_client() => RunTableAsync();
+    public Task No_save_is_lost_or_published_while_the_instance_adds_edits_closes_or_opens_entries() =>
+        RunTableAsync("--only", $"/({KeepingChanges})$");
+
+    [NextcloudFact]
+    public Task No_save_is_lost_or_published_while_the_instance_removes_or_moves_entries() =>
+        RunTableAsync("--only", $"/(?!({KeepingChanges})$)[^/]+$");
 
     [NextcloudFact]
     public async Task A_laptop_of_the_last_release_loses_and_publishes_nothing_in_the_upgrade()

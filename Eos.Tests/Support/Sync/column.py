@@ -86,7 +86,7 @@ class Column:
         self._run_commands()
         self._last_change = time.monotonic()
 
-        labels = ["first", "second"] if self.change.on_second_laptop else ["first"]
+        labels = ["first", "second"] if self.change.second_laptop else ["first"]
         self._laptops = [
             Laptop(site.client, site.laptops / name, site.logs, self.user, site.passwords[name])
             for name in (f"{self.user}-{label}" for label in labels)
@@ -103,12 +103,9 @@ class Column:
         for pair, folder in self._folders.items():
             local = self._open(self._laptops[0], pair)
             pair.on_laptop.apply(local)
-            if self.change.on_second_laptop:
-                self.change.on_second_laptop(self._open(self._laptops[1], pair))
             self.change.apply(folder)
             if self.change.makes_secret is not None:
-                for save in [*local.saves_in_entry, *folder.find_saves("a").values()]:
-                    save.is_secret = self.change.makes_secret and not save.is_hidden
+                self._mark_entry(pair, local)
         self._run_commands()
         if self.change.ends_access:
             share = self._areas["share"]
@@ -129,7 +126,12 @@ class Column:
                 for save in local.saves_in_entry:
                     save.is_secret &= self.change.makes_secret is not False
 
-        laptops = reversed(self._laptops) if self.change.second_syncs_first else self._laptops
+        second = self.change.second_laptop
+        if second and second.moves_before == self.syncs:
+            for pair in self.pairs:
+                self._open(self._laptops[1], pair).move_subfolder_out()
+
+        laptops = reversed(self._laptops) if second and second.syncs_first else self._laptops
         syncs = [laptop.sync(f"{self.syncs:02}") for laptop in laptops]
         self._is_idle = all(sync.is_idle for sync in syncs)
         for sync in syncs:
@@ -141,8 +143,9 @@ class Column:
 
     def settle(self) -> None:
         """Syncs until nothing changes any more, and then compares the laptops with the instance."""
-        last_save = max((pair.late[1] for pair in self.pairs if pair.late), default=1)
-        while self.syncs < last_save or not self._is_settled():
+        second = self.change.second_laptop
+        last_change = max([second.moves_before if second else 1, *(pair.late[1] for pair in self.pairs if pair.late)])
+        while self.syncs < last_change or not self._is_settled():
             if self.syncs == MAX_SYNCS:
                 self._report_restless()
                 break
@@ -154,6 +157,16 @@ class Column:
                 pair.report("stuck", difference, f"after {self.syncs} syncs")
         if self.change.name == "none" and self.pairs[0].timing == "current":
             self._check_open_files()
+
+    def _mark_entry(self, pair: Pair, local: LaptopFolder) -> None:
+        """Records which saves become private or open with the entry. A file that replaces an open one stays open."""
+        saves = [*local.saves_in_entry, *self._folders[pair].find_saves("a").values()]
+        if not self.change.makes_secret:
+            for save in [*saves, *local.find_saves_at_entry()]:
+                save.is_secret = False
+        elif pair.on_laptop.name != "rename-onto-other":
+            for save in saves:
+                save.is_secret = not save.is_hidden
 
     def _is_settled(self) -> bool:
         if self._has_stopped:

@@ -3,7 +3,6 @@
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from laptop_changes import LaptopFolder
 from node import WebDav
 from saves import Save, Saves
 from trees import Tree
@@ -89,6 +88,17 @@ class InstanceFolder:
 
 
 @dataclass(frozen=True)
+class SecondLaptop:
+    """The user's other laptop, on which she moves `a/sub` out of `a`."""
+
+    # In each round, it syncs before the first laptop instead of after it.
+    syncs_first: bool
+
+    # The move precedes this round.
+    moves_before: int
+
+
+@dataclass(frozen=True)
 class InstanceChange:
     name: str
     apply: Callable[[InstanceFolder], object] = lambda _: None
@@ -109,9 +119,7 @@ class InstanceChange:
     # The user leaves the team, and the share ends.
     ends_access: bool = False
 
-    # The user has a second laptop with this change, which syncs before or after the first in each round.
-    on_second_laptop: Callable[[LaptopFolder], object] | None = None
-    second_syncs_first: bool = False
+    second_laptop: SecondLaptop | None = None
 
 
 def _create_hidden(folder: InstanceFolder, path: str) -> None:
@@ -153,20 +161,16 @@ def _is_open(tree: Tree) -> bool:
     return not tree.is_private
 
 
-def _is_nested(tree: Tree) -> bool:
-    return tree.main_file == "a/sub/x"
-
-
-def _with_second_laptop(name: str, apply: Callable[[InstanceFolder], object]) -> list[InstanceChange]:
+def _with_second_laptop(name: str, apply: Callable[[InstanceFolder], object], rounds: int) -> list[InstanceChange]:
     return [
         InstanceChange(
-            f"{name}-and-subfolder-moved-by-{order}-laptop",
+            f"{name}+{order}-laptop-moves-subfolder-{number}",
             apply,
-            _is_nested,
-            on_second_laptop=lambda folder: (folder.a / "sub").rename(folder.top / "moved"),
-            second_syncs_first=order == "earlier",
+            lambda tree: tree.is_nested,
+            second_laptop=SecondLaptop(syncs_first=order == "earlier", moves_before=number),
         )
         for order in ("earlier", "later")
+        for number in range(1, rounds + 1)
     ]
 
 
@@ -191,6 +195,6 @@ INSTANCE_CHANGES = [
     InstanceChange("hide", lambda f: f.hide("a"), _is_open, is_colleagues=True, may_refuse=True, removes=True),
     InstanceChange("read-only", _make_read_only, _is_open, is_colleagues=True, may_refuse=True),
     InstanceChange("end-access", may_refuse=True, ends_access=True, removes=True),
-    *_with_second_laptop("delete", InstanceFolder.delete),
-    *_with_second_laptop("rename-away", lambda f: f.rename("a", "z")),
+    *_with_second_laptop("delete", InstanceFolder.delete, rounds=2),
+    *_with_second_laptop("rename-away", lambda f: f.rename("a", "z"), rounds=1),
 ]

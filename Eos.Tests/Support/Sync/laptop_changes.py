@@ -76,6 +76,15 @@ class LaptopFolder:
         (self.top / PRIVATE_FILES).mkdir(exist_ok=True)
         return self.a.rename(self.top / PRIVATE_FILES / "a")
 
+    def find_saves_at_entry(self) -> list[Save]:
+        """The client takes whatever has the entry's path for the entry."""
+        return self._find_saves(self.a)
+
+    def move_subfolder_out(self) -> None:
+        """Leaves alone what earlier syncs have removed or made private."""
+        if (self.top / "a/sub").is_dir():
+            (self.top / "a/sub").rename(self.top / "moved")
+
     def save_late(self, kind: str, sync: int) -> None:
         """Edits every file, or creates one in every folder, whatever the syncs so far have left."""
         for path in sorted(self.top.rglob("[!.]*")):
@@ -166,6 +175,7 @@ LAPTOP_CHANGES = [
     LaptopChange("none", lambda _: None),
     LaptopChange("edit", lambda f: f.edit(f.a)),
     LaptopChange("add-inside", lambda f: f.saves_in_entry.append(f.save_beside(f.a / "new")), lambda t: t.is_folder),
+    LaptopChange("add-in-subfolder", lambda f: f.saves_in_entry.append(f.save(f.a / "sub/new")), lambda t: t.is_nested),
     LaptopChange("save-as", lambda f: f.save_beside(f.b), is_beside=True),
     LaptopChange("save-by-rename", _save_by_rename, _is_file),
     LaptopChange("new-folder", lambda f: f.save_beside(f.b / "new"), is_beside=True),

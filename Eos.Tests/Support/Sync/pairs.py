@@ -121,6 +121,8 @@ def _is_in_default_table(pair: Pair) -> bool:
     turn = row + TREES.index(pair.tree) + INSTANCE_CHANGES.index(pair.in_instance)
     if pair.on_laptop.is_beside and pair.tree.is_folder:
         return False
+    if pair.in_instance.second_laptop and pair.on_laptop.name not in ("edit", "add-in-subfolder", "rename-and-edit"):
+        return False
     if pair.late:
         is_plain = pair.on_laptop.name == "none" and pair.late[0] == "new" and not pair.tree.is_private
         if not (is_plain and (pair.in_instance.removes or pair.in_instance.makes_secret)):

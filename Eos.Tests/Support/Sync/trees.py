@@ -19,6 +19,10 @@ class Tree:
         return "a" not in self.files
 
     @property
+    def is_nested(self) -> bool:
+        return self.main_file.startswith("a/sub/")
+
+    @property
     def is_private(self) -> bool:
         return "a" in self.private
 
