@@ -33,8 +33,7 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
 
     public DirectoryActor(DirectoryId id, DirectoryParts parts)
     {
-        _id = id;
-        _dependencies = parts;
+        (_id, _dependencies) = (id, parts);
         var plugins = PersistencePlugins.Find(Context.System);
         JournalPluginId = plugins.Journal;
         SnapshotPluginId = plugins.Snapshots;

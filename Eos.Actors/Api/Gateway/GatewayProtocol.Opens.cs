@@ -35,7 +35,7 @@ public static partial class GatewayProtocol
         [Field(7)]
         public ImmutableSortedDictionary<string, string> Options { get; init; } = NoOptions;
 
-        [Field(9, 10, 21, 20, After = 8)]
+        [Field(9, 10, 21, 20, 190, After = 8)]
         internal UploadIntent Intent { get; init; } = new();
 
         [Field(30, 22, 34, After = 20)]
@@ -50,10 +50,6 @@ public static partial class GatewayProtocol
         [Field(32, 33, 37, 120, 170)]
         internal Publication Publication { get; init; } = new();
 
-        /// <summary>The final size of a running upload, for which a trial reserves quota; otherwise 0.</summary>
-        [Field(190)]
-        internal ulong FinalSize { get; init; }
-
         internal static Refusal ResentError { get; } =
             new(Errno.Exists, "an earlier attempt has stored the file") { Reason = ErrorReason.AlreadyStored };
 
@@ -61,7 +57,11 @@ public static partial class GatewayProtocol
 
         internal OpenWrite AsTrial() => this with { Intent = Intent with { IsTrial = true } };
 
-        internal OpenWrite AsQuotaCheck(ulong finalSize) => AsTrial() with { FinalSize = finalSize };
+        internal OpenWrite AsQuotaCheck(ulong finalSize) =>
+            this with
+            {
+                Intent = Intent with { IsTrial = true, FinalSize = finalSize },
+            };
 
         /// <summary>Returns a request that first ends the unfinished upload with the given capability.</summary>
         internal OpenWrite Abandoning(string capability)
@@ -84,6 +84,9 @@ public static partial class GatewayProtocol
 
         /// <summary>Whether to only check permissions and return <see cref="Done"/> without opening.</summary>
         public bool IsTrial { get; init; }
+
+        /// <summary>The final size of a running upload, for which a trial reserves quota; otherwise 0.</summary>
+        public ulong FinalSize { get; init; }
     }
 
     /// <summary>Says where an upload's file gets its metadata from, instead of the defaults.</summary>

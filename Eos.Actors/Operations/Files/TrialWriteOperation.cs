@@ -27,7 +27,7 @@ internal sealed class TrialWriteOperation(EosPath path, OpenWrite request, Virtu
         {
             ChildEntry => Refuse(Errno.IsADirectory, $"{path}: is a directory"),
             not null when !request.Overwrite => Refuse(Errno.Exists, $"{path}: file exists"),
-            _ when request.FinalSize > 0 => await ReserveQuotaAsync(real),
+            _ when request.Intent.FinalSize > 0 => await ReserveQuotaAsync(real),
             _ => new Done(Op),
         };
     }
@@ -49,7 +49,7 @@ internal sealed class TrialWriteOperation(EosPath path, OpenWrite request, Virtu
         var (exceeded, _) = await Quota.AskQuotaAsync(
             directory,
             choice.Space,
-            choice.Layout.PhysicalOf(request.FinalSize),
+            choice.Layout.PhysicalOf(request.Intent.FinalSize),
             real.Name,
             replaces: request.Overwrite && !keepsOld,
             files: 0,

@@ -58,7 +58,8 @@ internal static partial class ChunkedUploads
     public static async Task<uint> RequireOwnerAsync(NamespaceCall call, PartsFolder upload)
     {
         var owner = await OwnerOfAsync(upload.Folder);
-        return owner == await OwnerOfAsync(upload.At.Bucket) || owner == await call.UidAsync()
+        var ownerOfParent = await OwnerOfAsync(upload.At.Bucket);
+        return owner == ownerOfParent || owner == await call.UidAsync()
             ? owner
             : throw new EosException(Errno.NotPermitted, $"{upload.Folder} belongs to another user");
 

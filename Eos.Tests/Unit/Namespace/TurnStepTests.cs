@@ -108,6 +108,20 @@ public sealed class TurnStepTests
         Assert.Empty(State.Entries.All);
     }
 
+    [Fact, Trait(Step, "LinkNotices.Add")]
+    public void The_change_of_a_file_queues_a_notice_for_its_hard_link_in_another_directory()
+    {
+        _eos.HasRoster = true;
+        _eos.Put(F);
+        _eos.Must(h => new MakeDirectory(h, $"{D}/other", false, 0x1ff));
+        _eos.Must(h => new MountProtocol.MakeHardLink(h, F, $"{D}/other/g"));
+        _eos.LosesNotices = true;
+
+        _eos.Must(h => new ChangeMode(h, F, Modes.Parse("600")));
+
+        Assert.Single(Assert.Single(State.Outbox).Value.ChangedLinks);
+    }
+
     [Fact, Trait(Step, "SaveRules.Add")]
     public void A_new_file_takes_the_share_id_of_the_file_that_it_replaces()
     {
