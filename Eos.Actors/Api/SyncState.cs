@@ -22,7 +22,7 @@ internal enum SyncRights
 [Wire("sync-state")]
 internal sealed partial record SyncState([Field(1)] string Tag, [Field(2)] SyncRights Rights)
 {
-    /// <summary>Whether the entry is private.</summary>
+    /// <summary>Whether the entry has fewer readers than a new one beside it would have, apart from shares.</summary>
     [Field(3)]
     public bool IsPrivate { get; init; }
 

@@ -35,9 +35,22 @@ internal sealed class TopFolder(IReadOnlyList<TopFolderItem> items)
 
     public IReadOnlyList<TopFolderItem> Items => items;
 
+    /// <summary>
+    /// Whether the instance has been restored, or has had a mirror promoted. Only sync clients get it.
+    /// </summary>
+    public bool IsRestored { get; private init; }
+
+    /// <summary>The instance's format, which only sync clients get. Otherwise 0.</summary>
+    public int Format { get; private init; }
+
     /// <summary>Parses the response to <c>share top</c>.</summary>
     public static TopFolder Of(Report report) =>
-        new([.. report.Records.Select(ItemOf)]) { Epoch = report.Lines.FirstOrDefault() };
+        new([.. report.Records.Select(ItemOf)])
+        {
+            Epoch = report.Lines.FirstOrDefault(),
+            Format = Digits.Parse<int>(report.Lines.ElementAtOrDefault(1)) ?? 0,
+            IsRestored = report.Lines.ElementAtOrDefault(2) == bool.TrueString,
+        };
 
     public static bool IsWithin(string path, string top) =>
         path.StartsWith(top, StringComparison.Ordinal) && (path.Length == top.Length || path[top.Length] == '/');

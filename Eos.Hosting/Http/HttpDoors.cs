@@ -203,6 +203,7 @@ public sealed class HttpDoors : IAsyncDisposable
         var accounts = _accounts = new AccountLogins(settings, client, loginLog);
         if (accounts.HasSingleSignOn)
             _ = new ProviderWatch(accounts, client, loginLog).RunAsync(server.Lifetime.ApplicationStopping);
+        _ = SyncDevices.RunExpiryAsync(() => Devices, server.Lifetime.ApplicationStopping);
         var login = new LoginEndpoint(accounts, Certificate?.Authority);
         var console = commands is null
             ? null

@@ -70,7 +70,11 @@ internal sealed record NamespaceCall(HttpContext Http, EosClient Client, string 
         path == top || path.StartsWith(Join(top, ""), StringComparison.Ordinal);
 
     /// <summary>Returns the URL path by which the client knows a real path.</summary>
-    public string UrlOf(string path) => Alias?.NameOf(path) ?? path;
+    public string UrlOf(string path)
+    {
+        var url = Alias?.NameOf(path) ?? path;
+        return Device?.UrlOf(url) ?? url;
+    }
 
     public IAsyncEnumerable<Entry> ListAsync(bool detailed) => TopEntries ?? Client.ListAsync(Name, detailed, Cancel);
 

@@ -102,11 +102,14 @@ internal sealed class NamespaceEndpoint(
         CheckQuery(http.Request);
         var conditions = IfHeader.Parse(http.Request.Headers["If"].ToString());
         var meant = http.Request.Query[LogicalName].ToString();
-        var credentials = await logins.ReadAsync(http) with
+        var credentials = await logins.ReadAsync(http);
+        var isSync = meant.Length == 0 && SyncRequests.Serves(path);
+        var device = isSync && SyncRequests.IsDesktopClient(http.Request) ? FindDevice(credentials) : null;
+        credentials = credentials with
         {
             LockIds = conditions.LockIds,
-            HasNoModes = true,
-            IsSyncClient = meant.Length == 0 && SyncRequests.Serves(path),
+            HasNoModes = device is null, // A device chooses them by its paths.
+            IsSyncClient = isSync,
         };
         if (credentials.IsSyncClient)
         {
@@ -120,12 +123,8 @@ internal sealed class NamespaceEndpoint(
             meant.Length > 0 ? meant : path,
             isDav
         );
-        if (
-            call.IsSync
-            && SyncRequests.IsDesktopClient(http.Request)
-            && Devices()?.Find(credentials.Login) is { } device
-        )
-            await new DeviceRequest(call, device).RunAsync(ResolveAndServeAsync);
+        if (device is not null)
+            await new DeviceRequest(call, device, ResolveAndServeAsync).RunAsync();
         else
             await ResolveAndServeAsync(call);
 
@@ -140,6 +139,13 @@ internal sealed class NamespaceEndpoint(
                 await SyncRequests.FinishAsync(call);
         }
     }
+
+    /// <summary>Only its own password tells which folders a laptop has, so no other login may sync.</summary>
+    private SyncDevice? FindDevice(CallerCredentials credentials) =>
+        Devices() is { } devices
+            ? devices.Find(credentials.Login)
+                ?? throw new EosException(Errno.AccessDenied, "a sync client must log in with its own WebDAV password")
+            : null;
 
     private Task DispatchAsync(NamespaceCall call) =>
         call.Request.Method switch
@@ -285,8 +291,7 @@ internal sealed class NamespaceEndpoint(
             await Preconditions.CheckAsync(call);
         try
         {
-            var mode = call.Device is { } device ? await device.FindFolderModeAsync() : null;
-            await call.Client.MakeDirectoryAsync(call.Path, mode: mode, cancel: call.Cancel);
+            await call.Client.MakeDirectoryAsync(call.Path, cancel: call.Cancel);
         }
         catch (EosException there) when (there.Why == Errno.Exists && !isForNew)
         {

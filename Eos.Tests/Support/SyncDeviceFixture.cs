@@ -85,25 +85,38 @@ public abstract class SyncDeviceFixture : IAsyncLifetime, IInstanceBook, IClock
         }
     }
 
-    private protected Task<string?> LocateAsync(ulong id) =>
-        Task.FromResult<string?>(Tree.FirstOrDefault(one => one.Value == id).Key);
+    private protected static LaptopPath At(string path) => new(path);
 
-    /// <summary>Returns the tags of the listed subfolders by name.</summary>
-    private protected async Task<Dictionary<string, string>> ListAsync(string path)
+    private protected async Task<FolderState?> StateOfAsync(string path) =>
+        (await Device.Folders.FindAsync(At(path)))?.State;
+
+    /// <summary>Lists a folder as a client does, and returns its entries by name.</summary>
+    private protected async Task<Dictionary<string, Entry>> ListAsync(string path, params Entry[] files)
     {
         Now += TimeSpan.FromMilliseconds(1);
+        var folder = await Device.Folders.FindAsync(At(path));
+        await Device.Folders.AdvanceAsync(At(path), now => now.AfterListing());
+        if (folder is { IsListedAsFile: true })
+            return [];
+
         var entries = Tree.Where(one => ParentOf(one.Key) == path)
             .Select(one => Folder(one.Key[(path.Length + 1)..], one.Value));
         return await Device
-            .Folders.ListAsync(path, path == "" || Tree.ContainsKey(path), entries.ToAsyncEnumerable(), LocateAsync)
-            .ToDictionaryAsync(entry => entry.Name, entry => entry.Sync!.Tag);
+            .Folders.ListAsync(At(path), entries.Concat(files).ToAsyncEnumerable(), id =>
+                Task.FromResult(Tree.ContainsValue(id))
+            )
+            .ToDictionaryAsync(entry => entry.Name);
     }
 
-    private protected async Task<int> CountListingsAsync(string path, string name)
+    private protected async Task<string> TagOfAsync(string path) =>
+        (await ListAsync(ParentOf(path)))[At(path).Name].Sync!.Tag;
+
+    /// <summary>Lists a folder until it lacks a name, and returns a letter for each listing: folder or file.</summary>
+    private protected async Task<string> WatchAsync(string path, string name, int max = 100)
     {
-        var count = 0;
-        while (count < 100 && (await ListAsync(path)).ContainsKey(name))
-            count++;
-        return count;
+        var kinds = "";
+        while (kinds.Length < max && (await ListAsync(path)).GetValueOrDefault(name) is { } entry)
+            kinds += entry.Kind == EntryKind.Directory ? "d" : "f";
+        return kinds;
     }
 }

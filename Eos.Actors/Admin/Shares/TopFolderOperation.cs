@@ -9,8 +9,9 @@ namespace Eos.Admin;
 
 /// <summary>
 /// Implements <c>share top [NAME]</c>, which returns the items of the caller's <see cref="TopFolder"/> at, above or
-/// below a name. WebDAV sends it for each request, so it resolves no others. A sync client also gets the
-/// <see cref="SyncEpoch"/> as a line, and the tags and sizes of the items below the name.
+/// below a name. WebDAV sends it for each request, so it resolves no others. A sync client also gets the tags and
+/// sizes of the items below the name, and as lines the <see cref="SyncEpoch"/>, the format, and whether there was a
+/// restore.
 /// </summary>
 internal sealed class TopFolderOperation(AdminFacts admin, OperationFacts facts) : ShareOperation(admin, facts)
 {
@@ -66,7 +67,12 @@ internal sealed class TopFolderOperation(AdminFacts admin, OperationFacts facts)
                 return end;
         }
 
-        return AdminOperation.Part(Admin, Facts, [.. records], IsForSync ? [epoch] : []);
+        return AdminOperation.Part(
+            Admin,
+            Facts,
+            [.. records],
+            IsForSync ? [epoch, $"{Facts.Format}", $"{SyncEpoch.IsRestored(Facts)}"] : []
+        );
     }
 
     private async Task<Result<Entry>> StatAsync(TopFolderItem item)

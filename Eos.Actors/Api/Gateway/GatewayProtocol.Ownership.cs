@@ -32,12 +32,6 @@ public static partial class GatewayProtocol
         [Field(40)]
         internal uint SetIds { get; init; }
 
-        /// <summary>Whether to make a sync client's upload private instead of setting the mode.</summary>
-        [Field(41)]
-        internal bool ClosesUpload { get; init; }
-
-        bool IOwnershipRequest.OfLink => ClosesUpload;
-
         string IRequest.Command => "Chmod";
     }
 

@@ -54,8 +54,7 @@ internal sealed class CopiedPermissions(Head head, VirtualIdentity who, Operatio
         && OwnershipRules.OwnerOfNew(Caller, target).Uid != Caller.Uid
             ? new(
                 Errno.AccessDenied,
-                $"{name}: may be one of your private files, and new files here belong to the folder's owner; "
-                    + "to upload it anyway, rename it in a few minutes"
+                $"{name}: cannot be stored private, because new files here belong to the folder's owner"
             )
             : null;
 

@@ -44,8 +44,6 @@ public sealed class OwnershipOperation(IOwnershipRequest request, VirtualIdentit
         var file = found as FoundFile;
         if (Authorize(file is null ? EntryAction.ChangeDirectory : EntryAction.Touch, found.Path) is { } denied)
             return Refuse(denied, path);
-        if (request is ChangeMode { ClosesUpload: true })
-            return await Saves.CloseUploadAsync(found, path) ?? new Done(Op);
         var directory = (found as FoundDirectory)?.Record;
         if (directory is not null && CheckDirectory(directory) is { } blocked)
             return Refuse(blocked, path);

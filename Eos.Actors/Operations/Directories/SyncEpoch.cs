@@ -46,10 +46,19 @@ internal static class SyncEpoch
             state = changed.State;
         }
 
-        var trees = state.Section(TreeSettings.Section);
-        return MirrorKeys.Digest($"{state[Section, Key]} {Terms.GetValue(trees, _ => TermsOf(trees))}");
+        return MirrorKeys.Digest($"{state[Section, Key]} {CachedTermsOf(state)}");
 
         bool IsCurrent(InstanceState now) => now[Section, Key]?.StartsWith(restores, StringComparison.Ordinal) == true;
+    }
+
+    /// <summary>Checks whether there has been an earlier epoch.</summary>
+    public static bool IsRestored(OperationFacts facts) =>
+        facts.DeletionPause.Restores > 0 || CachedTermsOf(facts.Instance()).Length > 0;
+
+    private static string CachedTermsOf(InstanceState state)
+    {
+        var trees = state.Section(TreeSettings.Section);
+        return Terms.GetValue(trees, _ => TermsOf(trees));
     }
 
     /// <summary>Lists the terms of the trees that have been promoted.</summary>

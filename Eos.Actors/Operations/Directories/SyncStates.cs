@@ -28,7 +28,7 @@ internal sealed class SyncStates(DirectorySession session)
         {
             FoundFile file => OfFile(file.Above!, file.Entry),
             FoundDirectory { InParent: { Entry: { } entry } parent } directory => WithRightsOnName(
-                OfDirectory(session.Caller, directory.Record, directory.Changes),
+                OfDirectory(session.Caller, parent.Self, directory.Record, directory.Changes),
                 parent.Self,
                 entry
             ),
@@ -102,17 +102,17 @@ internal sealed class SyncStates(DirectorySession session)
         var caller = session.Caller;
         if (place.Shares is { } shares)
             caller = caller with { Shares = [(await shares.StepAsync(place.Path, parent, child)).Next.Scope] };
-        return WithRightsOnName(OfDirectory(caller, record, found?.Changes ?? 0), parent, child);
+        return WithRightsOnName(OfDirectory(caller, parent, record, found?.Changes ?? 0), parent, child);
     }
 
-    private SyncState OfDirectory(Caller caller, DirectoryRecord directory, ulong changes)
+    private SyncState OfDirectory(Caller caller, DirectoryRecord parent, DirectoryRecord directory, ulong changes)
     {
         var rights =
             Check(SyncRights.Read, caller, EntryAction.List, directory, null)
             | Check(SyncRights.Write, caller, EntryAction.Create, directory, null);
         return new(MirrorKeys.Digest($"{_epoch} {directory.Id} {changes} {rights} {Grants}"), rights)
         {
-            IsPrivate = PrivateEntries.IsPrivate(directory),
+            IsPrivate = ReaderGroups.OfDirectory(directory).IsNarrowerThan(ReaderGroups.OfNewDirectory(parent), parent),
         };
     }
 
@@ -122,9 +122,10 @@ internal sealed class SyncStates(DirectorySession session)
             Check(SyncRights.Read, session.Caller, EntryAction.Read, directory, entry)
             | Check(SyncRights.Write, session.Caller, EntryAction.Write, directory, entry);
         var file = entry.File;
+        var ofNew = ReaderGroups.OfNewFile(directory);
         var state = new SyncState($"{file.Id} {file.Content.Generation} {rights}", rights)
         {
-            IsPrivate = PrivateEntries.IsPrivate(directory, file),
+            IsPrivate = ReaderGroups.OfFile(directory, file).IsNarrowerThan(ofNew, directory),
             Id = file.SyncId,
         };
         return WithRightsOnName(state, directory, entry);

@@ -110,7 +110,7 @@ internal sealed class FolderSaves(DirectorySession session)
         return failed;
     }
 
-    public async Task<IFinal?> CloseFileAsync(DirectoryRecord directory, FileEntry entry, EosPath shown)
+    private async Task<IFinal?> CloseFileAsync(DirectoryRecord directory, FileEntry entry, EosPath shown)
     {
         if (entry.File.IsLink || entry.File.IsHardLink || PrivateEntries.IsPrivate(directory, entry.File))
             return null;

@@ -34,12 +34,6 @@ internal sealed class SaveRequests(DirectorySession session)
         return reply is DirectoryProtocol.Done ? null : session.OutcomeOf(reply, path);
     }
 
-    /// <summary>Makes a file private if the caller owns it, even in a directory where modes do not apply.</summary>
-    public async Task<IFinal?> CloseUploadAsync(FoundEntry found, EosPath shown) =>
-        found is FoundFile { Above: { } directory } file && file.Record.Owner.Uid == session.Caller.Uid
-            ? await Folders.CloseFileAsync(directory, file.Entry, shown)
-            : null;
-
     /// <summary>Precedes the creation of a directory, which may be a private document's temporary folder.</summary>
     public async Task<IFinal?> PrepareFolderAsync(DirectoryId parent, EosPath path)
     {

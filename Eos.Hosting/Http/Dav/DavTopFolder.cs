@@ -94,6 +94,9 @@ internal static class DavTopFolder
         return call.Request.Method == "GET" ? DirectoryPages.ListAsync(call) : Task.CompletedTask;
     }
 
+    public static EosException Unchangeable(string path) =>
+        new(Errno.NotPermitted, $"{path}: you can change only what is inside your home, a team or a share");
+
     private static string PrefixOf(string url) => SyncRequests.PrefixOf(url) ?? Prefix;
 
     private static Entry DescribeFolder(TopFolder top, string name) =>
@@ -109,9 +112,6 @@ internal static class DavTopFolder
         && call.Request.Method == "PROPFIND"
         && DavHeaders.Depth(call.Request) == 0
         && SyncRequests.PrefixOf(call.Name) == call.Name;
-
-    private static EosException Unchangeable(string path) =>
-        new(Errno.NotPermitted, $"{path}: you can change only what is inside your home, a team or a share");
 
     /// <returns>The items that concern a URL, and the one at or above it, named as the URL spells it.</returns>
     private static async Task<(TopFolder Top, TopFolderItem? Item)> FindAsync(NamespaceCall call, string url)

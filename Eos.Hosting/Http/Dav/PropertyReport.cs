@@ -46,6 +46,8 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? r
             throw new EosException(Errno.Invalid, $"more than {MaxRequestedProperties} properties were requested");
 
         var depth = DavHeaders.Depth(call.Request) ?? DavHeaders.Infinity;
+        if (call.Device is { } device && depth == 1 && IsForSync(named))
+            await device.Listing.BeginAsync(entry, call.Top!);
         var lists = depth > 0 && entry.Kind == EntryKind.Directory;
         if (lists && depth > 1)
             await SendXmlAsync(
@@ -63,6 +65,9 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? r
             );
     }
 
+    /// <summary>The desktop client's dialogs also list folders, but only a sync asks for ETags.</summary>
+    private static bool IsForSync(IReadOnlyList<XName>? names) => names?.Contains(Dav + "getetag") == true;
+
     private async IAsyncEnumerable<XElement> ReportAsync(Entry top, bool lists)
     {
         if (requested?.Contains(LockDiscovery) != false)
@@ -70,16 +75,14 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? r
                 call,
                 top.Kind == EntryKind.Directory ? call.Name : NamespaceCall.ParentOf(call.Name)
             );
-        yield return await DescribeAsync(call.Name, call.Device?.ForPoll(top) ?? top);
+        yield return await DescribeAsync(call.Name, call.Device?.Listing.Describe(top) ?? top);
         if (!lists)
             yield break;
 
         var entries = call.ListAsync(detailed: true)
             .Where(one => EntryRoles.OfName(one.Name).IsListed() && (!call.IsSync || SyncProperties.IsSynced(one)));
-
-        // The client's dialogs also list folders, but only a sync asks for ETags.
-        if (call.Device is { } device && requested?.Contains(Dav + "getetag") == true)
-            entries = device.CompleteAsync(top, entries);
+        if (call.Device is { } device)
+            entries = device.Listing.ListAsync(top, entries, IsForSync(requested));
         await foreach (var listed in entries)
         {
             var path = NamespaceCall.Join(call.Name, listed.Name);

@@ -34,10 +34,10 @@ internal static class SyncProperties
             yield break;
 
         var name = DavTopFolder.NameOf(url);
-        var isInItem = call.Alias is { } item && item.Name != url;
+        var isInItem = new LaptopPath(name).Parent.IsInItem;
         yield return new(OwnCloud + "id", entry.Id == 0 ? $"0-{MirrorKeys.Digest(name)}" : IdOf(entry));
         yield return new(OwnCloud + "permissions", PermissionsOf(name, entry.Kind, state.Rights, isInItem));
-        yield return new(OwnCloud + "data-fingerprint", call.Top!.Epoch);
+        yield return new(OwnCloud + "data-fingerprint", call.Top!.Epoch + call.Device?.FingerprintSalt);
         yield return new(DavXml.Dav + "getlastmodified", SyncLimits.DateOf(entry.Attributes.Times.Modified.Seconds));
         if (entry.Kind == EntryKind.Directory)
             yield return new(DavXml.Dav + "getetag", $"\"{state.Tag}\"");
@@ -73,7 +73,8 @@ internal static class SyncProperties
     /// </remarks>
     private static string PermissionsOf(string name, EntryKind kind, SyncRights rights, bool isInItem) =>
         string.Concat(
-            name.StartsWith($"{TopFolder.Shared}/", StringComparison.Ordinal) ? "SG" : "G",
+            name.StartsWith($"{TopFolder.Shared}/", StringComparison.Ordinal) ? "S" : "",
+            rights.HasFlag(SyncRights.Read) ? "G" : "",
             isInItem && rights.HasFlag(SyncRights.Delete) ? "D" : "",
             isInItem && rights.HasFlag(SyncRights.Move) ? "NV" : "",
             "CK",

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using Eos.Api;
 using Eos.Client;
@@ -60,23 +59,6 @@ internal static partial class SyncRequests
         return options with { Replaces = replaced, Continues = replaced is not null };
     }
 
-    /// <summary>Makes the upload of a new file as private as the file that it may be a copy of.</summary>
-    public static async Task<ImmutableSortedDictionary<string, string>> AddOriginalAsync(
-        NamespaceCall call,
-        ImmutableSortedDictionary<string, string> query
-    )
-    {
-        if (call.Device is { } device && await device.Privacy.BeginUploadAsync(ChunkedUploads.FileOf(call)))
-            return query.SetItem(CopyOptions.Private, "1");
-        if (!call.IsSync || !ConflictedCopy().IsMatch(ChunkedUploads.FileOf(call)))
-            return query;
-        var original = OriginalOf(ChunkedUploads.FileOf(call));
-        return query.SetItem(CopyOptions.Source, await UnicodeNames.ResolveAsync(call, original));
-    }
-
-    /// <summary>Returns the name of which a name is the conflicted copy, or else that name.</summary>
-    public static string OriginalOf(string name) => ConflictedCopy().Replace(name, "$1$2");
-
     /// <summary>
     /// Rejects the desktop client's deletion of a file that has just changed. The request has no condition, so the
     /// client may not have seen that change. After status 423 it lists the directory and decides again.
@@ -86,10 +68,7 @@ internal static partial class SyncRequests
     {
         if (!call.IsSync || !IsDesktopClient(call.Request))
             return null;
-        var entry = await call.FindAsync(call.Path);
-        if (entry is not null && call.Device is { } device)
-            await device.Privacy.BeginDeletionAsync(entry);
-        if (entry is not { Kind: EntryKind.File } file)
+        if (await call.FindAsync(call.Path) is not { Kind: EntryKind.File } file)
             return null;
 
         if ((SystemClock.Instance.Now - file.Attributes.Times.Changed).Duration() >= UnseenChangeTime)
@@ -139,7 +118,4 @@ internal static partial class SyncRequests
 
     [GeneratedRegex(@"^/remote\.php/(?:webdav|dav/files/[^/]+)(?=/|\z)")]
     private static partial Regex Prefix();
-
-    [GeneratedRegex(@"^(.*) \(conflicted copy [^()/]*\)([^/]*)\z", RegexOptions.Singleline)]
-    private static partial Regex ConflictedCopy();
 }

@@ -49,7 +49,8 @@ internal sealed class ContentsRequests(ContentsRelay relay, ResourceReport repor
             throw new EosException(bad.Why, bad.Text);
         if (call.Path.EndsWith('/'))
             throw new EosException(Errno.IsADirectory, $"{call.Path} names a directory");
-        query = await SyncRequests.AddOriginalAsync(call, query);
+        if (call.Device is { IsPrivateUpload: true })
+            query = query.SetItem(Api.CopyOptions.Private, "1");
         if (call.Http.Features.Get<StoredChunks>() is { } chunks)
         {
             await chunks.PutAsync(call, query);

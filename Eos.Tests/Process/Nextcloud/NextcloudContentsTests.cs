@@ -50,7 +50,7 @@ public sealed class NextcloudContentsTests(NextcloudSite site) : IClassFixture<N
     public Task A_large_file_may_have_the_longest_name() =>
         site.RunAsync(
             """
-            enroll cem; name=$(printf 'n%.0s' {1..255})
+            enroll cem; name=$(printf 'n%.0s' {1..254}) # The client ignores longer ones.
             export OWNCLOUD_{,MIN_,MAX_}CHUNK_SIZE=1000000
             synced cem-1; head -c 3000000 /dev/urandom >cem-1/home/$name; synced cem-1
             dav cem /my/home/$name | cmp - cem-1/home/$name

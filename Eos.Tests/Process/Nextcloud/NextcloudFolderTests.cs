@@ -6,7 +6,7 @@ namespace Eos.Tests.Processes;
 public sealed class NextcloudFolderTests(NextcloudSite site) : IClassFixture<NextcloudSite>
 {
     [NextcloudFact]
-    public Task Changes_in_a_deleted_folder_are_uploaded_to_a_private_folder_and_the_rest_disappears() =>
+    public Task Changes_in_a_deleted_folder_are_uploaded_and_the_rest_disappears() =>
         site.RunAsync(
             """
             enroll ann; enroll bob; admin team add lab ann bob
@@ -20,7 +20,7 @@ public sealed class NextcloudFolderTests(NextcloudSite site) : IClassFixture<Nex
             is 'deep new edited first' "$(cat ann-1/teams/lab/{p/a/b/deep,p/a/new/file,p/edited,stays} | xargs)"
 
             left='p p/a p/a/b p/a/b/deep p/a/new p/a/new/file p/edited stays'
-            soon holds ann-1 teams/lab "$left"; soon holds ann-2 teams/lab "$left"; soon holds bob-1 teams/lab stays
+            soon holds ann-1 teams/lab "$left"; soon holds ann-2 teams/lab "$left"; soon holds bob-1 teams/lab "$left"
             soon is_idle ann-1; soon is_idle bob-1
             """
         );
@@ -60,9 +60,9 @@ public sealed class NextcloudFolderTests(NextcloudSite site) : IClassFixture<Nex
               synced pia-1; [ -d $L/p$n/a ] || continue
               save $L/p$n/a/late $n; saved+=" $n"
             done
-            soon eval 'synced pia-1; test -z "$(find $L -type d -empty)"'; soon is_idle pia-1
-            synced pia-2; is "${saved# }" "$(cat pia-2/home/*/a/late | sort | xargs)"
-            is '1 2 3 4' "${saved# }"; diff -r pia-1/home pia-2/home
+            soon eval 'synced pia-1; test -z "$(find $L -empty)"'; soon is_idle pia-1
+            synced pia-2; is "${saved# }" "$(cat pia-2/home/*/a*/late | sort | xargs)"
+            is '1 2' "${saved# }"; diff -r pia-1/home pia-2/home
             """
         );
 
@@ -74,11 +74,11 @@ public sealed class NextcloudFolderTests(NextcloudSite site) : IClassFixture<Nex
             synced quy-1; save quy-1/home/p/f first; synced quy-1
             as quy eos share add $H/p --with rob --write; soon gets rob-1 shared/quy/p/f first; soon is_idle rob-1
             as quy eos share rm $H/p --with rob; soon loses rob-1 shared/quy/p/f
-            synced rob-1 rob-1 rob-1; test -d $S/quy/p; save $S/quy/p/late late
+            synced rob-1; test -d $S/quy/p; save $S/quy/p/late late
 
             for _ in {1..14}; do ! try_sync rob-1 || exit 1; done
-            keys rob; ! try_sync rob-1 || exit 1
-            mv $S/quy*/p/late rob-1/home
+            keys rob; soon eval '! try_sync rob-1'
+            mv $S/quy*/p*/late rob-1/home
             soon holds rob-1 shared ''; is late "$(dav rob /my/home/late)"
             """
         );
@@ -148,7 +148,7 @@ public sealed class NextcloudFolderTests(NextcloudSite site) : IClassFixture<Nex
             for name in again file outer/inner taken.txt; do as ida eos share close $T/$name; done
             sleep 4; synced ida-1 # For the ETags.
 
-            for file in again/a/f again/new/f file/a/f taken.txt; do save $L/$file secret; done
+            for file in again/a/f again/new/f file/a/f taken.txt; do save "$L/Private files/$file" secret; done
             as ida eos rm -r $T/{again,file,outer,taken.txt}; as jon eos mkdir -p $T/again/a
             echo open >text; for name in file outer taken.txt; do dav jon /my/teams/crew/$name -T text; done
             soon eval 'try_sync ida-1; try_sync ida-2; [ "$(grep -rl secret ida-2/teams | wc -l)" = 4 ]'
@@ -204,9 +204,11 @@ public sealed class NextcloudFolderTests(NextcloudSite site) : IClassFixture<Nex
             round=0
             for next in second first third second; do
               round=$((round + 1)); save $L/$round/a/f first; save $L/$round.txt first; synced max-2
-              as max eos share close $T/$round.txt; sleep 4; synced max-2 # For the ETags.
+              as max eos share close $T/$round.txt; soon gets max-2 "teams/pair/Private files/$round.txt" first
+              soon is_idle max-2
 
-              save $L/$round/a/f edited; save $L/$round.txt secret; as max eos rm -r $T/$round{,.txt}; sleep 4
+              save $L/$round/a/f edited; save "$L/Private files/$round.txt" secret
+              as max eos rm -r $T/$round{,.txt}; sleep 4
               use $next; synced max-2
               is 'edited secret' "$(dav max /my/teams/pair/$round/a/f) $(dav max /my/teams/pair/$round.txt)"
               fails 403 dav nia /my/teams/pair/$round.txt

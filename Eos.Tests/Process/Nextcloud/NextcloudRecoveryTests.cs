@@ -41,6 +41,28 @@ public sealed class NextcloudRecoveryTests(NextcloudSite site) : IClassFixture<N
         );
 
     [NextcloudFact]
+    public Task A_laptop_keeps_the_files_of_a_team_that_the_backup_lacks_until_it_can_upload_them() =>
+        site.RunAsync(
+            """
+            enroll dan; synced dan-1; L=dan-1/teams/late
+            backup=$(admin backup --folder /var/lib/eos/saved | grep -oP 'success: \K\S+')
+            admin team add late dan; soon eval 'synced dan-1; test -d $L'
+            save $L/plan plan; save $L/data/table table; synced dan-1; save $L/data/unsent unsent
+
+            on host1 systemctl stop eos; on host1 rm -r /var/lib/eos/qdb
+            on host1 sudo -u eos eos restore $backup --data /var/lib/eos --cluster dev-3
+            on host1 systemctl start eos; soon property dan '' getetag
+            for _ in {1..14}; do try_sync dan-1 || true; done
+            is 'data data/table data/unsent plan' "$(tree_of $L)"
+            save dan-1/home/other other; soon eval 'try_sync dan-1; dav dan /my/home/other'
+
+            admin team add late dan
+            soon eval 'try_sync dan-1; holds dan-2 teams/late "data data/table data/unsent plan"'
+            soon is_idle dan-1; diff -r dan-{1,2}/teams
+            """
+        );
+
+    [NextcloudFact]
     public Task After_a_switch_to_the_mirror_a_laptop_keeps_its_newer_files() =>
         site.RunAsync(
             """

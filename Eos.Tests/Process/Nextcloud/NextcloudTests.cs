@@ -49,8 +49,9 @@ public sealed class NextcloudTests(NextcloudSite site) : IClassFixture<Nextcloud
             fails 400 dav ann /remote.php/webdav/home/wrong -T excluded -H 'OC-Checksum: Adler32:2'
 
             as ann eos share add $H/a/paper --with bob; as ann eos share close $H/a/diary
+            soon gets ann-1 'home/a/Private files/diary' first
             id=$(property ann home/a/paper oc:id) mode=$(field ann a/diary mode)
-            save ann-1/home/a/paper second; save ann-1/home/a/diary second; synced ann-1
+            save ann-1/home/a/paper second; save 'ann-1/home/a/Private files/diary' second; synced ann-1
             is "$id $mode" "$(property ann home/a/paper oc:id) $(field ann a/diary mode)"
             soon gets bob-1 shared/ann/paper second
             is 'diary paper' "$(binned ann)"
@@ -157,7 +158,7 @@ public sealed class NextcloudTests(NextcloudSite site) : IClassFixture<Nextcloud
 
             admin user disable eva; soon refused 40 property eva '' getetag
             ! try_sync eva-1 || exit 1
-            is 'text edited' "$(cat eva-1/home/p/q/closed eva-1/teams/lab/open | xargs)"
+            is 'text edited' "$(cat eva-1/home/p/q/Private*/closed eva-1/teams/lab/open | xargs)"
             """
         );
 
@@ -169,59 +170,17 @@ public sealed class NextcloudTests(NextcloudSite site) : IClassFixture<Nextcloud
             export OWNCLOUD_{,MIN_,MAX_}CHUNK_SIZE=1000000
             synced ida-1; for name in open.txt small.txt large; do save ida-1/home/d/$name first; done; synced ida-1
             as ida eos share close $H/d/small.txt; as ida eos share close $H/d/large
-            as ida eos share add $H/d --with jon; soon gets ida-2 home/d/large first
+            as ida eos share add $H/d --with jon; P='home/d/Private files'
+            for laptop in ida-1 ida-2; do soon gets $laptop "$P/large" first; soon is_idle $laptop; done
 
             for laptop in ida-1 ida-2; do
-              save $laptop/home/d/open.txt $laptop; save $laptop/home/d/small.txt $laptop
-              head -c 3000000 /dev/urandom >$laptop/home/d/large
+              save $laptop/home/d/open.txt $laptop; save "$laptop/$P/small.txt" $laptop
+              head -c 3000000 /dev/urandom >"$laptop/$P/large"
             done
             synced ida-1
             soon eval 'try_sync ida-2; [ "$(as ida eos ls $H/d | grep -c conflicted)" = 3 ]'
             soon eval 'synced jon-1; ls jon-1/shared/ida/d/open*conflicted*'
             is '' "$(ls jon-1/shared/ida/d | grep -v ^open)"
-            """
-        );
-
-    [NextcloudFact]
-    public Task A_private_file_that_is_renamed_and_changed_between_two_syncs_stays_private() =>
-        site.RunAsync(
-            """
-            enroll pia; enroll rob; H=/eos/dev/home/pia
-            export OWNCLOUD_{,MIN_,MAX_}CHUNK_SIZE=1000000
-            synced pia-1; for name in m.first m.last m.large; do save pia-1/home/d/$name private; done; synced pia-1
-            for name in m.first m.last m.large; do as pia eos share close $H/d/$name; done
-            as pia eos share add $H/d --with rob
-            sleep 10; synced pia-1 # Eos rejects the deletion of a file that has just changed.
-
-            cd pia-1/home/d
-            mv m.first a.first; mv m.last z.last; mv m.large z.large; save ./open.txt open
-            echo more | tee -a a.first >>z.last; head -c 3000000 /dev/urandom >>z.large
-            cd ../../..; synced pia-1
-            is 'a.first open.txt z.large z.last' "$(as pia eos ls $H/d | xargs)"
-            soon gets rob-1 shared/pia/d/open.txt open
-            is open.txt "$(ls rob-1/shared/pia/d)"
-            """
-        );
-
-    [NextcloudFact]
-    public Task A_changed_private_file_stays_private_if_the_laptop_moves_it_or_the_instance_has_lost_it() =>
-        site.RunAsync(
-            """
-            enroll sam; enroll tim; H=/eos/dev/home/sam; names='moved.a large.b deleted.c opened.d early.e'
-            export OWNCLOUD_{,MIN_,MAX_}CHUNK_SIZE=1000000
-            synced sam-1; for name in $names; do save sam-1/home/d/$name private; done; mkdir sam-1/home/d/e
-            synced sam-1; for name in $names; do as sam eos share close $H/d/$name; done
-            as sam eos share add $H/d --with tim
-            mv sam-1/home/d/{early,late}.e; save sam-1/home/d/late.e changed
-            soon eval 'try_sync sam-1; as sam eos stat $H/d/late.e'
-            fails 'denied' as tim eos cat $H/d/late.e
-
-            as sam eos rm $H/d/deleted.c; as sam eos share open $H/d/opened.d; cd sam-1/home/d
-            mv moved.a large.b e; save e/opened.d open; save ./deleted.c changed; save e/moved.a changed
-            head -c 3000000 /dev/urandom >>e/large.b; cd ../../..
-            soon eval 'synced sam-1; [ "$(as sam eos ls $H/d | xargs)" = "deleted.c e late.e opened.d" ]'
-            is 'large.b moved.a opened.d' "$(as sam eos ls $H/d/e | xargs)"
-            soon holds tim-1 shared/sam/d 'e e/opened.d opened.d'
             """
         );
 

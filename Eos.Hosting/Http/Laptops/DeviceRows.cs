@@ -29,6 +29,16 @@ internal sealed class DeviceRows(DeviceStore store, IClock clock, string passwor
     /// <summary>Returns the rows of the entries that the device may have.</summary>
     public IAsyncEnumerable<DeviceRow> ReadAsync(string prefix) => ScanAsync(prefix).Where(row => row.Candidates.Any());
 
+    /// <summary>Returns the rows for which the device itself has a value.</summary>
+    public IAsyncEnumerable<DeviceRow> ReadOwnAsync(string prefix) =>
+        ScanAsync(prefix).Where(row => row.Own is not null);
+
+    /// <summary>Sets values that no other device inherits, or deletes those without a text.</summary>
+    public Task SetOwnAsync(IEnumerable<(string Key, string? Text)> rows) =>
+        CommitAsync(
+            rows.Select(row => (ValueKeyOf(row.Key), row.Text is null ? null : $"{DeviceValue.NeverSeen} {row.Text}"))
+        );
+
     /// <summary>Checks whether any device of the user has stored a key with a prefix.</summary>
     public async Task<bool> AnyAsync(string prefix) =>
         await store.AnyAsync(DeviceStore.PrefixOf(await GetUserAsync()) + prefix);

@@ -27,9 +27,6 @@ internal sealed class DeviceStore(IInstanceBook store, IClock clock)
     private const int PageBytes = 256 << 10,
         DeviceLength = 24;
 
-    /// <summary>The max number of expired devices whose rows a new device's first request deletes.</summary>
-    private const int MaxExpired = 4;
-
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
     /// <summary>Returns the name of the device that has the password with this digest.</summary>
@@ -45,21 +42,24 @@ internal sealed class DeviceStore(IInstanceBook store, IClock clock)
             ? found.Uid
             : null;
 
-    /// <summary>Registers a device unless it is known, and then deletes the rows of expired ones.</summary>
+    /// <summary>Registers a device unless it is known.</summary>
     public async Task RegisterAsync(string device, uint uid)
     {
-        if (await AnyAsync(Registry + device))
-            return;
+        if (!await AnyAsync(Registry + device))
+            await CommitAsync([new Registration(device, uid, 0).Row]);
+    }
 
+    /// <summary>Finds the devices whose password is removed, and deletes the rows of those that have expired.</summary>
+    public async Task RemoveExpiredAsync()
+    {
         // Passwords are read last, so that they include those of all registered devices.
         var registered = await ScanAsync(Registry).Select(row => Registration.Parse(row.Key, row.Value)).ToListAsync();
         var valid = await ReadPasswordsAsync("").Select(row => DeviceOf(row.Digest)).ToHashSetAsync();
         var (removed, now) = (registered.FindAll(one => !valid.Contains(one.Device)), clock.Now.Seconds);
         await CommitAsync(removed.Where(one => one.RemovedAt == 0).Select(one => (one with { RemovedAt = now }).Row));
         var expired = removed.Where(one => one.RemovedAt > 0 && now - one.RemovedAt >= RetentionTime.TotalSeconds);
-        foreach (var one in expired.Take(MaxExpired))
+        foreach (var one in expired)
             await DeleteAsync(one);
-        await CommitAsync([new Registration(device, uid, 0).Row]);
     }
 
     public async Task<bool> AnyAsync(string prefix) => await ScanAsync(prefix, pageBytes: 1).AnyAsync();

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Security.Cryptography;
 using Eos.Api;
 using Eos.Instance;
 using Eos.Kernel;
@@ -9,9 +8,10 @@ namespace Eos.Host.Http;
 /// <summary>What the instance knows about the copy on one device.</summary>
 internal sealed record SyncDevice(
     DeviceFolders Folders,
-    PrivateNames PrivateNames,
-    PrivateMoves PrivateMoves,
-    RecentUploads RecentUploads
+    DeviceState State,
+    FolderWatches Watches,
+    PrivateRows Private,
+    UnmovedPrivateEntries Unmoved
 );
 
 /// <summary>A node's state for the devices that sync. Each password stands for one device. Thread-safe.</summary>
@@ -19,6 +19,8 @@ internal sealed class SyncDevices(IInstanceBook store, IClock clock)
 {
     /// <summary>A client that polls several nodes syncs after each poll until the request has expired.</summary>
     private static readonly TimeSpan SyncRequestLifetime = TimeSpan.FromMinutes(10);
+
+    private static readonly TimeSpan ExpiryInterval = TimeSpan.FromHours(12);
 
     private readonly SemaphoreSlim[] _locks = [.. Enumerable.Range(0, 256).Select(_ => new SemaphoreSlim(1))];
     private readonly ConcurrentDictionary<string, (string Salt, Instant Until)> _syncRequests = new();
@@ -34,16 +36,31 @@ internal sealed class SyncDevices(IInstanceBook store, IClock clock)
             return null;
 
         var rows = new DeviceRows(new(store, clock), clock, password);
-        var privateNames = new PrivateNames(rows, clock);
-        var privateMoves = new PrivateMoves(this, rows, clock);
-        return new(new(this, new(rows), privateNames, privateMoves), privateNames, privateMoves, new(rows, clock));
+        var (folders, state) = (new DeviceFolders(this, new(rows)), new DeviceState(this, rows, clock));
+        return new(folders, state, new(rows, folders, state, clock), new(rows), new(rows));
     }
+
+    /// <summary>Deletes the rows of expired devices now and then, until the node stops.</summary>
+    /// <param name="devices">Returns null while the node has no metadata store.</param>
+    public static async Task RunExpiryAsync(Func<SyncDevices?> devices, CancellationToken stop)
+    {
+        using var timer = new PeriodicTimer(ExpiryInterval);
+        while (await timer.WaitForNextTickAsync(stop))
+        {
+            // The next round repeats what has failed.
+            if (devices()?.RemoveExpiredAsync() is { } removal)
+                await removal.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <inheritdoc cref="DeviceStore.RemoveExpiredAsync"/>
+    public Task RemoveExpiredAsync() => new DeviceStore(store, clock).RemoveExpiredAsync();
 
     /// <summary>Makes the next poll of a device start a sync. This is not stored, so that polls read nothing.</summary>
     /// <returns>A new random text for the ETags.</returns>
     public string RequestSync(string device)
     {
-        var salt = RandomNumberGenerator.GetHexString(12, lowercase: true);
+        var salt = DeviceState.NewSalt();
         _syncRequests[device] = (salt, clock.Now + SyncRequestLifetime);
         return salt;
     }

@@ -1,35 +1,49 @@
 using System.Globalization;
-using System.Security.Cryptography;
 
 namespace Eos.Host.Http;
 
-/// <summary>The steps in which a folder leaves a device. The numbers are stored.</summary>
+/// <summary>The steps in which a folder leaves a device. The numbers are stored, in two fields of a row.</summary>
 internal enum FolderState
 {
     /// <summary>The folder exists.</summary>
     Present = 0,
 
-    /// <summary>It has another path. It is listed but cannot be read, so the client leaves its copy alone.</summary>
+    /// <summary>
+    /// It may have another path, or the device may not have it. It is listed as a file. A client that still has the
+    /// folder then asks for its listing, which fails, so that the client leaves its copy alone.
+    /// </summary>
     Moved = 1,
+
+    /// <summary>
+    /// As <see cref="Moved"/>, and the client has asked once, as it also does while it follows a move.
+    /// </summary>
+    Refused = 5,
 
     /// <summary>It is listed without files, and the client has yet to read it.</summary>
     Removed = 2,
 
     /// <summary>The client has read it without files, and does so again until it has uploaded all changes.</summary>
     Emptied = 3,
+
+    /// <summary>It is listed as a file. The client removes its folder if that is empty, or else renames it.</summary>
+    Replaced = 7,
 }
 
 /// <summary>A folder of which a device has a copy.</summary>
 /// <param name="Id">The id of the directory, or 0 if it is unknown, or the folder only groups items.</param>
+/// <param name="IsPrivate">Whether the folder is private, although it does not lie in a virtual folder.</param>
 internal sealed record KnownFolder(string Name, ulong Id, bool IsPrivate)
 {
-    /// <summary>Leaves room for the suffix of <see cref="SetAside"/> in a name of 255 bytes.</summary>
-    private const int MaxStemRunes = 58;
+    /// <summary>The listings that wait for a request which a client sends unless it excludes the folder.</summary>
+    private const int PatientListings = 8;
+
+    /// <summary>The listings that tell a client which skips a folder from one that is interrupted.</summary>
+    private const int QuietListings = 3;
+
+    /// <summary>The states from this number on are stored with a flag.</summary>
+    private const int Flagged = 4;
 
     public FolderState State { get; private init; }
-
-    /// <summary>Whether the folder has the name that <see cref="SetAside"/> has given it.</summary>
-    public bool IsSetAside { get; private init; }
 
     /// <summary>The number of further listings of the parent that keep the folder in its state.</summary>
     public int ListingsLeft { get; private init; }
@@ -37,8 +51,10 @@ internal sealed record KnownFolder(string Name, ulong Id, bool IsPrivate)
     /// <summary>A part of the folder's ETag. Changing it makes the client list the folder again.</summary>
     public string Salt { get; init; } = "";
 
-    /// <summary>Whether requests for the folder are answered although it does not exist.</summary>
+    /// <summary>Whether the folder is listed without files, although it does not exist.</summary>
     public bool IsPlaceholder => State is FolderState.Removed or FolderState.Emptied;
+
+    public bool IsListedAsFile => State is FolderState.Moved or FolderState.Refused or FolderState.Replaced;
 
     /// <summary>The <see cref="DeviceValue.SeenAt"/> of a stored folder.</summary>
     public long? SeenAt { get; init; }
@@ -73,59 +89,54 @@ internal sealed record KnownFolder(string Name, ulong Id, bool IsPrivate)
     }
 
     public string Write() =>
-        $"{Id} {(int)State} {ListingsLeft} {Salt} {(IsPrivate ? 1 : 0)} {(IsSetAside ? 1 : 0)} {Name}";
+        $"{Id} {(int)State % Flagged} {ListingsLeft} {Salt} {(IsPrivate ? 1 : 0)} {(int)State / Flagged} {Name}";
 
-    /// <remarks>
-    /// A client that skips a folder has finished with it, or has been interrupted, so a state lasts for two listings.
-    /// A client never reads a folder that is excluded from its sync, so the first read is not awaited forever.
-    /// </remarks>
     public KnownFolder Enter(FolderState state) =>
         this with
         {
-            // The client follows a rename by the id, and that of a folder without one is made from its name.
-            Id = state == FolderState.Removed && Id == 0 ? (ulong)Random.Shared.NextInt64() | 1UL << 63 : Id,
             State = state,
             ListingsLeft = state switch
             {
                 FolderState.Present => 0,
-                FolderState.Removed => 8,
-                _ => 2,
+                FolderState.Emptied => 1,
+                FolderState.Moved or FolderState.Refused => QuietListings,
+                _ => PatientListings,
             },
         };
 
+    /// <summary>Returns the row after the client has asked for the folder's listing, and so still has it.</summary>
+    public KnownFolder AfterListing() =>
+        Enter(
+            State switch
+            {
+                FolderState.Moved => FolderState.Refused,
+                FolderState.Refused => FolderState.Removed,
+                FolderState.Removed => FolderState.Emptied,
+                _ => State,
+            }
+        );
+
     /// <summary>
-    /// Renames an emptied folder. A file that was saved in it since the last sync moves along and is uploaded, whereas
-    /// it would be deleted with the folder. From then on, no program saves there by the path that it knows.
+    /// Returns the row after the client has downloaded the file that replaces the folder. One more listing shows
+    /// whether it has also put that file in place.
     /// </summary>
-    public KnownFolder SetAside()
-    {
-        var tag = RandomNumberGenerator.GetHexString(6, lowercase: true);
-        var name = $"{string.Concat(Name.EnumerateRunes().Take(MaxStemRunes))} (removed {tag})";
-        return Enter(FolderState.Removed) with { Name = name, Salt = tag, IsSetAside = true };
-    }
+    public KnownFolder AfterDownload() => this with { ListingsLeft = 1 };
 
-    /// <summary>Restarts the removal of a folder with changes, which a new password must inherit too.</summary>
-    public KnownFolder Keep() =>
-        Enter(FolderState.Removed) with
-        {
-            SeenAt = SeenAt == DeviceValue.NeverSeen ? null : SeenAt,
-        };
-
-    /// <summary>Counts a listing of the parent. Returns null once the folder can be left out.</summary>
+    /// <summary>Counts a listing of the parent. Returns null once the device no longer has the folder.</summary>
     public KnownFolder? CountListing() =>
         ListingsLeft > 0 ? this with { ListingsLeft = ListingsLeft - 1 }
-        : State == FolderState.Moved ? Enter(FolderState.Removed)
+        : State == FolderState.Emptied ? Enter(FolderState.Replaced)
         : null;
 
     private static KnownFolder Parse(string text)
     {
         var fields = text.Split(' ', 7);
+        var state = (FolderState)int.Parse(fields[1], CultureInfo.InvariantCulture);
         return new(fields[6], ulong.Parse(fields[0], CultureInfo.InvariantCulture), fields[4] == "1")
         {
-            State = (FolderState)int.Parse(fields[1], CultureInfo.InvariantCulture),
+            State = fields[5] == "1" && Enum.IsDefined(state + Flagged) ? state + Flagged : state,
             ListingsLeft = int.Parse(fields[2], CultureInfo.InvariantCulture),
             Salt = fields[3],
-            IsSetAside = fields[5] == "1",
         };
     }
 }

@@ -1,0 +1,173 @@
+using System.Text.Json;
+using Eos.Kernel;
+
+namespace Eos.Host.Http;
+
+/// <summary>Starts, counts and ends the <see cref="FolderWatch"/>es of one device, for one request.</summary>
+internal sealed class FolderWatches(DeviceRows rows, DeviceFolders folders, DeviceState state, IClock clock)
+{
+    private const string Prefix = "#watch/";
+
+    private Dictionary<string, FolderWatch>? _all;
+
+    /// <summary>
+    /// Checks whether a recovery needs a new fingerprint, which may also be that of an earlier password.
+    /// </summary>
+    public async Task<bool> NeedsNewFingerprintAsync() =>
+        state.Progress is null
+            ? await rows.AnyAsync($"{Prefix}recovery")
+            : (await ReadAsync()).Any(watch => watch.Recovery is { IsDue: true });
+
+    /// <summary>Puts the home, team or share of a folder on hold.</summary>
+    public async Task HoldAsync(LaptopPath folder, bool holdsChanges = false)
+    {
+        var unit = await FindUnitAsync(folder);
+        var earlier = await FindAsync(unit);
+        await RenewAsync(new(unit.Value) { HoldsChanges = holdsChanges || earlier.Exists(one => one.HoldsChanges) });
+    }
+
+    /// <summary>Precedes an upload, and returns whether it must be private.</summary>
+    public async Task<bool> HoldsUploadAsync(LaptopPath file, bool isNew)
+    {
+        var isHeld = false;
+        foreach (var hold in (await FindAsync(file)).Where(watch => watch.Recovery is null))
+        {
+            // The client finishes all listings before its first upload, so this skip was no interruption.
+            if (hold.IsSkipped)
+                await EndAsync(hold);
+            else if (isNew || hold.HoldsChanges)
+            {
+                await RenewAsync(hold); // One more listing moves the new file into the virtual folder.
+                isHeld = true;
+            }
+        }
+
+        return isHeld;
+    }
+
+    /// <summary>Protects a folder, in or at which an upload has failed, if a restore may have lost its files.</summary>
+    /// <returns>Whether the folder is protected.</returns>
+    public async Task<bool> RecoverAsync(LaptopPath folder)
+    {
+        var recoveries = (await FindAsync(folder)).FindAll(watch => watch.Recovery is not null);
+        var isAboveItems = !folder.IsInItem && folder.Parent.IsTop;
+        if (isAboveItems || state.Progress is not { } progress || progress.RecoverySyncs + recoveries.Count == 0)
+            return false;
+
+        var unit = await FindUnitAsync(folder);
+        if (!recoveries.Exists(watch => unit.IsSame(new(watch.Path))))
+            await RenewAsync(new(unit.Value) { Recovery = new(progress.Salt, clock.Now.Seconds) });
+        return true;
+    }
+
+    /// <summary>Checks whether a folder is watched although the client stores no ETag for it.</summary>
+    public async Task<bool> IsWatchedRootAsync(LaptopPath folder)
+    {
+        var watches = await FindAsync(folder);
+        return watches.Count > 0 && await folders.FindAsync(folder) is null or { IsInherited: true };
+    }
+
+    /// <summary>Precedes a listing.</summary>
+    /// <param name="isRoot">Whether this is the first listing of a sync, which no client skips.</param>
+    /// <exception cref="EosException">The listing would make the client delete files that it must keep.</exception>
+    public async Task BeginListingAsync(LaptopPath folder, bool isRoot, bool exists)
+    {
+        foreach (var watch in (await ReadAsync()).ToList())
+        {
+            var path = new LaptopPath(watch.Path);
+            var next = folder.IsWithin(path) && !isRoot ? watch.Restart() : watch;
+            if (watch.Recovery is { } recovery && (folder.IsSame(path) || (isRoot && folder.IsWithin(path))))
+                next = await AdmitAsync(next, recovery, exists);
+
+            var isParent = folder.IsSame(path.Parent);
+            if (isParent || (isRoot && folder.IsWithin(path)))
+            {
+                next = next with { SyncsLeft = next.SyncsLeft - 1, IsSkipped = isParent };
+                await folders.ListAgainAsync(isParent ? folder : folder.Parent);
+            }
+            if (next != watch)
+                await (next.SyncsLeft < 0 ? EndAsync(watch) : SaveAsync(next));
+        }
+    }
+
+    /// <summary>Follows a failed listing, after which the client stores the ETags above that folder.</summary>
+    public async Task RenewAllAsync(LaptopPath folder)
+    {
+        foreach (var watch in await FindAsync(folder))
+            await SaveAsync(watch.Renew());
+    }
+
+    /// <summary>Returns the fixed ETag of a listed folder, or null if it has its usual one.</summary>
+    /// <param name="isInRoot">Whether the first listing of a sync shows the folder.</param>
+    public async Task<string?> FindTagAsync(LaptopPath folder, bool isInRoot)
+    {
+        var watches = (await FindAsync(folder)).FindAll(watch => isInRoot || folder.IsSame(new(watch.Path)));
+        return watches.Count > 0
+            ? string.Concat(watches.Select(watch => watch.Tag).Order(StringComparer.Ordinal))
+            : null;
+    }
+
+    private static string KeyOf(FolderWatch watch) =>
+        $"{Prefix}{(watch.Recovery is null ? "hold" : "recovery")}/{DeviceRows.DigestOf(watch.Path)}";
+
+    /// <summary>Lets a listing pass if the sync has a new fingerprint.</summary>
+    private async Task<FolderWatch> AdmitAsync(FolderWatch watch, FolderRecovery recovery, bool exists)
+    {
+        var (salt, now) = (state.Progress!.Salt, clock.Now);
+        if (salt != recovery.Salt)
+            return watch with
+            {
+                Recovery = new(salt, recovery.Since) { ListedAt = now.Seconds, Existed = exists },
+            };
+
+        // This sync gets the changes of all other folders, so that few are left for the one with a new fingerprint.
+        await SaveAsync(watch with { Recovery = recovery with { IsDue = recovery.MayRetry(now, exists) } });
+        await folders.ListAgainAsync(new LaptopPath(watch.Path).Parent);
+        throw new EosException(
+            Errno.Busy,
+            "this folder has files that a restore has lost, and that cannot be uploaded; it syncs again when they can "
+                + "be, or when you have moved them elsewhere"
+        );
+    }
+
+    /// <summary>Returns the item of a folder, or else the folder within it at which the client's syncs begin.</summary>
+    private async Task<LaptopPath> FindUnitAsync(LaptopPath folder)
+    {
+        foreach (var one in folder.Upward.TakeWhile(one => !one.IsSame(folder.Item)))
+        {
+            if (await folders.FindAsync(one) is null or { IsInherited: true })
+                return one;
+        }
+
+        return folder.Item;
+    }
+
+    private async Task<IEnumerable<FolderWatch>> ReadAsync()
+    {
+        _all ??= await rows.ReadOwnAsync(Prefix)
+            .ToDictionaryAsync(row => row.Key, row => JsonSerializer.Deserialize<FolderWatch>(row.Own!)!);
+        return _all.Values;
+    }
+
+    /// <summary>Returns the watches at or above a path.</summary>
+    private async Task<List<FolderWatch>> FindAsync(LaptopPath path) =>
+        [.. (await ReadAsync()).Where(watch => path.IsWithin(new(watch.Path)))];
+
+    private async Task RenewAsync(FolderWatch watch)
+    {
+        await SaveAsync(watch.Renew());
+        await folders.ListAgainAsync(new LaptopPath(watch.Path).Parent);
+    }
+
+    private async Task SaveAsync(FolderWatch watch)
+    {
+        await rows.SetOwnAsync([(KeyOf(watch), JsonSerializer.Serialize(watch))]);
+        _all?[KeyOf(watch)] = watch;
+    }
+
+    private async Task EndAsync(FolderWatch watch)
+    {
+        await rows.SetOwnAsync([(KeyOf(watch), null)]);
+        _all?.Remove(KeyOf(watch));
+    }
+}

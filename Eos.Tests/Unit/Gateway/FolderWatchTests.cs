@@ -1,0 +1,116 @@
+using Eos.Api;
+using Eos.Host.Http;
+using Eos.Kernel;
+using Eos.Tests.Support;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Unit.Gateway;
+
+public sealed class FolderWatchTests : SyncDeviceFixture
+{
+    private static readonly LaptopPath Home = At("/home"),
+        NewFile = At("/home/z/new");
+
+    [Fact]
+    public async Task A_hold_lasts_for_as_long_as_the_client_lists_its_folder()
+    {
+        await Device.Watches.HoldAsync(At("/home/a/ü"));
+        var tag = await Device.Watches.FindTagAsync(Home, isInRoot: false);
+
+        for (var sync = 0; sync < 20; sync++)
+            await SyncAsync(listsHome: true);
+
+        Assert.NotNull(tag);
+        Assert.Equal(tag, await Device.Watches.FindTagAsync(Home, isInRoot: false));
+        Assert.False(await Device.Watches.HoldsUploadAsync(NewFile, isNew: false));
+        Assert.False(await Device.Watches.HoldsUploadAsync(At("/teams/lab/new"), isNew: true));
+        Assert.True(await Device.Watches.HoldsUploadAsync(NewFile, isNew: true));
+        Assert.NotEqual(tag, await Device.Watches.FindTagAsync(Home, isInRoot: false));
+    }
+
+    [Fact]
+    public async Task A_hold_outlasts_three_syncs_that_are_cut_before_its_folder()
+    {
+        await Device.Watches.HoldAsync(Home);
+
+        foreach (var listsHome in new[] { false, false, true, false, false, false })
+            await SyncAsync(listsHome);
+        Assert.NotNull(await Device.Watches.FindTagAsync(Home, isInRoot: false));
+
+        await SyncAsync(listsHome: false);
+        Assert.Null(await Device.Watches.FindTagAsync(Home, isInRoot: false));
+    }
+
+    [Fact]
+    public async Task An_upload_after_a_skip_ends_the_hold()
+    {
+        await Device.Watches.HoldAsync(Home);
+        await SyncAsync(listsHome: true);
+        await SyncAsync(listsHome: false);
+
+        Assert.False(await Device.Watches.HoldsUploadAsync(NewFile, isNew: true));
+        Assert.Null(await Device.Watches.FindTagAsync(Home, isInRoot: false));
+    }
+
+    [Fact]
+    public async Task A_folder_that_is_synced_on_its_own_is_held_until_its_syncs_are_quiet()
+    {
+        Password = await AddPasswordAsync(uid: 2);
+        var (root, file) = (At("/home/a"), At("/home/a/new"));
+        await ListAsync("/home/a");
+        await Device.Watches.HoldAsync(At("/home/a/ü"));
+
+        await Device.Watches.BeginListingAsync(root, isRoot: true, exists: true);
+        Assert.NotNull(await Device.Watches.FindTagAsync(At("/home/a/ü"), isInRoot: true));
+        Assert.False(await Device.Watches.HoldsUploadAsync(NewFile, isNew: true));
+        Assert.True(await Device.Watches.HoldsUploadAsync(file, isNew: true));
+
+        for (var sync = 0; sync < 4; sync++)
+            await Device.Watches.BeginListingAsync(root, isRoot: true, exists: true);
+        Assert.False(await Device.Watches.HoldsUploadAsync(file, isNew: true));
+    }
+
+    [Fact]
+    public async Task After_a_restore_a_folder_with_a_failed_upload_is_listed_once_for_each_fingerprint()
+    {
+        var device = await SyncAsync(listsHome: true, isRestored: true);
+        Assert.True(await device.Watches.RecoverAsync(At("/home/a")));
+        HashSet<string> salts = [device.State.Progress!.Salt];
+
+        for (var sync = 0; sync < 200; sync++)
+        {
+            Now += TimeSpan.FromSeconds(30);
+            var error = await Record.ExceptionAsync(async () =>
+                device = await SyncAsync(listsHome: true, isRestored: true)
+            );
+            Assert.True(
+                error is EosException { Why: Errno.Busy } || (error is null && salts.Add(device.State.Progress!.Salt))
+            );
+        }
+
+        Assert.InRange(salts.Count, 5, 20); // The pauses grow.
+        for (var sync = 0; sync < 4; sync++)
+            await SyncAsync(listsHome: false, isRestored: true);
+        await SyncAsync(listsHome: true, isRestored: true);
+    }
+
+    [Fact]
+    public async Task A_failed_upload_changes_nothing_in_an_instance_that_was_never_restored()
+    {
+        var device = await SyncAsync(listsHome: true);
+
+        Assert.False(await device.Watches.RecoverAsync(At("/home/a")));
+    }
+
+    private async Task<SyncDevice> SyncAsync(bool listsHome, bool isRestored = false)
+    {
+        var device = Device;
+        await device.State.LoadAsync();
+        var top = TopFolder.Of(new Report(default, [], ["epoch", "10", $"{isRestored}"]));
+        await device.State.BeginSyncAsync(top, await device.Watches.NeedsNewFingerprintAsync());
+        await device.Watches.BeginListingAsync(At(""), isRoot: true, exists: true);
+        if (listsHome)
+            await device.Watches.BeginListingAsync(Home, isRoot: false, exists: true);
+        return device;
+    }
+}
