@@ -54,7 +54,7 @@ internal sealed class DeviceDeletions(NamespaceCall call, SyncDevice device)
     private async Task<List<string>?> FindPartAsync(LaptopPath folder, string directory)
     {
         // The client repeats a deletion that has left something, before it has downloaded that.
-        if (Progress is not null && !((await device.Folders.FindAsync(folder))?.SeenAt < Progress.SyncBegan))
+        if ((await device.Folders.FindAsync(folder))?.SeenAt >= Progress?.SyncBegan)
             return [];
 
         var (paths, isWhole) = (new List<string>(), true);

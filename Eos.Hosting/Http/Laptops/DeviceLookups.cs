@@ -11,8 +11,8 @@ internal sealed class DeviceLookups(NamespaceCall call, SyncDevice device)
 {
     private TopFolder? _top;
 
-    public static bool IsServerError(EosException error) =>
-        HttpFailure.StatusOf(error.Why) >= StatusCodes.Status500InternalServerError;
+    public static bool IsServerError(Errno why) =>
+        HttpFailure.StatusOf(why) >= StatusCodes.Status500InternalServerError;
 
     /// <summary>Checks whether the virtual folder of a directory shows one of its entries.</summary>
     public static bool BelongsInVirtualFolder(Entry entry) =>
@@ -115,7 +115,7 @@ internal sealed class DeviceLookups(NamespaceCall call, SyncDevice device)
                 call.Cancel
             );
         }
-        catch (EosException error) when (!IsServerError(error))
+        catch (EosException error) when (!IsServerError(error.Why))
         {
             return null;
         }

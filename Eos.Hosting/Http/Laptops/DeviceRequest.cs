@@ -38,7 +38,7 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device, Func<
         }
         catch (Exception error) when (error is EosException or HttpStatusException)
         {
-            if (await HandleFailureAsync(error is EosException cause && DeviceLookups.IsServerError(cause)))
+            if (await HandleFailureAsync((error as EosException)?.Why ?? ((HttpStatusException)error).Why))
                 throw new HttpStatusException(StatusCodes.Status412PreconditionFailed, Errno.TryAgain, error.Message);
             throw;
         }
@@ -230,11 +230,11 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device, Func<
     /// <returns>
     /// Whether the client must repeat the request in each sync, so that a watch sees when it succeeds.
     /// </returns>
-    private async Task<bool> HandleFailureAsync(bool isServerError)
+    private async Task<bool> HandleFailureAsync(Errno why)
     {
         try
         {
-            if (IsListing && isServerError && !_path.IsTop)
+            if (IsListing && DeviceLookups.IsServerError(why) && !_path.IsTop)
             {
                 // The client skips a folder whose listing fails, and stores the ETags above it.
                 await device.Watches.RenewAllAsync(_path);
@@ -244,7 +244,9 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device, Func<
             // The client moves its entry back, and does not apply what this sync has listed in it.
             if (Method == "MOVE" && _folder is not null)
                 await device.Folders.ListAgainAsync(_path);
-            if (Method is not ("PUT" or "MKCOL") || device.State.Progress is null)
+
+            // The next listing has a name that is taken, so the client keeps its own file.
+            if (Method is not ("PUT" or "MKCOL") || why is Errno.Stale or Errno.Exists || device.State.Progress is null)
                 return false;
 
             await _lookups.AuthenticateAsync();
@@ -255,7 +257,7 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device, Func<
         }
         catch (EosException error)
         {
-            if (DeviceLookups.IsServerError(error))
+            if (DeviceLookups.IsServerError(error.Why))
                 call.Http.Abort();
             return false;
         }
