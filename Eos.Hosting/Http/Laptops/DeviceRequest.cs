@@ -113,13 +113,13 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device, Func<
         var real = await _lookups.ResolveAsync(_lookups.StoredNameOf(_path));
         if (_lookups.IsVirtual(_path))
         {
-            if (_folder?.SeenAt < device.State.Progress!.SyncBegan)
+            if (_folder is { IsInherited: false } && _folder.SeenAt < device.State.Progress!.SyncBegan)
                 await deletions.DeleteVirtualAsync(_path, real);
             return;
         }
 
-        // Another entry may have taken the name since the listing.
-        var isFolder = _folder is { State: FolderState.Present };
+        // Another entry may have taken the name since the listing, or be a folder that only other devices have.
+        var isFolder = _folder is { State: FolderState.Present, IsInherited: false };
         var entry = await call.FindAsync(real);
         if (entry is null || isFolder != (entry.Kind == EntryKind.Directory) || !_lookups.IsShownAt(_path, entry))
             throw NotFound();
