@@ -10,6 +10,9 @@ internal static class TemporaryNames
 
     private const string JournalSuffix = "-journal";
 
+    /// <summary>The age up to which a file in a temporary folder counts as the result of a save.</summary>
+    public static readonly TimeSpan MaxAge = TimeSpan.FromHours(1);
+
     private static readonly Regex Auxiliary = new(
         """
         \A(

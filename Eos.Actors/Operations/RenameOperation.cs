@@ -236,7 +236,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         if (await KeepSourceVersionAsync(from, file, to, target) is { } failure)
             return failure;
 
-        order = Saves.PlanFileMove(order with { Displaces = displacement }, source);
+        order = Saves.PlanFileMove(order with { Displaces = displacement }, source, file.File);
         var done = await MoveEntryAsync(order, Call);
         if (done is not Done)
             return done;

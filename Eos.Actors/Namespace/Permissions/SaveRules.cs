@@ -212,6 +212,7 @@ internal static class SaveRules
     public static ulong? PredictShareId(DirectoryState s, string from, string to, uint uid, Instant now) =>
         s.Entries.Find(from) is FileEntry { File: { IsLink: false } file }
         && CanCarryShares(file)
+        && s.Saves.IsNewHere(file, now)
         && FindPredecessor(s, to, uid, isRename: true, now) is { File.ShareId: >= SurvivesSaves and var id }
             ? id
             : null;
@@ -228,7 +229,7 @@ internal static class SaveRules
     }
 
     private static NameVacated? FindShareStep(DirectoryState s, string name, uint uid, Instant now) =>
-        s.Saves.Find(name, uid, now) is { } step && now - step.Stamp.At <= SaveSteps.SaveTimeout ? step : null;
+        s.Saves.Find(name, uid, now) is { } step && now - step.Stamp.At <= SaveSteps.ShareWindow ? step : null;
 
     /// <summary>Returns a file that was renamed aside, or null if it is no longer there.</summary>
     private static FileEntry? FindBackup(DirectoryState s, NameVacated? step) =>
@@ -247,6 +248,7 @@ internal static class SaveRules
         return old.File.ShareId >= SurvivesSaves
             && isCreator
             && CanCarryShares(file)
+            && s.Saves.IsNewHere(file, facts.Now)
             && c.Authorize(s, facts, EntryAction.Write.WithoutLocks, old) is null;
     }
 

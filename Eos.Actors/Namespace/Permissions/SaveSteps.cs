@@ -31,13 +31,14 @@ internal sealed partial record NameVacated(
 }
 
 /// <summary>What a directory remembers between the steps of saves. Exceeding a limit never opens a file.</summary>
-/// <param name="Arrivals">A field of the stored format that no rule reads. The next event clears it.</param>
+/// <param name="Arrivals">The latest creation times of the files that were moved in, in ascending order.</param>
 internal sealed record SaveSteps(ImmutableArray<NameVacated> Vacated, ImmutableArray<Instant> Arrivals)
 {
-    public const int MaxNamesPerUser = 256;
+    public const int MaxNamesPerUser = 256,
+        MaxArrivals = 64;
 
-    /// <summary>The time after which an unfinished save is abandoned, so that it passes no shares on.</summary>
-    public static readonly TimeSpan SaveTimeout = TimeSpan.FromSeconds(30);
+    /// <summary>The max time between the steps of a save that passes shares on.</summary>
+    public static readonly TimeSpan ShareWindow = TimeSpan.FromSeconds(30);
 
     public static readonly SaveSteps None = new([], []);
 
@@ -52,17 +53,37 @@ internal sealed record SaveSteps(ImmutableArray<NameVacated> Vacated, ImmutableA
 
     public bool IsFullFor(uint uid, Instant now) => Of(uid, now).Count() >= MaxNamesPerUser;
 
-    public SaveSteps With(NameVacated step) =>
-        new(Vacated.RemoveAll(one => one.Name == step.Name && one.Uid == step.Uid).Add(step), []);
+    /// <summary>Checks whether a file has just been created in this directory.</summary>
+    public bool IsNewHere(FileRecord file, Instant now) =>
+        now - file.Times.Born <= ShareWindow
+        && !Arrivals.Contains(file.Times.Born)
+        && (Arrivals.Length < MaxArrivals || file.Times.Born > Arrivals[0]);
 
-    /// <summary>Drops what has expired by the time of an event.</summary>
-    public SaveSteps After(IEvent e) =>
-        Vacated.IsEmpty ? None : new(Vacated.RemoveAll(one => HasExpired(one, e.Stamp.At)), []);
+    public SaveSteps With(NameVacated step) =>
+        new(Vacated.RemoveAll(one => one.Name == step.Name && one.Uid == step.Uid).Add(step), Arrivals);
+
+    /// <summary>Drops what has expired by the time of an event, and adds the new file that it moves in.</summary>
+    public SaveSteps After(IEvent e)
+    {
+        var arrived = e switch
+        {
+            MoveFinished { Entry: FileEntry moved } => moved.File,
+            FileAdopted adopted => adopted.File,
+            _ => null,
+        };
+        var steps = Vacated.IsEmpty && Arrivals.IsEmpty ? this : WithoutExpired(e.Stamp.At);
+        return arrived is null || e.Stamp.At - arrived.Times.Born > ShareWindow
+            ? steps
+            : new(steps.Vacated, [.. steps.Arrivals.Append(arrived.Times.Born).Order().TakeLast(MaxArrivals)]);
+    }
 
     private static bool HasExpired(NameVacated step, Instant now)
     {
         var mode = PrivateEntries.WithoutMask(step.File.Mode, step.File.Attributes);
         var hasPrivacy = PrivateEntries.IsPrivate(mode) || step.File.Attributes.ContainsKey(PrivatePaths.Key);
-        return now - step.Stamp.At > (hasPrivacy ? PrivacyWindow : SaveTimeout);
+        return now - step.Stamp.At > (hasPrivacy ? PrivacyWindow : ShareWindow);
     }
+
+    private SaveSteps WithoutExpired(Instant now) =>
+        new(Vacated.RemoveAll(one => HasExpired(one, now)), Arrivals.RemoveAll(born => now - born > ShareWindow));
 }

@@ -86,9 +86,11 @@ internal sealed class SaveRequests(DirectorySession session)
         return await Folders.SetModeAsync(moved, SaveRules.Close(moved, old).Mode, order.Path);
     }
 
-    /// <summary>Marks the move of a file out of a temporary folder as the last step of a save.</summary>
-    public MoveOrder PlanFileMove(MoveOrder order, EosPath source) =>
-        order.Source != order.Target && TemporaryNames.IsInSaveFolder(source.Names.AsSpan())
+    /// <summary>Marks the move of a new file out of a temporary folder as the last step of a save.</summary>
+    public MoveOrder PlanFileMove(MoveOrder order, EosPath source, FileRecord file) =>
+        order.Source != order.Target
+        && TemporaryNames.IsInSaveFolder(source.Names.AsSpan())
+        && Facts.Now - file.Times.Born <= TemporaryNames.MaxAge
             ? order with
             {
                 Displaces = (order.Displaces ?? new(null, null)) with { Saver = session.Caller.Uid },

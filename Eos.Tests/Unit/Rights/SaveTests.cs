@@ -27,11 +27,9 @@ public sealed class SaveTests : SaveScenario
     [InlineData("put new; mv new doc")]
     [InlineData("create new 600; chmod new 644; mv new doc")]
     [InlineData("create new 600; mv new doc; chmod doc 644")]
-    [InlineData("put new; wait; mv new doc")]
-    [InlineData("put sub/new; mv sub/new new; mv new doc")]
     [InlineData("mv doc doc~; create doc 644; put doc; rm doc~")]
     [InlineData("mv doc doc~; put doc")]
-    [InlineData("put new; wait; mv doc doc~; mv new doc")]
+    [InlineData("put new; mv doc doc~; mv new doc")]
     [InlineData("put new; mv doc A9A97EC7.tmp; mv new doc; rm A9A97EC7.tmp")]
     [InlineData("put new; mv doc ~WRL0001.tmp; mv new doc; rm ~WRL0001.tmp")]
     public void A_share_survives_the_saves_of_every_writer_and_leaves_the_backup(string steps)
@@ -95,6 +93,8 @@ public sealed class SaveTests : SaveScenario
     [InlineData("create new 600; mv new doc")]
     [InlineData("create new 600; mv new doc; wait; chmod doc 644")]
     [InlineData("put sub/new; mv sub/new doc")]
+    [InlineData("put sub/new; mv sub/new new; mv new doc")]
+    [InlineData("put new; wait; mv new doc")]
     [InlineData("mv doc old; put doc; rm old")]
     [InlineData("mv doc doc~; wait; put doc")]
     [InlineData("mv doc doc~; rm doc~; put doc")]
@@ -255,6 +255,28 @@ public sealed class SaveTests : SaveScenario
         Play(Ann, "put f2", hasNoModes: true);
         Assert.True(World.Reads(Cem, $"{Top}/f2"));
         Assert.Empty(Eos.State(TopId).Saves.Vacated);
+    }
+
+    [Theory]
+    [InlineData("mv new doc", false)]
+    [InlineData("put own; mv own doc", true)]
+    public void A_file_that_was_moved_in_takes_no_share_however_many_follow_it(string steps, bool isShared)
+    {
+        World.Run(Ann, $"share add {Doc} --with=cem");
+        Play(Ann, "put sub/new; mv sub/new new");
+        Repeat(SaveSteps.MaxArrivals + 9, "create sub/f 644; mv sub/f f#");
+
+        Play(Ann, steps);
+
+        Assert.Equal(isShared, World.Reads(Cem, Doc));
+    }
+
+    [Fact]
+    public void A_directory_lists_the_files_that_were_moved_in()
+    {
+        Play(Ann, "put sub/new; mv sub/new new");
+
+        Assert.Single(Eos.State(TopId).Saves.Arrivals);
     }
 
     private void Repeat(int times, string steps)
