@@ -31,7 +31,7 @@ internal sealed partial class NextcloudUploads(NamespaceCall call, string login)
 
     public static bool Serves(string path) => NamespaceCall.IsWithin(path, "/remote.php/dav/uploads");
 
-    /// <summary>Responds to a request, or rewrites the final MOVE.</summary>
+    /// <summary>Responds to a request. The MOVE that ends an upload is turned into a PUT of all chunks.</summary>
     /// <returns>The path of the PUT that the request has become, or null if it has been answered.</returns>
     public async Task<string?> ServeAsync()
     {

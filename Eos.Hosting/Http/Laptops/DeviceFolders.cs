@@ -52,7 +52,7 @@ internal sealed class DeviceFolders(SyncDevices devices, FolderRows rows)
             }
             : entry;
 
-    /// <summary>Returns the entries of a folder, followed by what stands for its subfolders that are gone.</summary>
+    /// <summary>Returns the entries of a folder, followed by the placeholders of subfolders that are gone.</summary>
     /// <param name="existsElsewhere">Checks whether the device can see the directory with an id at any path.</param>
     public async IAsyncEnumerable<Entry> ListAsync(
         LaptopPath path,

@@ -121,10 +121,19 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device, Func<
         // Another entry may have taken the name since the listing, or be a folder that only other devices have.
         var isFolder = _folder is { State: FolderState.Present, IsInherited: false };
         var entry = await call.FindAsync(real);
-        if (entry is null || isFolder != (entry.Kind == EntryKind.Directory) || !_lookups.IsShownAt(_path, entry))
+        if (entry is null)
             throw NotFound();
-        if (!isFolder || !await deletions.DeletePartAsync(_path, real))
+        var isOwn = isFolder == (entry.Kind == EntryKind.Directory) && _lookups.IsShownAt(_path, entry);
+        if (isOwn && (!isFolder || !await deletions.DeletePartAsync(_path, real)))
+        {
             await ServeStoredAsync();
+            return;
+        }
+
+        // The client takes the name for free, and has stored the ETag of this sync's listing.
+        await device.Folders.ListAgainAsync(_path.Parent);
+        if (!isOwn)
+            throw NotFound();
     }
 
     /// <summary>

@@ -73,7 +73,7 @@ internal sealed class DeviceUploads(NamespaceCall call, SyncDevice device, Devic
         if (old is not null && !isVirtual && (old.Kind != EntryKind.Directory || !lookups.IsShownAt(path, old)))
             throw DeviceLookups.NameTaken();
         if (old is null && !isVirtual)
-            await CreateAsync(real, path.IsPrivate);
+            await CreateAsync(real, path);
 
         var id = (old ?? await call.Client.StatStoredAsync(real, call.Cancel)).Id;
         if (!isVirtual)
@@ -120,7 +120,7 @@ internal sealed class DeviceUploads(NamespaceCall call, SyncDevice device, Devic
             var real = await lookups.ResolveAsync($"{parent}/{name}");
             var old = await lookups.FindOccupantAsync(real);
             if (old is null)
-                await CreateAsync(real, path.IsPrivate || await MayHavePrivateEntriesAsync());
+                await CreateAsync(real, path);
             if (old is null or { Kind: EntryKind.Directory })
                 return ($"{parent}/{name}", true);
         }
@@ -144,10 +144,6 @@ internal sealed class DeviceUploads(NamespaceCall call, SyncDevice device, Devic
             ? device.Watches.HoldsUploadAsync(path, isNew: true)
             : device.Unmoved.ExistAsync();
 
-    /// <summary>Checks whether the device may have private entries at open paths, as before the upgrade.</summary>
-    private async Task<bool> MayHavePrivateEntriesAsync() =>
-        !device.State.HasPrivateFolders && await device.Unmoved.ExistAsync();
-
     /// <summary>Checks whether an overwrite would put private contents into an open file.</summary>
     private async Task<bool> WouldPublishAsync(LaptopPath path, Entry old)
     {
@@ -159,8 +155,10 @@ internal sealed class DeviceUploads(NamespaceCall call, SyncDevice device, Devic
         return await call.FindAsync(outermost) is not { Sync.IsPrivate: true };
     }
 
-    private async Task CreateAsync(string realPath, bool isPrivate)
+    private async Task CreateAsync(string realPath, LaptopPath path)
     {
+        // Before the upgrade, no path shows whether the client is about to move a private folder's contents into it.
+        var isPrivate = path.IsPrivate || (!device.State.HasPrivateFolders && await device.Unmoved.ExistAsync());
         try
         {
             await call.Client.MakeDirectoryAsync(

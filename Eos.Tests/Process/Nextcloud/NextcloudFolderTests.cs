@@ -78,8 +78,8 @@ public sealed class NextcloudFolderTests(NextcloudSite site) : IClassFixture<Nex
 
             for _ in {1..14}; do ! try_sync rob-1 || exit 1; done
             keys rob; soon eval '! try_sync rob-1'
-            mv $S/quy*/p*/late rob-1/home
-            soon holds rob-1 shared ''; is late "$(dav rob /my/home/late)"
+            folder=$(dirname $S/quy*/p*/late); mv "$folder" rob-1/home/p
+            soon holds rob-1 shared ''; is late "$(dav rob /my/home/p/late)"
             """
         );
 
@@ -185,12 +185,12 @@ public sealed class NextcloudFolderTests(NextcloudSite site) : IClassFixture<Nex
 
             synced hal-1; save hal-1/home/p/a/b/f again; as hal eos rm -r $H/p; sleep 2 # For the ETags.
             dav hal /ocs/v2.php/core/apppassword -X DELETE; keys hal
-            synced hal-1; is again "$(dav hal /my/home/p/a/b/f)"
+            soon eval 'try_sync hal-1; dav hal /my/home/p/a/b/f | grep again'; soon is_idle hal-1
 
             # The laptop has lost its password, which stays valid.
             save hal-1/home/q/r/f first; synced hal-1; soon is_idle hal-1
             save hal-1/home/q/r/f edited; as hal eos rm -r $H/q; sleep 2; keys hal
-            synced hal-1; is edited "$(dav hal /my/home/q/r/f)"
+            soon eval 'try_sync hal-1; dav hal /my/home/q/r/f | grep edited'
             """
         );
 
@@ -209,7 +209,7 @@ public sealed class NextcloudFolderTests(NextcloudSite site) : IClassFixture<Nex
 
               save $L/$round/a/f edited; save "$L/Private files/$round.txt" secret
               as max eos rm -r $T/$round{,.txt}; sleep 4
-              use $next; synced max-2
+              use $next; soon eval 'synced max-2; dav max /my/teams/pair/$round/a/f'; soon is_idle max-2
               is 'edited secret' "$(dav max /my/teams/pair/$round/a/f) $(dav max /my/teams/pair/$round.txt)"
               fails 403 dav nia /my/teams/pair/$round.txt
             done

@@ -106,6 +106,10 @@ class Column:
             self.change.apply(folder)
             if self.change.makes_secret is not None:
                 self._mark_entry(pair, local)
+            if pair.on_laptop.name.startswith("move-out") and self.change.name in ("edit", "add-inside"):
+                # The move opens the entry, and with it what its owner has saved there in another way.
+                for save in folder.find_saves("a").values():
+                    save.is_secret = False
         self._run_commands()
         if self.change.ends_access:
             share = self._areas["share"]
