@@ -13,7 +13,7 @@ internal sealed class DeviceListing(SyncDevice device, DeviceLookups lookups, La
     private const string ListedMark = "0";
 
     /// <summary>Whether a sync begins with this folder, because no other listing has shown it.</summary>
-    private bool IsRoot => folder is null or { IsInherited: true };
+    public bool IsRoot => folder is null or { IsInherited: true };
 
     private bool Exists => folder is null or { State: FolderState.Present };
 
@@ -83,7 +83,10 @@ internal sealed class DeviceListing(SyncDevice device, DeviceLookups lookups, La
                 await device.Watches.HoldAsync(item);
         }
 
-        await device.State.BeginSyncAsync(top, await device.Watches.NeedsNewFingerprintAsync());
+        var needsNewFingerprint = await device.Watches.NeedsNewFingerprintAsync(path);
+        if (path.IsTop && top.IsRestored && device.State.Progress?.Epoch != top.Epoch)
+            await device.Watches.RecoverAllAsync();
+        await device.State.BeginSyncAsync(top, needsNewFingerprint);
         if (isFirst)
             await device.Unmoved.RemoveAllAsync();
     }

@@ -18,6 +18,9 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device, Func<
     private KnownFolder? _folder;
     private string? _storedUrl;
 
+    /// <summary>Whether the path is known to be the one at which the client's syncs begin.</summary>
+    private bool _isRoot;
+
     public DeviceListing Listing => new(device, _lookups, _path, _folder);
 
     /// <summary>Whether the request uploads a new file that only its owner may read.</summary>
@@ -58,6 +61,7 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device, Func<
 
         await device.State.LoadAsync();
         _folder = await device.Folders.FindAsync(_path);
+        _isRoot = Listing.IsRoot;
         var isGone = _folder is { State: not FolderState.Present };
         await (
             Method switch
@@ -186,8 +190,7 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device, Func<
         var entry = await call.FindAsync(await DavTopFolder.ResolveHeaderAsync(call, url, isReplaced: false));
 
         // The folder at which a client's syncs begin keeps the path that the user has chosen.
-        var isRoot = entry?.Kind == EntryKind.Directory && _folder is null or { IsInherited: true };
-        return entry is null || isRoot || _lookups.IsShownAt(_path, entry);
+        return entry is null || (_isRoot && entry.Kind == EntryKind.Directory) || _lookups.IsShownAt(_path, entry);
     }
 
     private async Task ListGoneAsync(KnownFolder folder)
@@ -243,7 +246,7 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device, Func<
     {
         try
         {
-            if (IsListing && DeviceLookups.IsServerError(why) && !_path.IsTop)
+            if (IsListing && DeviceLookups.IsServerError(why) && !_path.IsTop && !_isRoot)
             {
                 // The client skips a folder whose listing fails, and stores the ETags above it.
                 await device.Watches.RenewAllAsync(_path);

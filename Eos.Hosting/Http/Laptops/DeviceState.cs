@@ -14,7 +14,13 @@ internal sealed record DeviceProgress(string Epoch)
     /// </summary>
     public string Salt { get; init; } = "";
 
-    /// <summary>The number of further syncs in which an upload may be of a file that a restore has lost.</summary>
+    /// <summary>Whether the fingerprint has changed since the sync before the current one.</summary>
+    public bool HasNewFingerprint { get; init; }
+
+    /// <summary>
+    /// The number of further syncs in which an upload may be of a file that a restore has lost. It matters to clients
+    /// that sync single folders, since nothing shows how many those are.
+    /// </summary>
     public int RecoverySyncs { get; init; }
 
     /// <summary>
@@ -64,6 +70,7 @@ internal sealed class DeviceState(SyncDevices devices, DeviceRows rows, IClock c
             {
                 Epoch = top.Epoch!,
                 Salt = needsNewFingerprint ? NewSalt() : now.Salt,
+                HasNewFingerprint = needsNewFingerprint || now.Epoch != top.Epoch,
                 RecoverySyncs =
                     now.Epoch != top.Epoch && top.IsRestored ? SyncsAfterRestore : Math.Max(0, now.RecoverySyncs - 1),
                 NewestBeforeSync = now.Newest,

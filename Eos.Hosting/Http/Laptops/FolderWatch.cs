@@ -6,7 +6,9 @@ namespace Eos.Host.Http;
 /// Waits until a client has finished with a folder. The client stores a folder's ETag only when everything below it has
 /// succeeded. So the ETag stays fixed, and the watch ends when the client has skipped the folder in successive syncs.
 /// </summary>
-/// <param name="Path">A home, team or share, or the folder in one that the client syncs on its own.</param>
+/// <param name="Path">
+/// A home, team or share, a folder that groups them, or the folder in one that the client syncs on its own.
+/// </param>
 internal sealed record FolderWatch(string Path)
 {
     /// <summary>A sync that is cut between two listings looks like a skip, so one is not enough.</summary>
@@ -34,12 +36,11 @@ internal sealed record FolderWatch(string Path)
 }
 
 /// <summary>
-/// Protects the files that a client has failed to upload after a restore. It keeps a file that a listing lacks only in
-/// a sync with a new data fingerprint, so the folder is listed only once for each fingerprint.
+/// Protects the files that a client has yet to upload after a restore. It keeps a file that a listing lacks only in a
+/// sync with a new data fingerprint, so the folder is listed only in such syncs.
 /// </summary>
-/// <param name="Salt">The <see cref="DeviceProgress.Salt"/> with which the folder was last listed.</param>
-/// <param name="Since">The time of the first failure, in Unix seconds.</param>
-internal sealed record FolderRecovery(string Salt, long Since)
+/// <param name="Since">The time at which the recovery began, in Unix seconds.</param>
+internal sealed record FolderRecovery(long Since)
 {
     private const long MaxPauseSeconds = 3600;
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Eos.Api;
 using Eos.Kernel;
 
 namespace Eos.Host.Http;
@@ -13,10 +14,14 @@ internal sealed class FolderWatches(DeviceRows rows, DeviceFolders folders, Devi
     /// <summary>
     /// Checks whether a recovery needs a new fingerprint, which may also be that of an earlier password.
     /// </summary>
-    public async Task<bool> NeedsNewFingerprintAsync() =>
+    /// <param name="root">The folder at which the sync begins.</param>
+    public async Task<bool> NeedsNewFingerprintAsync(LaptopPath root) =>
         state.Progress is null
             ? await rows.AnyAsync($"{Prefix}recovery")
-            : (await ReadAsync()).Any(watch => watch.Recovery is { IsDue: true });
+            : (await ReadAsync())
+                .Where(watch => watch.Recovery is { IsDue: true })
+                .Select(watch => new LaptopPath(watch.Path))
+                .Any(path => path.IsWithin(root) || root.IsWithin(path));
 
     /// <summary>Puts the home, team or share of a folder on hold.</summary>
     public async Task HoldAsync(LaptopPath folder, bool holdsChanges = false)
@@ -45,18 +50,27 @@ internal sealed class FolderWatches(DeviceRows rows, DeviceFolders folders, Devi
         return isHeld;
     }
 
+    /// <summary>Protects all of the top folder after a restore, because an upload can fail without reaching Eos.</summary>
+    public async Task RecoverAllAsync()
+    {
+        foreach (var path in new[] { TopFolder.Home, TopFolder.Teams, TopFolder.Shared })
+            await RenewAsync(new(path) { Recovery = new(clock.Now.Seconds) });
+    }
+
     /// <summary>Protects a folder, in or at which an upload has failed, if a restore may have lost its files.</summary>
     /// <returns>Whether the folder is protected.</returns>
     public async Task<bool> RecoverAsync(LaptopPath folder)
     {
-        var recoveries = (await FindAsync(folder)).FindAll(watch => watch.Recovery is not null);
+        var recoveries = await FindRecoveriesAsync(folder);
         var isAboveItems = !folder.IsInItem && folder.Parent.IsTop;
         if (isAboveItems || state.Progress is not { } progress || progress.RecoverySyncs + recoveries.Count == 0)
             return false;
 
         var unit = await FindUnitAsync(folder);
-        if (!recoveries.Exists(watch => unit.IsSame(new(watch.Path))))
-            await RenewAsync(new(unit.Value) { Recovery = new(progress.Salt, clock.Now.Seconds) });
+        if (recoveries.Find(watch => unit.IsSame(new(watch.Path))) is not { } running)
+            await RenewAsync(new(unit.Value) { Recovery = new(clock.Now.Seconds) });
+        else if (running != running.Restart())
+            await SaveAsync(running.Restart());
         return true;
     }
 
@@ -72,13 +86,11 @@ internal sealed class FolderWatches(DeviceRows rows, DeviceFolders folders, Devi
     /// <exception cref="EosException">The listing would make the client delete files that it must keep.</exception>
     public async Task BeginListingAsync(LaptopPath folder, bool isRoot, bool exists)
     {
+        await AdmitAsync(folder, isRoot, exists);
         foreach (var watch in (await ReadAsync()).ToList())
         {
             var path = new LaptopPath(watch.Path);
             var next = folder.IsWithin(path) && !isRoot ? watch.Restart() : watch;
-            if (watch.Recovery is { } recovery && (folder.IsSame(path) || (isRoot && folder.IsWithin(path))))
-                next = await AdmitAsync(next, recovery, exists);
-
             var isParent = folder.IsSame(path.Parent);
             if (isParent || (isRoot && folder.IsWithin(path)))
             {
@@ -93,7 +105,9 @@ internal sealed class FolderWatches(DeviceRows rows, DeviceFolders folders, Devi
     /// <summary>Follows a failed listing, after which the client stores the ETags above that folder.</summary>
     public async Task RenewAllAsync(LaptopPath folder)
     {
-        foreach (var watch in await FindAsync(folder))
+        // The innermost recovery protects the folder, so any other may end.
+        var outer = (await FindRecoveriesAsync(folder)).SkipLast(1);
+        foreach (var watch in (await FindAsync(folder)).Except(outer))
             await SaveAsync(watch.Renew());
     }
 
@@ -110,23 +124,34 @@ internal sealed class FolderWatches(DeviceRows rows, DeviceFolders folders, Devi
     private static string KeyOf(FolderWatch watch) =>
         $"{Prefix}{(watch.Recovery is null ? "hold" : "recovery")}/{DeviceRows.DigestOf(watch.Path)}";
 
-    /// <summary>Lets a listing pass if the sync has a new fingerprint.</summary>
-    private async Task<FolderWatch> AdmitAsync(FolderWatch watch, FolderRecovery recovery, bool exists)
+    /// <summary>Lets the listing of a folder in recovery pass only if the sync has a new fingerprint.</summary>
+    private async Task AdmitAsync(LaptopPath folder, bool isRoot, bool exists)
     {
-        var (salt, now) = (state.Progress!.Salt, clock.Now);
-        if (salt != recovery.Salt)
-            return watch with
-            {
-                Recovery = new(salt, recovery.Since) { ListedAt = now.Seconds, Existed = exists },
-            };
+        var recoveries = await FindRecoveriesAsync(folder);
+        if (recoveries is not [.., { Recovery: { } recovery } watch] || !(isRoot || folder.IsSame(new(watch.Path))))
+            return;
+
+        // An outer recovery covers other folders too. It ends only if the client leaves this one alone meanwhile.
+        var (waits, now) = (recoveries.Count > 1 && !isRoot, clock.Now);
+        if (state.Progress!.HasNewFingerprint && !waits)
+        {
+            await SaveAsync(
+                watch with
+                {
+                    Recovery = new(recovery.Since) { ListedAt = now.Seconds, Existed = exists },
+                }
+            );
+            return;
+        }
 
         // This sync gets the changes of all other folders, so that few are left for the one with a new fingerprint.
-        await SaveAsync(watch with { Recovery = recovery with { IsDue = recovery.MayRetry(now, exists) } });
+        var next = isRoot ? watch : watch.Restart();
+        await SaveAsync(next with { Recovery = recovery with { IsDue = !waits && recovery.MayRetry(now, exists) } });
         await folders.ListAgainAsync(new LaptopPath(watch.Path).Parent);
         throw new EosException(
             Errno.Busy,
-            "this folder has files that a restore has lost, and that cannot be uploaded; it syncs again when they can "
-                + "be, or when you have moved them elsewhere"
+            "this folder may have files that a restore has lost, and that have not been uploaded; it syncs again when "
+                + "they can be, or when you have moved them elsewhere"
         );
     }
 
@@ -152,6 +177,10 @@ internal sealed class FolderWatches(DeviceRows rows, DeviceFolders folders, Devi
     /// <summary>Returns the watches at or above a path.</summary>
     private async Task<List<FolderWatch>> FindAsync(LaptopPath path) =>
         [.. (await ReadAsync()).Where(watch => path.IsWithin(new(watch.Path)))];
+
+    /// <summary>Returns the recoveries at or above a path, the outermost first.</summary>
+    private async Task<List<FolderWatch>> FindRecoveriesAsync(LaptopPath path) =>
+        [.. (await FindAsync(path)).Where(watch => watch.Recovery is not null).OrderBy(watch => watch.Path.Length)];
 
     private async Task RenewAsync(FolderWatch watch)
     {

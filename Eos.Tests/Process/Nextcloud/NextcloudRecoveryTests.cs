@@ -22,15 +22,12 @@ public sealed class NextcloudRecoveryTests(NextcloudSite site) : IClassFixture<N
         site.RunAsync(
             """
             enroll ann; synced ann-1; save ann-1/home/d/old first; synced ann-1
-            backup=$(admin backup --folder /var/lib/eos/saved | grep -oP 'success: \K\S+')
+            backup=$(back_up)
             save ann-1/home/d/new newer; save ann-1/home/d/old second; synced ann-1
             property ann '' oc:data-fingerprint >fingerprints
 
             for attempt in 1 2; do
-              on host1 systemctl stop eos; on host1 rm -r /var/lib/eos/qdb
-              on host1 sudo -u eos eos restore $backup --data /var/lib/eos --cluster dev-2
-              on host1 systemctl start eos; soon property ann '' getetag
-              property ann '' oc:data-fingerprint >>fingerprints
+              restore $backup dev-2 ann; property ann '' oc:data-fingerprint >>fingerprints
               fails 404 dav ann /my/home/d/new
               soon eval 'try_sync ann-1; dav ann /my/home/d/new'
               is newer "$(cat ann-1/home/d/new)"
@@ -45,13 +42,11 @@ public sealed class NextcloudRecoveryTests(NextcloudSite site) : IClassFixture<N
         site.RunAsync(
             """
             enroll dan; synced dan-1; L=dan-1/teams/late
-            backup=$(admin backup --folder /var/lib/eos/saved | grep -oP 'success: \K\S+')
+            backup=$(back_up)
             admin team add late dan; soon eval 'synced dan-1; test -d $L'
             save $L/plan plan; save $L/data/table table; synced dan-1; save $L/data/unsent unsent
 
-            on host1 systemctl stop eos; on host1 rm -r /var/lib/eos/qdb
-            on host1 sudo -u eos eos restore $backup --data /var/lib/eos --cluster dev-3
-            on host1 systemctl start eos; soon property dan '' getetag
+            restore $backup dev-3 dan
             for _ in {1..14}; do try_sync dan-1 || true; done
             is 'data data/table data/unsent plan' "$(tree_of $L)"
             save dan-1/home/other other; soon eval 'try_sync dan-1; dav dan /my/home/other'
@@ -59,6 +54,40 @@ public sealed class NextcloudRecoveryTests(NextcloudSite site) : IClassFixture<N
             admin team add late dan
             soon eval 'try_sync dan-1; holds dan-2 teams/late "data data/table data/unsent plan"'
             soon is_idle dan-1; diff -r dan-{1,2}/teams
+            """
+        );
+
+    [NextcloudFact("nginx")]
+    public Task After_a_restore_a_laptop_keeps_the_files_whose_uploads_never_reach_a_node() =>
+        site.RunAsync(
+            """
+            enroll eva; admin team add early eva; start_proxy; soon eval 'synced eva-1; test -d eva-1/teams/early'
+            backup=$(back_up); admin team add missing eva; soon eval 'synced eva-1; test -d eva-1/teams/missing'
+            for folder in home teams/early teams/missing; do save eva-1/$folder/f newer; done; synced eva-1
+
+            restore $backup dev-4 eva; touch proxy-rejects-uploads
+            for _ in {1..25}; do try_sync eva-1 || true; done
+            is 'newer newer newer' "$(cat eva-1/{home,teams/early,teams/missing}/f | xargs)"
+
+            rm proxy-rejects-uploads; admin team add missing eva
+            soon eval 'try_sync eva-1; synced eva-2; diff -r eva-{1,2}/teams && diff -r eva-{1,2}/home'
+            is 'newer newer newer' "$(cat eva-2/{home,teams/early,teams/missing}/f | xargs)"
+            """
+        );
+
+    [NextcloudFact]
+    public Task A_laptop_that_syncs_only_one_folder_keeps_its_files_after_a_restore_and_then_syncs_as_usual() =>
+        site.RunAsync(
+            """
+            enroll fay; P=/eos/dev/home/fay/paper; one() { try_sync fay-1 --path /home/paper; }
+            as fay eos mkdir $P; admin attr set sys.acl='u:fay:!w' $P; backup=$(back_up)
+            admin attr rm sys.acl $P; save fay-1/f newer; soon one
+
+            restore $backup dev-5 fay
+            for _ in {1..12}; do ! one || exit 1; done; is newer "$(cat fay-1/f)"
+
+            admin attr rm sys.acl $P; soon eval 'one; dav fay /my/home/paper/f'
+            soon eval 'one && one && one'
             """
         );
 

@@ -38,3 +38,18 @@ property() {
 # field USER PATH KEY: prints a value from `eos fileinfo`.
 field() { admin fileinfo -m "/eos/dev/home/$1/$2" | grep -oP " $3=\K\S+" | head -1; }
 binned() { as "$1" eos recycle ls -m | sed -n 's,.*restore-path=\S*/\(\S*\).*,\1,p' | sort | xargs; }
+
+# back_up: prints the path of a new backup of the metadata. restore BACKUP CLUSTER USER: returns when USER is served.
+back_up() { admin backup --folder /var/lib/eos/saved | grep -oP 'success: \K\S+'; }
+restore() {
+  on host1 systemctl stop eos; on host1 rm -r /var/lib/eos/qdb
+  on host1 sudo -u eos eos restore "$1" --data /var/lib/eos --cluster "$2"
+  on host1 systemctl start eos; soon property "$3" '' getetag
+}
+
+# start_proxy: makes the laptops of this script sync through nginx. See rejecting-proxy.conf.
+start_proxy() {
+  nginx -c /mnt/repository/Eos.Tests/Support/Site/rejecting-proxy.conf &
+  trap 'kill "$(cat /mnt/laptops/proxy.pid)"' EXIT
+  SERVER=http://127.0.0.1:8099; soon curl -sf $SERVER/status.php
+}

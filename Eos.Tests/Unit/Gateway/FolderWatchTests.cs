@@ -95,6 +95,39 @@ public sealed class FolderWatchTests : SyncDeviceFixture
     }
 
     [Fact]
+    public async Task A_new_fingerprint_admits_no_listing_in_a_later_sync()
+    {
+        var device = await SyncAsync(listsHome: true, isRestored: true);
+        await device.Watches.RecoverAsync(At("/home/a"));
+        await Assert.ThrowsAsync<EosException>(() => SyncAsync(listsHome: true, isRestored: true));
+        await SyncAsync(listsHome: true, isRestored: true);
+
+        // Another folder's recovery changes the fingerprint, and the client stores it without listing the home.
+        await Device.State.BeginSyncAsync(TopFolderOf(isRestored: true), needsNewFingerprint: true);
+
+        await Assert.ThrowsAsync<EosException>(() => SyncAsync(listsHome: true, isRestored: true));
+    }
+
+    [Fact]
+    public async Task A_refused_listing_of_the_teams_does_not_count_as_a_skip_of_a_team()
+    {
+        var device = await SyncAsync(listsHome: false, isRestored: true);
+        await device.Watches.RecoverAllAsync();
+        await device.Watches.HoldAsync(At("/teams/lab"));
+
+        for (var sync = 0; sync < 5; sync++)
+        {
+            device = Device;
+            await device.State.BeginSyncAsync(TopFolderOf(isRestored: true), needsNewFingerprint: false);
+            await Assert.ThrowsAsync<EosException>(() =>
+                device.Watches.BeginListingAsync(At("/teams"), isRoot: false, exists: true)
+            );
+        }
+
+        Assert.True(await Device.Watches.HoldsUploadAsync(At("/teams/lab/new"), isNew: true));
+    }
+
+    [Fact]
     public async Task A_failed_upload_changes_nothing_in_an_instance_that_was_never_restored()
     {
         var device = await SyncAsync(listsHome: true);
@@ -102,12 +135,15 @@ public sealed class FolderWatchTests : SyncDeviceFixture
         Assert.False(await device.Watches.RecoverAsync(At("/home/a")));
     }
 
+    private static TopFolder TopFolderOf(bool isRestored) =>
+        TopFolder.Of(new Report(default, [], ["epoch", "10", $"{isRestored}"]));
+
     private async Task<SyncDevice> SyncAsync(bool listsHome, bool isRestored = false)
     {
         var device = Device;
         await device.State.LoadAsync();
-        var top = TopFolder.Of(new Report(default, [], ["epoch", "10", $"{isRestored}"]));
-        await device.State.BeginSyncAsync(top, await device.Watches.NeedsNewFingerprintAsync());
+        var top = TopFolderOf(isRestored);
+        await device.State.BeginSyncAsync(top, await device.Watches.NeedsNewFingerprintAsync(At("")));
         await device.Watches.BeginListingAsync(At(""), isRoot: true, exists: true);
         if (listsHome)
             await device.Watches.BeginListingAsync(Home, isRoot: false, exists: true);
