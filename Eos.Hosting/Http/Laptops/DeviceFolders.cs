@@ -19,8 +19,19 @@ internal sealed class DeviceFolders(SyncDevices devices, FolderRows rows)
 
     public Task<KnownFolder?> FindAsync(LaptopPath path) => rows.FindAsync(path);
 
-    public async Task<IEnumerable<LaptopPath>> ListSubfoldersAsync(LaptopPath path) =>
-        (await rows.ListAsync(path)).Values.Select(folder => path.Child(folder.Name));
+    /// <summary>Returns the homes, teams and shares below a path, or the path itself if it lies in one.</summary>
+    public async IAsyncEnumerable<LaptopPath> ListItemsAsync(LaptopPath path)
+    {
+        if (path.IsInItem)
+        {
+            yield return path;
+            yield break;
+        }
+
+        foreach (var subfolder in (await rows.ListAsync(path)).Values)
+        await foreach (var item in ListItemsAsync(path.Child(subfolder.Name)))
+            yield return item;
+    }
 
     /// <summary>Describes what is listed in place of a folder that is gone.</summary>
     /// <remarks>

@@ -79,7 +79,7 @@ internal sealed class DeviceListing(SyncDevice device, DeviceLookups lookups, La
         // The client may have renamed its copy of any private entry that it is about to move into a virtual folder.
         if (isFirst && await device.Unmoved.ExistOnDeviceAsync())
         {
-            await foreach (var item in ListItemsAsync(path))
+            await foreach (var item in device.Folders.ListItemsAsync(path))
                 await device.Watches.HoldAsync(item);
         }
 
@@ -89,19 +89,6 @@ internal sealed class DeviceListing(SyncDevice device, DeviceLookups lookups, La
         await device.State.BeginSyncAsync(top, needsNewFingerprint);
         if (isFirst)
             await device.Unmoved.RemoveAllAsync();
-    }
-
-    private async IAsyncEnumerable<LaptopPath> ListItemsAsync(LaptopPath above)
-    {
-        if (above.IsInItem)
-        {
-            yield return above;
-            yield break;
-        }
-
-        foreach (var subfolder in await device.Folders.ListSubfoldersAsync(above))
-        await foreach (var item in ListItemsAsync(subfolder))
-            yield return item;
     }
 
     private async IAsyncEnumerable<Entry> DivideAsync(

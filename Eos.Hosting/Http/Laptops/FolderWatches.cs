@@ -50,11 +50,11 @@ internal sealed class FolderWatches(DeviceRows rows, DeviceFolders folders, Devi
         return isHeld;
     }
 
-    /// <summary>Protects all of the top folder after a restore, because an upload can fail without reaching Eos.</summary>
+    /// <summary>Protects everything after a restore, because an upload can fail without reaching Eos.</summary>
     public async Task RecoverAllAsync()
     {
         foreach (var path in new[] { TopFolder.Home, TopFolder.Teams, TopFolder.Shared })
-            await RenewAsync(new(path) { Recovery = new(clock.Now.Seconds) });
+            await StartRecoveryAsync(new(path));
     }
 
     /// <summary>Protects a folder, in or at which an upload has failed, if a restore may have lost its files.</summary>
@@ -68,9 +68,18 @@ internal sealed class FolderWatches(DeviceRows rows, DeviceFolders folders, Devi
 
         var unit = await FindUnitAsync(folder);
         if (recoveries.Find(watch => unit.IsSame(new(watch.Path))) is not { } running)
-            await RenewAsync(new(unit.Value) { Recovery = new(clock.Now.Seconds) });
+            await StartRecoveryAsync(unit);
         else if (running != running.Restart())
             await SaveAsync(running.Restart());
+
+        // The other teams or shares must not wait for this one, so each gets a recovery of its own.
+        if (recoveries.Find(watch => watch.Path is TopFolder.Teams or TopFolder.Shared) is { } group)
+        {
+            await foreach (var item in folders.ListItemsAsync(new(group.Path)))
+                await StartRecoveryAsync(item);
+            await EndAsync(group);
+        }
+
         return true;
     }
 
@@ -105,9 +114,7 @@ internal sealed class FolderWatches(DeviceRows rows, DeviceFolders folders, Devi
     /// <summary>Follows a failed listing, after which the client stores the ETags above that folder.</summary>
     public async Task RenewAllAsync(LaptopPath folder)
     {
-        // The innermost recovery protects the folder, so any other may end.
-        var outer = (await FindRecoveriesAsync(folder)).SkipLast(1);
-        foreach (var watch in (await FindAsync(folder)).Except(outer))
+        foreach (var watch in await FindAsync(folder))
             await SaveAsync(watch.Renew());
     }
 
@@ -131,22 +138,18 @@ internal sealed class FolderWatches(DeviceRows rows, DeviceFolders folders, Devi
         if (recoveries is not [.., { Recovery: { } recovery } watch] || !(isRoot || folder.IsSame(new(watch.Path))))
             return;
 
-        // An outer recovery covers other folders too. It ends only if the client leaves this one alone meanwhile.
-        var (waits, now) = (recoveries.Count > 1 && !isRoot, clock.Now);
-        if (state.Progress!.HasNewFingerprint && !waits)
+        var now = clock.Now;
+        if (state.Progress!.HasNewFingerprint)
         {
-            await SaveAsync(
-                watch with
-                {
-                    Recovery = new(recovery.Since) { ListedAt = now.Seconds, Existed = exists },
-                }
-            );
+            var listed = new FolderRecovery(recovery.Since) { ListedAt = now.Seconds, Existed = exists };
+            await SaveAsync(watch with { Recovery = listed });
             return;
         }
 
         // This sync gets the changes of all other folders, so that few are left for the one with a new fingerprint.
-        var next = isRoot ? watch : watch.Restart();
-        await SaveAsync(next with { Recovery = recovery with { IsDue = !waits && recovery.MayRetry(now, exists) } });
+        await SaveAsync(watch with { Recovery = recovery with { IsDue = recovery.MayRetry(now, exists) } });
+        if (!isRoot)
+            await RenewAllAsync(folder);
         await folders.ListAgainAsync(new LaptopPath(watch.Path).Parent);
         throw new EosException(
             Errno.Busy,
@@ -181,6 +184,9 @@ internal sealed class FolderWatches(DeviceRows rows, DeviceFolders folders, Devi
     /// <summary>Returns the recoveries at or above a path, the outermost first.</summary>
     private async Task<List<FolderWatch>> FindRecoveriesAsync(LaptopPath path) =>
         [.. (await FindAsync(path)).Where(watch => watch.Recovery is not null).OrderBy(watch => watch.Path.Length)];
+
+    private Task StartRecoveryAsync(LaptopPath folder) =>
+        RenewAsync(new(folder.Value) { Recovery = new(clock.Now.Seconds) });
 
     private async Task RenewAsync(FolderWatch watch)
     {

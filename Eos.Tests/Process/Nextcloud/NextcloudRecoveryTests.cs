@@ -41,7 +41,7 @@ public sealed class NextcloudRecoveryTests(NextcloudSite site) : IClassFixture<N
     public Task A_laptop_keeps_the_files_of_a_team_that_the_backup_lacks_until_it_can_upload_them() =>
         site.RunAsync(
             """
-            enroll dan; synced dan-1; L=dan-1/teams/late
+            enroll dan; admin team add other dan; synced dan-1; L=dan-1/teams/late
             backup=$(back_up)
             admin team add late dan; soon eval 'synced dan-1; test -d $L'
             save $L/plan plan; save $L/data/table table; synced dan-1; save $L/data/unsent unsent
@@ -50,6 +50,8 @@ public sealed class NextcloudRecoveryTests(NextcloudSite site) : IClassFixture<N
             for _ in {1..14}; do try_sync dan-1 || true; done
             is 'data data/table data/unsent plan' "$(tree_of $L)"
             save dan-1/home/other other; soon eval 'try_sync dan-1; dav dan /my/home/other'
+            as dan eos touch /eos/dev/teams/other/news; soon gets dan-1 teams/other/news ''
+            soon eval 'try_sync dan-1; ! requests dan-1 | grep /teams/other'
 
             admin team add late dan
             soon eval 'try_sync dan-1; holds dan-2 teams/late "data data/table data/unsent plan"'

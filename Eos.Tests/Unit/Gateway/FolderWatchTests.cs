@@ -108,23 +108,26 @@ public sealed class FolderWatchTests : SyncDeviceFixture
         await Assert.ThrowsAsync<EosException>(() => SyncAsync(listsHome: true, isRestored: true));
     }
 
-    [Fact]
-    public async Task A_refused_listing_of_the_teams_does_not_count_as_a_skip_of_a_team()
+    [Theory]
+    [InlineData("/teams", "/teams/lab")]
+    [InlineData("/home", "/home")]
+    public async Task A_refused_listing_does_not_count_as_a_skip(string refused, string held)
     {
         var device = await SyncAsync(listsHome: false, isRestored: true);
         await device.Watches.RecoverAllAsync();
-        await device.Watches.HoldAsync(At("/teams/lab"));
+        await device.Watches.HoldAsync(At(held));
 
         for (var sync = 0; sync < 5; sync++)
         {
             device = Device;
             await device.State.BeginSyncAsync(TopFolderOf(isRestored: true), needsNewFingerprint: false);
+            await device.Watches.BeginListingAsync(At(""), isRoot: true, exists: true);
             await Assert.ThrowsAsync<EosException>(() =>
-                device.Watches.BeginListingAsync(At("/teams"), isRoot: false, exists: true)
+                device.Watches.BeginListingAsync(At(refused), isRoot: false, exists: true)
             );
         }
 
-        Assert.True(await Device.Watches.HoldsUploadAsync(At("/teams/lab/new"), isNew: true));
+        Assert.True(await Device.Watches.HoldsUploadAsync(At($"{held}/new"), isNew: true));
     }
 
     [Fact]
