@@ -151,6 +151,10 @@ internal sealed class DeviceUploads(NamespaceCall call, SyncDevice device, Devic
             return false;
         if (!path.IsPrivate)
             return await device.Watches.HoldsUploadAsync(path, isNew: false);
+
+        // A private folder does not protect a file's other names.
+        if (old.OtherLinks > 0)
+            return true;
         var outermost = await lookups.ResolveAsync(lookups.StoredNameOf(path.OutermostPrivate));
         return await call.FindAsync(outermost) is not { Sync.IsPrivate: true };
     }

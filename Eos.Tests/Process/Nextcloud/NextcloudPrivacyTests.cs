@@ -70,6 +70,23 @@ public sealed class NextcloudPrivacyTests(NextcloudSite site) : IClassFixture<Ne
             """
         );
 
+    [NextcloudFact("fusermount3")]
+    public Task A_save_in_a_private_folder_does_not_reach_a_hard_link_outside_it() =>
+        InTeamAsync(
+            "vic",
+            "wes",
+            """
+            save $L/d/f open; synced $A-1
+            mkdir $A-mount; HOME=/mnt/home/$A eos mount $A-mount --path $T
+            ln $A-mount/d/f $A-mount/link; fusermount3 -u $A-mount; soon gets $A-1 $TEAM/link open
+            mkdir "$P"; mv $L/d "$P"; synced $A-1; soon is_idle $A-1
+
+            save "$P/d/f" secret; synced $A-1
+            is open "$(dav $B /my/$TEAM/link)"
+            soon eval 'synced $A-2; grep -r secret "$A-2/$TEAM/Private files/d"'
+            """
+        );
+
     [NextcloudFact]
     public Task A_hold_outlasts_failed_uploads() =>
         InTeamAsync(
