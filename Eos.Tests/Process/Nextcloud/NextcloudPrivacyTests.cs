@@ -22,7 +22,7 @@ public sealed class NextcloudPrivacyTests(NextcloudSite site) : IClassFixture<Ne
             soon holds $B-1 $TEAM poster.pdf
             is 'a.md b.old b.txt d d.old large poster.pdf' "$(as $A eos ls $T | xargs)"
             soon eval 'synced $A-1 $A-2; diff -r $L $A-2/$TEAM'
-            has -rw------- "$(as $A eos ls -l $T/d.old/e)"
+            has -rw------+ "$(as $A eos ls -l $T/d.old/e)"
             """
         );
 
