@@ -82,6 +82,9 @@ public sealed class RestoredIdTests
             finish later $later "$new"; s3 GET /later | cmp - small
             for name in $(./eos ls /eos/dev/lost+found); do ./eos cat /eos/dev/lost+found/$name | md5sum; done |
               sort | diff - <( (md5sum < small; cat large large | md5sum) | sort)
+
+            # The last count of lost files may have preceded the removal of the ended parts.
+            timeout 120 sh -c 'while ./eos health | grep "files are lost"; do sleep 1; done'
             ./eos ns check
             """
         );

@@ -285,21 +285,25 @@ public sealed class FolderDiskTests : IDisposable
             Assert.InRange(written, 2 << 20, 4 << 20);
         }
 
-        Assert.Empty(mount.Files());
+        AssertIsEmpty();
 
         using (var upload = disk.Begin(File, First, 4096, ChecksumType.Adler32))
         {
             upload.Write(new byte[4096], 0);
             var filler = mount.Fill();
-            Assert.Equal(
-                Errno.NoSpace,
-                Assert.Throws<DiskFault>(() => upload.Complete(Record(File, First, new byte[4096]))).Why
-            );
+            var fault = Assert.Throws<DiskFault>(() => upload.Complete(Record(File, First, new byte[4096])));
+            Assert.Equal(Errno.NoSpace, fault.Why);
             System.IO.File.Delete(filler);
         }
 
-        Assert.Empty(mount.Files());
-        Assert.Equal(disk.Space().Capacity, disk.Space().Free);
+        AssertIsEmpty();
+
+        // A process that another test starts shares the descriptors of deleted files until it calls exec.
+        void AssertIsEmpty()
+        {
+            Assert.Empty(mount.Files());
+            Assert.True(SpinWait.SpinUntil(() => disk.Space().Free == disk.Space().Capacity, TimeSpan.FromMinutes(1)));
+        }
     }
 
     [FullDiskFact]
