@@ -127,16 +127,16 @@ internal sealed class DeviceRequest(NamespaceCall call, SyncDevice device, Func<
         var entry = await call.FindAsync(real);
         if (entry is null)
             throw NotFound();
-        var isOwn = isFolder == (entry.Kind == EntryKind.Directory) && _lookups.IsShownAt(_path, entry);
-        if (isOwn && (!isFolder || !await deletions.DeletePartAsync(_path, real)))
+        var isListedEntry = isFolder == (entry.Kind == EntryKind.Directory) && _lookups.IsShownAt(_path, entry);
+        if (isListedEntry && (!isFolder || !await deletions.DeletePartAsync(_path, real)))
         {
             await ServeStoredAsync();
             return;
         }
 
-        // The client takes the name for free, and has stored the ETag of this sync's listing.
+        // The name is still in use, but the client has stored the parent's ETag and would not learn that.
         await device.Folders.ListAgainAsync(_path.Parent);
-        if (!isOwn)
+        if (!isListedEntry)
             throw NotFound();
     }
 

@@ -72,23 +72,12 @@ internal sealed class FolderWatches(DeviceRows rows, DeviceFolders folders, Devi
         else if (running != running.Restart())
             await SaveAsync(running.Restart());
 
-        // The other teams or shares must not wait for this one, so each gets a recovery of its own.
-        if (recoveries.Find(watch => watch.Path is TopFolder.Teams or TopFolder.Shared) is { } group)
-        {
-            await foreach (var item in folders.ListItemsAsync(new(group.Path)))
-                await StartRecoveryAsync(item);
-            await EndAsync(group);
-        }
-
         return true;
     }
 
     /// <summary>Checks whether a folder is watched although the client stores no ETag for it.</summary>
-    public async Task<bool> IsWatchedRootAsync(LaptopPath folder)
-    {
-        var watches = await FindAsync(folder);
-        return watches.Count > 0 && await folders.FindAsync(folder) is null or { IsInherited: true };
-    }
+    public async Task<bool> IsWatchedRootAsync(LaptopPath folder) =>
+        (await FindAsync(folder)).Count > 0 && folder.IsSame(await FindRootAsync(folder));
 
     /// <summary>Precedes a listing.</summary>
     /// <param name="isRoot">Whether this is the first listing of a sync, which no client skips.</param>
@@ -138,8 +127,10 @@ internal sealed class FolderWatches(DeviceRows rows, DeviceFolders folders, Devi
         if (recoveries is not [.., { Recovery: { } recovery } watch] || !(isRoot || folder.IsSame(new(watch.Path))))
             return;
 
+        // The client skips a refused folder. So it can finish the other teams or shares, and their recovery ends.
+        var groups = recoveries.FindAll(outer => !isRoot && outer != watch && !new LaptopPath(outer.Path).IsInItem);
         var now = clock.Now;
-        if (state.Progress!.HasNewFingerprint)
+        if (groups.Count == 0 && state.Progress!.HasNewFingerprint)
         {
             var listed = new FolderRecovery(recovery.Since) { ListedAt = now.Seconds, Existed = exists };
             await SaveAsync(watch with { Recovery = listed });
@@ -147,9 +138,10 @@ internal sealed class FolderWatches(DeviceRows rows, DeviceFolders folders, Devi
         }
 
         // This sync gets the changes of all other folders, so that few are left for the one with a new fingerprint.
-        await SaveAsync(watch with { Recovery = recovery with { IsDue = recovery.MayRetry(now, exists) } });
-        if (!isRoot)
-            await RenewAllAsync(folder);
+        var isDue = groups.Count == 0 && recovery.MayRetry(now, exists);
+        await SaveAsync(watch with { Recovery = recovery with { IsDue = isDue } });
+        foreach (var failed in isRoot ? [] : (await FindAsync(folder)).Except(groups))
+            await SaveAsync(failed.Renew());
         await folders.ListAgainAsync(new LaptopPath(watch.Path).Parent);
         throw new EosException(
             Errno.Busy,
@@ -159,15 +151,19 @@ internal sealed class FolderWatches(DeviceRows rows, DeviceFolders folders, Devi
     }
 
     /// <summary>Returns the item of a folder, or else the folder within it at which the client's syncs begin.</summary>
-    private async Task<LaptopPath> FindUnitAsync(LaptopPath folder)
+    private async Task<LaptopPath> FindUnitAsync(LaptopPath folder) =>
+        await FindRootAsync(folder) is { IsInItem: true } root ? root : folder.Item;
+
+    /// <summary>Returns the folder at which the syncs of a folder begin, since no listing has shown it.</summary>
+    private async Task<LaptopPath> FindRootAsync(LaptopPath folder)
     {
-        foreach (var one in folder.Upward.TakeWhile(one => !one.IsSame(folder.Item)))
+        foreach (var one in folder.Upward.Reverse())
         {
-            if (await folders.FindAsync(one) is null or { IsInherited: true })
-                return one;
+            if (await folders.FindAsync(one) is { IsInherited: false })
+                return one.Parent;
         }
 
-        return folder.Item;
+        return folder;
     }
 
     private async Task<IEnumerable<FolderWatch>> ReadAsync()

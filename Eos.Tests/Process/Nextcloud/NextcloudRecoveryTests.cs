@@ -77,6 +77,25 @@ public sealed class NextcloudRecoveryTests(NextcloudSite site) : IClassFixture<N
             """
         );
 
+    [NextcloudFact("nginx")]
+    public Task A_failed_upload_to_one_missing_team_does_not_end_the_protection_of_another() =>
+        site.RunAsync(
+            """
+            enroll gus; admin team add stored gus; start_proxy; soon eval 'synced gus-1; test -d gus-1/teams/stored'
+            backup=$(back_up); admin team add seen gus; admin team add unseen gus
+            soon eval 'synced gus-1; test -d gus-1/teams/seen -a -d gus-1/teams/unseen'
+            for team in seen unseen; do save gus-1/teams/$team/f newer; done; synced gus-1
+
+            restore $backup dev-6 gus; touch proxy-rejects-team
+            for _ in {1..14}; do try_sync gus-1 || true; done
+            is 'newer newer' "$(cat gus-1/teams/{seen,unseen}/f | xargs)"
+
+            rm proxy-rejects-team; admin team add seen gus; admin team add unseen gus
+            soon eval 'try_sync gus-1; synced gus-2; diff -r gus-{1,2}/teams'
+            is 'newer newer' "$(cat gus-2/teams/{seen,unseen}/f | xargs)"
+            """
+        );
+
     [NextcloudFact]
     public Task A_laptop_that_syncs_only_one_folder_keeps_its_files_after_a_restore_and_then_syncs_as_usual() =>
         site.RunAsync(
