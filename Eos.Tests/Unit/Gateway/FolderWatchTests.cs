@@ -131,6 +131,23 @@ public sealed class FolderWatchTests : SyncDeviceFixture
     }
 
     [Fact]
+    public async Task A_team_with_a_failed_upload_is_refused_without_ending_or_prolonging_the_recovery_of_all_teams()
+    {
+        var (teams, lab) = (At("/teams"), At("/teams/lab"));
+        var device = await SyncAsync(listsHome: false, isRestored: true);
+        await device.Watches.RecoverAllAsync();
+        var tag = await device.Watches.FindTagAsync(teams, isInRoot: false);
+
+        Assert.True(await device.Watches.RecoverAsync(lab));
+        await Assert.ThrowsAsync<EosException>(() =>
+            device.Watches.BeginListingAsync(lab, isRoot: false, exists: false)
+        );
+
+        Assert.NotNull(tag);
+        Assert.Equal(tag, await Device.Watches.FindTagAsync(teams, isInRoot: false));
+    }
+
+    [Fact]
     public async Task A_failed_upload_changes_nothing_in_an_instance_that_was_never_restored()
     {
         var device = await SyncAsync(listsHome: true);
