@@ -52,9 +52,14 @@ internal sealed class DiskQueue(DiskSchedulerSettings settings)
     }
 
     /// <summary>Checks whether all slots that the caller could use are taken by calls that hang.</summary>
-    public bool IsStalledFor(DiskCaller caller, TimeSpan now) =>
-        !HasSlotFor(caller, now)
-        && Timing.Running.All(call => call.Caller == Express || now - call.StartedAt > StallTimeout);
+    /// <remarks>Only one bookkeeping call has its own slot. Further ones take the same slots as transfers.</remarks>
+    public bool IsStalledFor(DiskCaller caller, TimeSpan now)
+    {
+        if (HasSlotFor(caller, now))
+            return false;
+        var recent = Timing.Running.Where(call => now - call.StartedAt <= StallTimeout).ToList();
+        return recent is [] || (recent is [var only] && only.Caller == Express);
+    }
 
     /// <summary>Starts the call and returns true if nothing is in its way; otherwise queues it.</summary>
     public bool StartOrAdd(DiskCall call, TimeSpan now)

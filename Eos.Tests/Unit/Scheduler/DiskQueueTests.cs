@@ -125,6 +125,16 @@ public sealed class DiskQueueTests
     }
 
     [Fact]
+    public void A_burst_of_bookkeeping_that_takes_all_slots_is_not_a_stall()
+    {
+        var queue = new DiskQueue(new(MaxRunning: 2));
+        while (queue.StartOrAdd(new(Bookkeeping), default)) { }
+
+        Assert.False(queue.IsFullFor(Ann, TimeSpan.FromMilliseconds(1)));
+        Assert.True(queue.IsFullFor(Ann, TimeSpan.FromSeconds(11)));
+    }
+
+    [Fact]
     public void A_disk_whose_calls_all_hang_refuses_transfers_but_still_runs_bookkeeping()
     {
         var queue = new DiskQueue(new(MaxRunning: 1));
