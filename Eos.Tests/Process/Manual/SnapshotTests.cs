@@ -102,12 +102,13 @@ public sealed class SnapshotTests(SiteNetwork site) : IClassFixture<SiteNetwork>
             admin cp -r /mnt/filler $H/; admin rm -r -F --no-confirmation $H/filler
             test "$first"; soon is_compacted; soon holds 62
 
+            second=$(admin fs ls -m | grep host2 | grep -oP ' id=\K\d+')
             for host in host1 host2; do on $host mkdir /srv/more; admin fs add $host /srv/more; done
             says() { [[ $(admin health) = *"$1"* ]]; }
             gone() { lacks " id=$1 " admin fs ls -m; }
             admin fs retire 1; soon gone 1; soon says 'health: OK'
-            on host2 sh -c 'mv /srv/eos /srv/dead; mkdir /srv/eos'; soon says "filesystem 2 is broken"
-            admin fs replace 2; soon says 'health: OK'
+            on host2 sh -c 'mv /srv/eos /srv/dead; mkdir /srv/eos'; soon says "filesystem $second is broken"
+            admin fs replace $second; soon says 'health: OK'
 
             as max diff -r /mnt/tree m/.snap/then/tree
             as max eos cat $H/.snap/then/tree/large | cmp - tree/large
