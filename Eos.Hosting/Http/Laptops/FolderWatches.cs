@@ -76,8 +76,11 @@ internal sealed class FolderWatches(DeviceRows rows, DeviceFolders folders, Devi
     }
 
     /// <summary>Checks whether a folder is watched although the client stores no ETag for it.</summary>
-    public async Task<bool> IsWatchedRootAsync(LaptopPath folder) =>
-        (await FindAsync(folder)).Count > 0 && folder.IsSame(await FindRootAsync(folder));
+    public async Task<bool> IsWatchedRootAsync(LaptopPath folder)
+    {
+        var watches = await FindAsync(folder);
+        return watches.Count > 0 && folder.IsSame(await FindRootAsync(folder));
+    }
 
     /// <summary>Precedes a listing.</summary>
     /// <param name="isRoot">Whether this is the first listing of a sync, which no client skips.</param>
