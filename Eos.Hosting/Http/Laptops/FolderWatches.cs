@@ -131,9 +131,9 @@ internal sealed class FolderWatches(DeviceRows rows, DeviceFolders folders, Devi
             return;
 
         // The client skips a refused folder. So it can finish the other teams or shares, and their recovery ends.
-        var groups = recoveries.FindAll(outer => !isRoot && outer != watch && !new LaptopPath(outer.Path).IsInItem);
+        var awaited = recoveries.FindAll(outer => !isRoot && outer != watch && !new LaptopPath(outer.Path).IsInItem);
         var now = clock.Now;
-        if (groups.Count == 0 && state.Progress!.HasNewFingerprint)
+        if (awaited.Count == 0 && state.Progress!.HasNewFingerprint)
         {
             var listed = new FolderRecovery(recovery.Since) { ListedAt = now.Seconds, Existed = exists };
             await SaveAsync(watch with { Recovery = listed });
@@ -141,9 +141,9 @@ internal sealed class FolderWatches(DeviceRows rows, DeviceFolders folders, Devi
         }
 
         // This sync gets the changes of all other folders, so that few are left for the one with a new fingerprint.
-        var isDue = groups.Count == 0 && recovery.MayRetry(now, exists);
+        var isDue = awaited.Count == 0 && recovery.MayRetry(now, exists);
         await SaveAsync(watch with { Recovery = recovery with { IsDue = isDue } });
-        foreach (var failed in isRoot ? [] : (await FindAsync(folder)).Except(groups))
+        foreach (var failed in isRoot ? [] : (await FindAsync(folder)).Except(awaited))
             await SaveAsync(failed.Renew());
         await folders.ListAgainAsync(new LaptopPath(watch.Path).Parent);
         throw new EosException(
@@ -157,7 +157,10 @@ internal sealed class FolderWatches(DeviceRows rows, DeviceFolders folders, Devi
     private async Task<LaptopPath> FindUnitAsync(LaptopPath folder) =>
         await FindRootAsync(folder) is { IsInItem: true } root ? root : folder.Item;
 
-    /// <summary>Returns the folder at which the syncs of a folder begin, since no listing has shown it.</summary>
+    /// <summary>
+    /// Returns the folder at which the syncs of a folder begin. That is the parent of the outermost folder that a
+    /// listing has shown to this device.
+    /// </summary>
     private async Task<LaptopPath> FindRootAsync(LaptopPath folder)
     {
         foreach (var one in folder.Upward.Reverse())

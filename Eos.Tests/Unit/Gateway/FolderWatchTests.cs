@@ -130,21 +130,26 @@ public sealed class FolderWatchTests : SyncDeviceFixture
         Assert.True(await Device.Watches.HoldsUploadAsync(At($"{held}/new"), isNew: true));
     }
 
-    [Fact]
-    public async Task A_team_with_a_failed_upload_is_refused_without_ending_or_prolonging_the_recovery_of_all_teams()
+    [Theory]
+    [InlineData("/teams", "/teams/lab")]
+    [InlineData("/shared", "/shared/bob/plans")]
+    public async Task A_failed_team_or_share_is_refused_without_ending_or_prolonging_the_recovery_of_the_others(
+        string groupPath,
+        string itemPath
+    )
     {
-        var (teams, lab) = (At("/teams"), At("/teams/lab"));
+        var (group, item) = (At(groupPath), At(itemPath));
         var device = await SyncAsync(listsHome: false, isRestored: true);
         await device.Watches.RecoverAllAsync();
-        var tag = await device.Watches.FindTagAsync(teams, isInRoot: false);
+        var tag = await device.Watches.FindTagAsync(group, isInRoot: false);
 
-        Assert.True(await device.Watches.RecoverAsync(lab));
+        Assert.True(await device.Watches.RecoverAsync(item));
         await Assert.ThrowsAsync<EosException>(() =>
-            device.Watches.BeginListingAsync(lab, isRoot: false, exists: false)
+            device.Watches.BeginListingAsync(item, isRoot: false, exists: false)
         );
 
         Assert.NotNull(tag);
-        Assert.Equal(tag, await Device.Watches.FindTagAsync(teams, isInRoot: false));
+        Assert.Equal(tag, await Device.Watches.FindTagAsync(group, isInRoot: false));
     }
 
     [Fact]
