@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
@@ -11,8 +10,8 @@ namespace Eos.Admin;
 
 /// <summary>
 /// Implements <c>recycle keep PATH</c>, which puts a copy of a file into the bin before the console replaces it. The
-/// file itself stays, so that the upload keeps its owner, permissions and shares. The copy gets a name of its own, and
-/// is therefore restored next to the file. A retry can add a second copy, and a crash leaves a staged upload to expire.
+/// file itself stays, so that the upload keeps its owner, permissions and shares. With <c>--restore</c>, it fails if
+/// nothing would keep the file. A retry can add a second copy, and a crash leaves a staged upload to expire.
 /// </summary>
 internal sealed class RecycleKeepOperation(AdminFacts admin, OperationFacts facts)
     : RecycleOperation(admin.Request.Head, admin.Who, facts)
@@ -28,6 +27,8 @@ internal sealed class RecycleKeepOperation(AdminFacts admin, OperationFacts fact
         PosixAcl.AccessKey,
         PrivateEntries.InheritedKey,
     ];
+
+    internal override bool IsDisplacedByRestore { get; init; } = admin.Has("restore");
 
     protected override async Task<IFinal> RunAsync()
     {
@@ -52,23 +53,21 @@ internal sealed class RecycleKeepOperation(AdminFacts admin, OperationFacts fact
 
         var keepsVersion =
             PlanRemoval(new Removal.ByUpload(directory.Record)) is EntryFate.Version
-            || BucketRulesOf(directory) is { IsEnabled: true };
+            || (BucketRulesOf(directory) is { } bucket && KeyHistory.IsKept(file, bucket));
         var hasBin = PlanRemoval(new Removal.OfFile(real, directory.Record)) is EntryFate.Recycle;
-        if (keepsVersion || !hasBin || file.File.Content.Size == 0)
+        var needsCopy = !keepsVersion && file.File.Content.Size > 0;
+        if (needsCopy && !hasBin && IsDisplacedByRestore)
+            return Refuse(
+                Errno.NotPermitted,
+                $"{path}: its current contents could not be kept; enable the bucket's versioning first"
+            );
+        if (!needsCopy || !hasBin)
             return new Report(Op, [], [$"success: {path} needs no copy in the recycle bin"]);
         if (!real.Role.HasKey() || file.File.IsOffline())
             return Refuse(Errno.NotSupported, $"{path}: a file with hard links or only on tape cannot be kept");
         if (await IsFullAsync(directory, file.File.Owner))
             return Refuse(Errno.QuotaExceeded, $"{path}: the quota is used up, and the recycle bin is full");
-        return await KeepAsync(directory, file, real.Parent.Child(NameOfCopy(real.Name, Facts.Now)));
-    }
-
-    private static string NameOfCopy(string name, Instant now)
-    {
-        var time = now.ToDateTimeOffset().ToString("yyyyMMdd-HHmmss", CultureInfo.InvariantCulture);
-        var extension = name.LastIndexOf('.');
-        var marked = name.Insert(extension > 0 ? extension : name.Length, $".replaced-{time}");
-        return EosPath.CheckName(marked) is null ? marked : name;
+        return await KeepAsync(directory, file, real);
     }
 
     /// <summary>Unlike a deletion, a copy takes more space, so it must not grow a bin without bounds.</summary>
@@ -114,6 +113,6 @@ internal sealed class RecycleKeepOperation(AdminFacts admin, OperationFacts fact
                 return Refuse(reply, path);
         }
 
-        return new Report(Op, [], [$"success: the recycle bin has a copy as {path.Name}"]);
+        return new Report(Op, [], [$"success: the recycle bin has a copy of {path}"]);
     }
 }

@@ -117,7 +117,9 @@ internal sealed class RecycleListOperation(
             return null;
         if (!_notices.TryGetValue(bin, out var notices))
             _notices[bin] = notices = await new BinNoticeRows(Facts, Context).ReadNoticesAsync(bin);
-        var due = notices.DueOf(item.Bytes, item.Deleted, item.Key.Id);
+        if (notices.DueOf(item.Bytes, item.Deleted, item.Key.Id) is not { } announced)
+            return null;
+        var due = Math.Max(announced, BinProtection.EndOf(item));
         return due < item.Deleted + _lifetime ? due : null;
     }
 

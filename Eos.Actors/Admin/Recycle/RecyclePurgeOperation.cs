@@ -39,14 +39,21 @@ internal sealed class RecyclePurgeOperation(
             return end;
         var place = key is { } indexed ? await FindPathAsync(indexed) : null;
         var forecast = IsPreview ? new PurgeForecast(Facts, Context) : null;
+        string? versions = null;
         var purge = new RecyclePurge(name => bins?.Contains(name) ?? true, date, IsMeant, Facts, Context)
         {
             Locates = !IsOfAllBins,
             Only = key is { } only ? new(only, Call with { Caller = Caller.Root }, HasIndexes, WayInBin(place)) : null,
             IsDry = IsPreview,
-            ObserveAsync = item => forecast?.AddAsync(item) ?? Task.CompletedTask,
+            ObserveAsync = item =>
+            {
+                versions = (item.Entry as FileEntry)?.File.Attributes.GetValueOrDefault(RecycleNames.VersionKey);
+                return forecast?.AddAsync(item) ?? Task.CompletedTask;
+            },
         };
         var refused = await purge.RunAsync();
+        if (key is not null && !IsPreview && RecycleKey.Parse(versions ?? "") is { } versionsKey)
+            refused ??= await PurgeVersionsAsync(versionsKey);
         var hasFound = purge.Trees + purge.Files + purge.FailedCount > 0;
         if (RejectIfNoAccess(hasFound) is { } stranger)
             return stranger;
@@ -70,6 +77,12 @@ internal sealed class RecyclePurgeOperation(
         var (lines, isFutile) = await forecast.DescribeAsync();
         return new Report(Op, [forecast.AddTo(PreviewVerbs.RecordOf(lines, isFutile))], [.. lines]);
     }
+
+    /// <summary>Purges the versions that went to the bin with a file.</summary>
+    private async Task<Refused?> PurgeVersionsAsync(RecycleKey versions) =>
+        WayInBin(await FindPathAsync(versions)) is [var bin, .. var day, _]
+            ? await new RecyclePurge(name => name == bin, day, item => item.Key == versions, Facts, Context).RunAsync()
+            : null;
 
     private static string Summary(RecyclePurge purge)
     {

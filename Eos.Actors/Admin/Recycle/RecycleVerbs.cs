@@ -120,13 +120,15 @@ internal static class RecycleVerbs
     {
         if (f.Who.Caller.Token is not null)
             return RejectToken();
+        if (new[] { "force", "replace", "keep-both" }.Count(f.Has) > 1)
+            return Refuse(Errno.Invalid, "--force, --replace and --keep-both are mutually exclusive");
         return RecycleKey.Parse(f.Word(0)) is { } key
             ? Run(facts => new RecycleRestoreOperation(
                 f.Request,
                 key,
                 f.Has("force"),
                 f.Has("parents"),
-                f.Has("versions"),
+                versions: true,
                 f.Who,
                 facts
             ))

@@ -11,7 +11,8 @@ namespace Eos.Admin;
 
 /// <summary>
 /// Implements <c>share add</c>. Sharing an entry again with the same user or team replaces the earlier share's options.
-/// The record is stored last, so an interrupted command gives nobody access.
+/// The record is stored last, so an interrupted command gives nobody access. <c>share resume PATH ID</c> moves a share
+/// whose entry is deleted to another one.
 /// </summary>
 internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) : ShareOperation(admin, facts)
 {
@@ -29,25 +30,19 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
 
     protected override async Task<IFinal> RunAsync()
     {
-        var (recipient, end) = HasLinkOptions ? new((ShareKind.Link, 0u), ValidateLinkOptions()) : FindRecipient();
-        if (end is not null)
-            return end;
-        (var expires, end) = FindExpiry(recipient.Kind);
-        if ((end ?? ValidateRecipient(recipient.Kind, recipient.Id)) is { } invalid)
+        var (terms, end) = Admin.Request.Verb == "resume" ? await FindFormerAsync() : ReadTerms();
+        if ((end ?? ValidateRecipient(terms)) is { } invalid)
             return invalid;
         (var found, end) = await FindArgumentAsync();
-        if ((end ?? ValidateEntry(found)) is { } denied)
+        if ((end ?? ValidateEntry(found, terms)) is { } denied)
             return denied;
 
-        var id = Passwords.DigestOf($"{Op}")[..ShareLink.IdLength];
-        var entry = found is FoundFile file ? new(IsFile: true, await ChooseIdAsync(file)) : EntryOf(found)!.Value;
         var path = $"{found.Path}";
-        var share = new Share(id, Who.Uid, entry, recipient.Kind, recipient.Id, Admin.Has("write"), expires)
+        var share = terms with
         {
+            Entry = found is FoundFile file ? new(IsFile: true, await ChooseIdAsync(file)) : EntryOf(found)!.Value,
             Created = Facts.Now.Seconds,
             Path = path.Length > Share.MaxPathLength ? $"...{path[^Share.MaxPathLength..]}" : path,
-            PasswordHash = Admin.Option("password"),
-            UploadLimit = UploadLimit,
             InitialUsage = found is FoundDirectory { Counts: var own } ? ShareLink.UsageOf(own.Files, own.Bytes) : 0,
         };
         if (!share.IsUpload && await PrepareAsync(found, share) is { } failed)
@@ -70,6 +65,37 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
         return new Report(Op, [record], [.. Describe(record, share, found), .. NoteOf(opener, found.Path)]);
     }
 
+    /// <summary>Returns the share that the options describe, without its entry.</summary>
+    private Result<Share> ReadTerms()
+    {
+        var (recipient, end) = HasLinkOptions ? new((ShareKind.Link, 0u), ValidateLinkOptions()) : FindRecipient();
+        if (end is not null)
+            return new(end);
+        (var expires, end) = FindExpiry(recipient.Kind);
+        if (end is not null)
+            return new(end);
+
+        var id = Passwords.DigestOf($"{Op}")[..ShareLink.IdLength];
+        return new Share(id, Who.Uid, default, recipient.Kind, recipient.Id, Admin.Has("write"), expires)
+        {
+            PasswordHash = Admin.Option("password"),
+            UploadLimit = UploadLimit,
+        };
+    }
+
+    /// <summary>Returns the share to resume. One that is already at the path counts too, so a retry succeeds.</summary>
+    private async Task<Result<Share>> FindFormerAsync()
+    {
+        var id = PlainText.OneLine(Admin.Word(1));
+        if (Shares.Find(id, Facts.Now) is not { } share || share.Owner != Who.Uid)
+            return Refuse(Errno.NoEntry, $"you have no share '{id}'; see 'eos share ls'");
+        if (await FindArgumentAsync() is ({ } found, null) && EntryOf(found) == share.Entry)
+            return share;
+        return await new RestoredShares(Admin.Request.Head, Who, Facts, Context).IsDeletedAsync(share.Entry)
+            ? share
+            : Refuse(Errno.Invalid, $"the entry of the share {id} is not deleted; use 'eos share add'");
+    }
+
     private Refused HasNoAccess(EosPath path) =>
         Refuse(Errno.NotPermitted, $"{path}: you can share only what you can read without a share");
 
@@ -84,10 +110,10 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
             : null;
     }
 
-    private Refused? ValidateRecipient(ShareKind kind, uint id) =>
-        kind switch
+    private Refused? ValidateRecipient(Share share) =>
+        share.Kind switch
         {
-            ShareKind.Link when Admin.Has("write") => Refuse(
+            ShareKind.Link when share.IsWritable => Refuse(
                 Errno.Invalid,
                 "a link cannot change files; --upload SIZE lets outsiders add files"
             ),
@@ -95,7 +121,7 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
                 Errno.AccessDenied,
                 "links are disabled: space.token.generation is 0"
             ),
-            ShareKind.User when id == Who.Uid => Refuse(Errno.Invalid, "you cannot share with yourself"),
+            ShareKind.User when share.With == Who.Uid => Refuse(Errno.Invalid, "you cannot share with yourself"),
             _ => null,
         };
 
@@ -127,19 +153,19 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
             ? day.ToDateTime(new TimeOnly(23, 59, 59)) - Facts.Now.ToDateTimeOffset().UtcDateTime
             : null;
 
-    private Refused? ValidateEntry(FoundEntry found)
+    private Refused? ValidateEntry(FoundEntry found, Share share)
     {
         var path = found.Path;
         if (CheckShareable(path) is { } unshareable)
             return Refuse(unshareable.At(Admin.Word(0)));
         if (Decide(EntryAction.AddShare, found).Denial is { } denied)
             return Refuse(denied, path);
-        if (Admin.Has("upload") && found is FoundFile)
+        if (share.IsUpload && found is FoundFile)
             return Refuse(Errno.NotADirectory, $"{path}: an upload link needs a directory");
 
-        var option = Admin.Has("upload") ? "upload" : "write";
+        var option = share.IsUpload ? "upload" : "write";
         var write = found is FoundFile ? EntryAction.Touch : EntryAction.ChangeDirectory;
-        return Admin.Has(option) && !Decide(write.WithoutLocks, found).IsAllowed
+        return (share.IsUpload || share.IsWritable) && !Decide(write.WithoutLocks, found).IsAllowed
             ? Refuse(Errno.NotPermitted, $"{path}: you cannot write it, so you cannot share it with --{option}")
             : null;
     }
@@ -210,6 +236,9 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
     {
         var id = FindSame(instance, share)?.Id ?? share.Id;
         var table = ShareTable.Of(instance);
+        if (Admin.Request.Verb == "resume" && table.Find(share.Id) is null)
+            return Revision.Refuse(Errno.NoEntry, $"the share {share.Id} has been removed");
+
         var obsolete = table.Obsolete(Facts.Now).Where(other => other.Id != id).Take(ShareTable.MaxPerOwner).ToList();
         if (
             table.OwnedBy(share.Owner).Count(other => other.Id != id && !other.HasExpired(Facts.Now))

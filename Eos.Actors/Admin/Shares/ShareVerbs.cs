@@ -11,6 +11,7 @@ internal static class ShareVerbs
     public static readonly AdminVerb[] All =
     [
         ChangeVerb("add", (f, facts) => new AddShareOperation(f, facts)),
+        ChangeVerb("resume", (f, facts) => new AddShareOperation(f, facts)),
         ChangeVerb("leave", (f, facts) => new LeaveShareOperation(f, facts)),
         ChangeVerb("rm", (f, facts) => new RemoveShareOperation(f, facts)),
         ChangeVerb("close", (f, facts) => new CloseToSharesOperation(f, facts), isForLaptops: true),

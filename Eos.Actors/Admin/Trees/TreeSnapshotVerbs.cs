@@ -51,7 +51,8 @@ internal static class TreeSnapshotVerbs
         new(Noun, "compare", AdminRight.Everybody, f =>
             AdminVerdict.Run(facts => new RestoreComparisonOperation(f.Request, f.Who, facts))
         ),
-        new(Noun, "apply", AdminRight.Everybody, f =>
+        .. from verb in (string[])["apply", "replace"]
+        select new AdminVerb(Noun, verb, AdminRight.Everybody, f =>
             AdminVerdict.Run(facts => new RestoreStepOperation(f.Request, f.Who, facts))
         ),
     ];

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
@@ -48,6 +49,12 @@ internal sealed record RestoreItem(string Name, RestoreAction Action)
     /// <summary>The prefix of a newer entry for which there was no recycle bin.</summary>
     public const string AsidePrefix = ".eos-newer.";
 
+    /// <summary>The option by which root waives keeping what is replaced or removed.</summary>
+    public const string DiscardOption = "discard-newer";
+
+    /// <summary>The option that restores an entry beside the one that has its name.</summary>
+    public const string KeepBothOption = "keep-both";
+
     /// <summary>The inode number in the snapshot, or 0 if the entry is newer.</summary>
     public ulong Past { get; init; }
 
@@ -97,6 +104,21 @@ internal sealed record RestoreItem(string Name, RestoreAction Action)
     /// <summary>What stays on purpose, such as a share, or empty.</summary>
     public string Note { get; init; } = "";
 
+    /// <summary>Where the entry that the action replaces or removes will be kept.</summary>
+    public KeptIn KeptIn { get; init; }
+
+    /// <summary>Names those who gain read access, or is empty.</summary>
+    public string Gains { get; init; } = "";
+
+    /// <summary>Names those who lose read access, or is empty.</summary>
+    public string Losses { get; init; } = "";
+
+    /// <summary>The caller's shares of the original, which is deleted. They can be resumed for its copy.</summary>
+    public ImmutableArray<FormerShare> FormerShares { get; init; } = [];
+
+    /// <summary>The bytes that the caller may still store there. It is null for root, and unless requested.</summary>
+    public ulong? SpaceLeft { get; init; }
+
     public static RestoreItem Parse(AdminRecord record)
     {
         return new(record["name"]!, Enum.Parse<RestoreAction>(record["action"]!))
@@ -118,6 +140,11 @@ internal sealed record RestoreItem(string Name, RestoreAction Action)
             Changes = record["changes"]!,
             Warning = record["warning"]!,
             Note = record["note"]!,
+            KeptIn = KeptEntry.Parse(record).Where,
+            Gains = record["gains"] ?? "",
+            Losses = record["losses"] ?? "",
+            FormerShares = FormerShare.ParseAll(record["shares"] ?? ""),
+            SpaceLeft = Digits.Parse<ulong>(record["left"] ?? ""),
         };
 
         ulong Number(string key) => ulong.Parse(record[key] ?? "0", CultureInfo.InvariantCulture);
@@ -143,5 +170,27 @@ internal sealed record RestoreItem(string Name, RestoreAction Action)
             .Add("holes", Holes)
             .Add("changes", Changes)
             .Add("warning", Warning)
-            .Add("note", Note);
+            .Add("note", Note)
+            .Add("kept", $"{KeptIn}")
+            .Add("gains", Gains)
+            .Add("losses", Losses)
+            .Add("shares", FormerShare.FormatAll(FormerShares))
+            .Add("left", $"{SpaceLeft}");
+}
+
+/// <summary>A share or link whose entry is deleted.</summary>
+/// <param name="Recipient">The name of the user or team, or empty for a link.</param>
+internal sealed record FormerShare(string Id, string Recipient)
+{
+    public string Description => Recipient.Length > 0 ? $"the share {Id} with {Recipient}" : $"the link {Id}";
+
+    public static string FormatAll(IEnumerable<FormerShare> shares) =>
+        string.Join('/', shares.Select(share => $"{share.Id}:{share.Recipient}"));
+
+    public static ImmutableArray<FormerShare> ParseAll(string text) =>
+        [
+            .. text.Split('/', StringSplitOptions.RemoveEmptyEntries)
+                .Select(one => one.Split(':', 2))
+                .Select(fields => new FormerShare(fields[0], fields[^1])),
+        ];
 }

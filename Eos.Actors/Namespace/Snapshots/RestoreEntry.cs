@@ -44,12 +44,21 @@ internal sealed partial record RestoreEntry(
     [Field(11)]
     public Displacement? Displaces { get; init; }
 
+    /// <summary>The name under which the replaced file stays in the directory, or empty.</summary>
+    [Field(12)]
+    public string AsideName { get; init; } = "";
+
+    /// <summary>Whether root has waived keeping the replaced file.</summary>
+    [Field(13)]
+    public bool Discards { get; init; }
+
     LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForAccess;
 
     /// <summary>Identifies a file's contents. Unlike a time or a checksum, a user cannot forge this.</summary>
     public static string ContentsOf(FileRecord file) => $"{file.Id}.{file.Content.Generation}.{file.Content.Size}";
 
-    IEnumerable<string> ICommand.NamesIn(DirectoryState directory) => NewName.Length > 0 ? [Name, NewName] : [Name];
+    IEnumerable<string> ICommand.NamesIn(DirectoryState directory) =>
+        NewName.Length == 0 ? [Name] : [Name, NewName, AsideName is "" ? HiddenNames.VersionsOf(NewName) : AsideName];
 
     Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
         Name.Length == 0 ? RestoreDirectory(directory, facts) : RestoreFile(directory, facts);
@@ -108,12 +117,35 @@ internal sealed partial record RestoreEntry(
         if (this.Authorize(s, facts, old is null ? EntryAction.Create : replace, old) is { } denied)
             return this.Refuse(denied);
 
+        if (old is not null && !isVersion && AsideName.Length > 0)
+            return PublishBeside(s, made);
+
         var (leaves, effects) = HandoverRules.Displaced(s, old, Displaces, Call.Op, s.Entries.Find(Name)!, facts);
-        if (old is not null && leaves is null && !isVersion)
+        if (old is not null && leaves is null && !isVersion && !Discards)
             return this.Refuse(Errno.Exists, "its newer contents cannot be kept; move it away");
 
         var renamed = new EntryRenamed(made.Stamp, Name, NewName) { Leaves = leaves };
         var decision = new Decision([made, renamed], this.Done(), [.. effects]);
         return KeyHistory.Keep(s, NewName, decision, Displaces?.Bucket) with { Until = leaves?.Number };
+    }
+
+    /// <summary>Renames the replaced file in the same commit. Its shares go with the name.</summary>
+    private Decision PublishBeside(DirectoryState s, FileMade made)
+    {
+        if (EosPath.CheckName(AsideName) is not null || s.Entries.Find(AsideName) is not null)
+            return this.Refuse(Errno.Exists, $"its newer contents cannot be kept as '{AsideName}'; move that away");
+
+        var none = ImmutableSortedDictionary<string, string>.Empty;
+        var decision = new Decision(
+            [
+                made,
+                new AttributesChanged(made.Stamp, NewName, none, [AttributeKeys.ShareId]),
+                new EntryRenamed(made.Stamp, NewName, AsideName),
+                new EntryRenamed(made.Stamp, Name, NewName),
+            ],
+            this.Done(),
+            []
+        );
+        return KeyHistory.Keep(s, NewName, decision, Displaces?.Bucket, keepsOld: false);
     }
 }

@@ -79,7 +79,7 @@ internal sealed class EntryComparison(Caller caller, OperationFacts facts) : Acc
         );
 
     /// <summary>Checks whether any record of the entry is private, including its last one.</summary>
-    private static bool IsPrivate(AccessSite site) =>
+    public static bool IsPrivate(AccessSite site) =>
         LimitsOf(site).Any(limit => limit.IsUnknown)
         || (site.File is null && DirectoriesOf(site).Any(one => IdOf(one) == IdOf(site.Directory) && IsPrivate(one)))
         || RecordsOf(site)

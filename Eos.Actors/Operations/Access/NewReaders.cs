@@ -17,6 +17,8 @@ internal sealed class NewReaders(Head head, Caller user, OperationFacts facts, I
 {
     private const int MaxNamed = 20;
 
+    private RestorePlanner Planner => new(new(Op, 0, Claim.Nobody), Who, Facts, Context);
+
     /// <summary>Runs a move, unless the policy rejects it.</summary>
     public async Task<IFinal> GuardMoveAsync(NewReaderPolicy policy, EosPath from, EosPath to, Func<Task<IFinal>> move)
     {
@@ -66,9 +68,7 @@ internal sealed class NewReaders(Head head, Caller user, OperationFacts facts, I
     {
         var (before, end) = await ReadSiteAsync(from, from);
         if (before is { Directory.InSnapshot: not null })
-            (before, end) = await new RestorePlanner(new(Op, 0, Claim.Nobody), Who, Facts, Context).ReadSourceAsync(
-                $"{from}"
-            );
+            (before, end) = await Planner.ReadSourceAsync($"{from}");
         else
             before = before?.WithBuckets(from);
         if (before is null)
@@ -106,6 +106,27 @@ internal sealed class NewReaders(Head head, Caller user, OperationFacts facts, I
             return "";
         var (site, _) = await ReadSiteAsync(path, path);
         return DescribeRestored(site, path, trace) is { } readers ? WarningOf(path, readers) : "";
+    }
+
+    /// <summary>Names those who gain and those who lose read access when a restore sets an entry's state.</summary>
+    /// <param name="source">The path of the contents in a snapshot, or null if the entry keeps its own.</param>
+    /// <param name="exists">Whether the path has an entry of the same kind today.</param>
+    public async Task<(string Gains, string Losses)> CompareRestoredAsync(
+        EosPath path,
+        EosPath? source,
+        EntryState wanted,
+        bool exists
+    )
+    {
+        if ((await ReadSiteAsync(exists ? path : source!, path)).Value is not { } site)
+            return ("", "");
+
+        var after = wanted.File is { } file ? site with { File = file } : site with { Directory = wanted.Directory };
+        after = after.WithShares(Facts).WithBuckets(path);
+        var today = exists ? site.WithBuckets(path) : null;
+        var past = source is null ? null : (await Planner.ReadSourceAsync($"{source}")).Value;
+        var gains = Describe(after, [.. new[] { today, past }.OfType<AccessSite>()]);
+        return (gains ?? "", (today is null ? null : Describe(today, after)) ?? "");
     }
 
     public static string WarningOf(EosPath path, string readers) =>
@@ -174,16 +195,18 @@ internal sealed class NewReaders(Head head, Caller user, OperationFacts facts, I
         return Describe(site.WithBuckets(path), before);
     }
 
+    /// <summary>Names those who can read an entry, but not each of its earlier states.</summary>
     /// <returns>Null if nobody gains access.</returns>
-    private string? Describe(AccessSite after, AccessSite before)
+    private string? Describe(AccessSite after, params AccessSite[] earlier)
     {
-        var names = new EntryComparison(user, Facts)
-            .NameGains(after, [before], EntryComparison.ReadingOf(after))
+        var comparison = new EntryComparison(user, Facts);
+        var names = earlier
+            .SelectMany(before => comparison.NameGains(after, [before], EntryComparison.ReadingOf(after)))
             .Except([Facts.Users().User(user.Uid)])
             .ToList();
         if (names.Count == 0)
             return null;
-        if (names is [EntryComparison.Anyone])
+        if (names.Contains(EntryComparison.Anyone))
             return EntryComparison.Anyone;
 
         // Only those who can share a directory may know who has access to it.

@@ -26,6 +26,9 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
     /// <summary>The removed entry if it was renamed aside, or else null.</summary>
     internal RenamedAside? Aside { get; set; }
 
+    /// <summary>Whether a restore takes the entry's name. The bin then protects it from early purges.</summary>
+    internal virtual bool IsDisplacedByRestore { get; init; }
+
     /// <summary>Whether more removals are likely to follow one by one, which the bin then stores together.</summary>
     private protected virtual bool IsOneOfSeries => false;
 
@@ -227,8 +230,11 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
     private protected Task<ImmutableSortedDictionary<string, string>> CreateMarksAsync(EosPath path) =>
         new OpenParents(Facts, Context).AddAsync(path, Marks(OriginalOf(path)));
 
-    protected ImmutableSortedDictionary<string, string> Marks(EosPath path) =>
-        RecycleBin.AttributesForRecycledEntry(path, Who, Facts.Now);
+    protected ImmutableSortedDictionary<string, string> Marks(EosPath path)
+    {
+        var marks = RecycleBin.AttributesForRecycledEntry(path, Who, Facts.Now);
+        return IsDisplacedByRestore && Facts.Format >= Levels.SafeDefaultsFormat ? BinProtection.AddTo(marks) : marks;
+    }
 
     private EosPath OriginalOf(EosPath path) => Aside?.OriginalOf(path) ?? path;
 }

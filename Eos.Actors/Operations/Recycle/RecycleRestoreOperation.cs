@@ -40,6 +40,14 @@ public sealed class RecycleRestoreOperation(
     private FoundItems? _contents;
     private RemovedTreeFinder? _finder;
 
+    private RestoreConflicts Conflicts => field ??= new(request.Head, Conflict, _lines, Who, Facts, Context);
+
+    private NameConflict Conflict =>
+        request.Options.ContainsKey("replace") ? NameConflict.Replace
+        : request.Options.ContainsKey(RestoreItem.KeepBothOption) ? NameConflict.KeepBoth
+        : force ? NameConflict.RenameExisting
+        : NameConflict.Fail;
+
     private NewReaders Readers => new(request.Head, Caller, Facts, Context);
 
     internal override string? RealNameOf(string text) => text.Length > 0 ? _restored : null;
@@ -85,6 +93,7 @@ public sealed class RecycleRestoreOperation(
         var (path, bad) = await ParseAsync(text);
         if (bad is not null)
             return bad;
+        path = Conflicts.Follow(path);
         if (wanted == key && await CheckQuotaAsync(path, recycled) is { } exceeded)
             return exceeded;
         var keepsReaders = wanted == key && request.Options.GetValueOrDefault("new-readers") == "refuse";
@@ -93,8 +102,10 @@ public sealed class RecycleRestoreOperation(
         var (home, end) = await FindTargetDirectoryAsync(path, recycled, origin);
         if (end is not null)
             return end;
-        if (await RenameExistingAsync(path, home, force && (wanted == key || path.Role.IsFileHistory())) is { } taken)
-            return taken;
+        var original = path;
+        (path, end) = await Conflicts.FindFreePathAsync(path, home, recycled.Folder, recycled.Entry, wanted == key);
+        if (end is not null)
+            return end;
         var link = recycled.Attributes.GetValueOrDefault(RecycleNames.VersionKey, "");
         if (withVersions && RecycleKey.Parse(link) is { } versionsKey)
         {
@@ -117,7 +128,13 @@ public sealed class RecycleRestoreOperation(
             wanted == key
                 ? await MoveEntryAsync(order, Call with { Caller = Caller.Root })
                 : await AsKeeperAsync(call => MoveEntryAsync(order, call));
-        return moved is Done ? await FinishAsync(path, home, recycled, isAsked: wanted == key) : moved;
+        if (moved is not Done)
+            return moved;
+
+        var finished = await FinishAsync(path, home, recycled, isAsked: wanted == key);
+        if (path.Role.IsFileHistory() && path.Name != original.Name)
+            await Conflicts.MergeVersionsAsync(home, path, original);
+        return finished;
     }
 
     /// <summary>Returns the entry at a path in the bin, or null if there is none.</summary>
@@ -168,8 +185,16 @@ public sealed class RecycleRestoreOperation(
     /// <param name="isAsked">Whether this is the requested entry, rather than one of its parents or children.</param>
     private async Task<IFinal> FinishAsync(EosPath path, DirectoryId home, Recycled restored, bool isAsked)
     {
+        var from = RestoreConflicts.OriginalOf(path, restored.Attributes.GetValueOrDefault(RecycleNames.PathKey));
+        if (isAsked && from.Name != path.Name && !path.Role.IsFileHistory())
+        {
+            (path, var failed) = await Conflicts.CompleteAsync(path, from, restored.Entry);
+            if (failed is not null)
+                return failed;
+        }
+
         var hasContents = isAsked && restored.Attributes.ContainsKey(RecycleNames.EmptiedKey);
-        if (hasContents && await RestoreContentsAsync(path, restored.Trace) is { } stopped)
+        if (hasContents && await RestoreContentsAsync(from, restored.Trace) is { } stopped)
             return Refuse(stopped.Why, $"{stopped.Text}; {path} is restored in part: restore {key} again for the rest");
 
         var (directory, name) = restored.Entry is ChildEntry tree ? (tree.Id, "") : (home, path.Name);
@@ -188,7 +213,7 @@ public sealed class RecycleRestoreOperation(
             await AsKeeperAsync(call =>
                 AskAsync(new DirectoryProtocol.SetAttributes(directory, call, name, NoOptions, set, OnlyNew: false))
             );
-        if (isAsked || path.Role.IsFileHistory())
+        if (isAsked || (path.Role.IsFileHistory() && !Conflicts.HasRenamed))
             _lines.Add($"success: restored path={path}");
         if (isAsked)
             (_restored, _warning) = ($"{path}", await Readers.WarnOfRestoreAsync(path, restored.Trace));
@@ -338,45 +363,5 @@ public sealed class RecycleRestoreOperation(
         if (Authorize(action, home.Path.Child(path.Name), home.Record) is { } denied)
             return Refuse(denied, path);
         return home.Directory;
-    }
-
-    /// <summary>
-    /// Renames an entry that occupies the original path, if allowed. Returns null if the path is now free.
-    /// </summary>
-    private async Task<Refused?> RenameExistingAsync(EosPath path, DirectoryId home, bool renames)
-    {
-        var reply = await AskAsync(Lookup(home, path.Name));
-        if (reply is not DirectoryProtocol.Found { Entry: { } taken })
-            return null;
-        if (!renames)
-            return Refuse(Errno.Exists, $"{path}: already exists; use -f to rename the existing entry");
-        var number = taken is ChildEntry child ? child.Id.Value : ((FileEntry)taken).File.Id.Value;
-        var aside = $"{path.Name}.{number:x16}";
-        if (!path.Role.IsFileHistory() && Authorize(EntryAction.MoveOutOf(taken), path) is { } denied)
-            return Refuse(denied, path);
-        if (
-            taken is ChildEntry
-            && !path.Role.IsFileHistory()
-            && !Caller.Shares.IsEmpty
-            && await new RecipientChecks(request.Head, Who, Facts, Context).CheckMoveAsync(path, path) is { } notShared
-        )
-            return Refuse(notShared);
-        var renamed = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.Rename(
-            home,
-            call,
-            path.Name,
-            aside,
-            Overwrite: false
-        ));
-        Facts.Cache.Forget(home, path.Name);
-        if (renamed is not DirectoryProtocol.Done)
-            return Refuse(renamed, path);
-        _lines.Add($"warning: renamed restore path={path} to backup-path={path.Parent.Child(aside)}");
-        if (!path.Role.IsFileHistory() && await Facts.ShareLocations.IsSharedAsync(Context, taken, Who.Uid, Facts))
-            _lines.Add(
-                $"warning: shares and links stay with {path.Parent.Child(aside)}; see 'eos share ls', "
-                    + "end them with 'eos share rm', and share what you restored with 'eos share add'"
-            );
-        return null;
     }
 }

@@ -125,6 +125,8 @@ internal sealed class RecycleTrim(HistoryHolder holder, OperationFacts facts, IO
             {
                 if (excess == 0 || one.Deleted > latest || !due.Covers(one.Bytes, one.Deleted, one.Key.Id))
                     continue;
+                if (one.ProtectedUntil > Facts.ExpiryTime.Seconds)
+                    continue;
                 keys.Add(one.Key);
                 excess -= Math.Min(excess, one.Physical);
             }
@@ -153,7 +155,7 @@ internal sealed class RecycleTrim(HistoryHolder holder, OperationFacts facts, IO
                 var physical = item.Entry is FileEntry file
                     ? Usage.Measure(file.File).Physical
                     : trees.GetValueOrDefault(((ChildEntry)item.Entry).Id);
-                candidates.Add(new(item.Key, item.Deleted, item.Bytes, physical));
+                candidates.Add(new(item.Key, item.Deleted, item.Bytes, physical, BinProtection.EndOf(item)));
             }
         }
 
@@ -200,7 +202,13 @@ internal sealed class RecycleTrim(HistoryHolder holder, OperationFacts facts, IO
         return refused ?? (purge.Errors.Count > 0 ? Refuse(purge.Errors[0]) : null);
     }
 
-    private readonly record struct Candidate(RecycleKey Key, long Deleted, ulong Bytes, ulong Physical);
+    private readonly record struct Candidate(
+        RecycleKey Key,
+        long Deleted,
+        ulong Bytes,
+        ulong Physical,
+        long ProtectedUntil
+    );
 }
 
 /// <summary>

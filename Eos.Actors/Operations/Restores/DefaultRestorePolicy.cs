@@ -5,7 +5,7 @@ using Eos.Namespace;
 
 namespace Eos.Operations;
 
-/// <summary>Chooses the steps of a default restore, which only adds entries, and overwrites files on request.</summary>
+/// <summary>Chooses the steps of a default restore, which only adds entries, and replaces files on request.</summary>
 /// <param name="IsCopy">Whether the target is elsewhere, where it has no quota and belongs to its creator.</param>
 internal sealed record DefaultRestorePolicy(Caller Caller, ExactProperties Properties, bool IsCopy, bool Overwrites)
 {
@@ -27,7 +27,7 @@ internal sealed record DefaultRestorePolicy(Caller Caller, ExactProperties Prope
         if (!EntryRoles.OfName(item.Name).IsListed())
             return Skip(Errno.NotSupported, "is an S3 key that is no file name, such as 'dir/'; use --exact");
         if (live is not null && !Overwrites)
-            return Skip(Errno.Exists, "has changed since; --force overwrites it");
+            return Skip(Errno.Exists, "has changed since; use --force to replace it, or --keep-both");
         return item with
         {
             Action = past.File is { IsLink: false, Special.Type: 0 } ? RestoreAction.Copy : RestoreAction.Create,
@@ -75,8 +75,9 @@ internal sealed record DefaultRestorePolicy(Caller Caller, ExactProperties Prope
         var (then, now) = (past.Content, live.Content);
         var hasSameSum = then.Size == 0 || (then.Checksum.Hex.Length > 0 && then.Checksum == now.Checksum);
         var isCopy = !past.IsLink && (then.Size, past.Special) == (now.Size, live.Special) && hasSameSum;
+        var mayNarrow = Overwrites && (Caller.IsRoot || live.Owner.Uid == Caller.Uid);
         return (isCopy || Properties.HasSameContents(past, live))
             && (past.IsLink || past.Times.Modified == live.Times.Modified)
-            && !(Overwrites && (live.Mode & ~past.Mode) != 0);
+            && !(mayNarrow && (live.Mode & ~past.Mode) != 0);
     }
 }

@@ -17,6 +17,8 @@ internal sealed record EntryState(DirectoryRecord Directory, FileRecord? File)
 
     public bool IsDirectory => File is null;
 
+    public bool IsRegularFile => File is { IsLink: false, Special.Type: 0 };
+
     public bool IsPrivate => PrivateEntries.IsPrivate(Mode, Attributes);
 
     public ulong Inode => File?.Inode ?? Directory.Id.Value;

@@ -123,6 +123,29 @@ internal sealed class ExactProperties(Caller caller, OperationFacts facts)
         return ForExisting(past, new(directory, null));
     }
 
+    /// <summary>
+    /// Returns the state for a file that replaces another, whose shares it keeps. If the caller cannot give it to the
+    /// owner that both had, but may write that file, it keeps the owner and today's permissions.
+    /// </summary>
+    /// <param name="live">The replaced file, or null if the name is free.</param>
+    public EntryState ForReplacement(EntryState past, EntryState? live, DirectoryRecord parent, string name)
+    {
+        var wanted = ForNew(past, parent, name);
+        if (live is not { IsRegularFile: true } || !past.IsRegularFile)
+            return wanted;
+
+        var keepsOwner =
+            wanted.Owner.Uid != past.Owner.Uid
+            && live.Owner.Uid == past.Owner.Uid
+            && May(EntryAction.Write.WithoutLocks, live);
+        var attributes = RestoredProperties.Merge(wanted.Attributes, live.Attributes, key =>
+            key == AttributeKeys.ShareId || (keepsOwner && RestoredProperties.IsPermission(key))
+        );
+        return keepsOwner
+            ? wanted.With(live.Owner, live.Mode, 0, wanted.Modified, attributes)
+            : wanted.WithAttributes(attributes);
+    }
+
     public EntryState MarkAsCopy(EntryState wanted, FileRecord past, FileRecord copy) =>
         wanted.WithAttributes(wanted.Attributes.SetItem(CopyKey, MarkOf(past, copy, caller.Uid)));
 

@@ -11,18 +11,18 @@ namespace Eos.Operations;
 /// Implements <c>snapshot compare TARGET SOURCE</c>, which returns the <see cref="RestoreItem"/>s of one entry and
 /// changes nothing. With <c>--after NAME</c> it compares a page of two directories, of which one path may be empty, and
 /// a line has the name to continue after. For a newer directory, <c>--above</c> is the nearest one above it in the
-/// snapshot. The plan is exact, unless <c>--default original|copy [--force]</c> selects the other policy.
+/// snapshot. The plan is exact, unless <c>--default original|copy [--force]</c> selects the other policy. An empty
+/// target stands for one whose directory is missing.
 /// </summary>
 internal sealed class RestoreComparisonOperation(Administer request, VirtualIdentity who, OperationFacts facts)
     : RestoreOperation(request.Head, who, facts)
 {
     private const int PageLength = 200,
-        MaxPageCharacters = 40_000,
-        MaxNamedShares = 20;
+        MaxPageCharacters = 40_000;
 
-    private ShareTable Shares => field ??= ShareTable.Of(Facts.Instance());
+    private RestoredShares Shares => field ??= new(HeadOf(Call), Who, Facts, Context);
 
-    private ILookup<SharedEntry, Share> EndedShares => field ??= Shares.Ended.ToLookup(share => share.Entry);
+    private NewReaders Readers => new(request.Head, Caller, Facts, Context);
 
     /// <summary>The policy of a default restore, or null for an exact one.</summary>
     private DefaultRestorePolicy? DefaultPolicy =>
@@ -35,24 +35,41 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
         if (request.Arguments is not [var targetText, var sourceText])
             return Refuse(Errno.Invalid, "snapshot compare: needs a target and a source");
 
+        ReadWaiver(request);
         var after = request.Options.GetValueOrDefault("after");
-        var target = after is not null && targetText.Length == 0 ? null : Require(await ParseAsync(targetText));
+        var target = targetText.Length == 0 ? null : Require(await ParseAsync(targetText));
         var source = after is not null && sourceText.Length == 0 ? null : Require(await ParseAsync(sourceText));
-        if (after is null && request.Options.ContainsKey("access"))
-            return await CompareAccessAsync(target!, source!);
+        if (after is null && target is not null && request.Options.ContainsKey("access"))
+            return await CompareAccessAsync(target, source!);
 
         if (DefaultPolicy is null || Who.Link is not null)
-            RequireExactRestores();
+            RequireLogin();
         if (after is not null)
             return await ComparePageAsync(target, source, after);
 
-        var items = await CompareAsync(target!.Name, target, source);
-        if (
-            DefaultPolicy is null
-            && await new RestorePlanner(request.Head, Who, Facts, Context).HasWiderPathAsync(sourceText, target)
-        )
-            items[^1] = items[^1] with { Widens = true };
+        var items = await CompareAsync((target ?? source!).Name, target, source);
+        if (target is not null && DefaultPolicy is null && await Planner.HasWiderPathAsync(sourceText, target))
+            items[^1] = await AddReadersOfPathAsync(items[^1] with { Widens = true }, target, source!);
+        if (target is not null && request.Options.ContainsKey("space") && !Caller.IsRoot)
+            items[^1] = items[^1] with { SpaceLeft = await MeasureSpaceAsync(target, items[^1]) };
         return new Report(Op, [.. items.Select(item => item.ToRecord())], []);
+    }
+
+    private async Task<ulong?> MeasureSpaceAsync(EosPath target, RestoreItem item) =>
+        await GetEffectiveDirectoryAsync(item.IsDirectory ? target : target.Parent) is ({ } place, null)
+            ? (await Quota.MeasureAsync(place, null)).Writable
+            : null;
+
+    /// <summary>Names who gains access because the directories above the target have been opened.</summary>
+    private async Task<RestoreItem> AddReadersOfPathAsync(RestoreItem item, EosPath target, EosPath source)
+    {
+        if (item.Gains.Length > 0)
+            return item;
+        var past = await ReadPastAsync(source);
+        var record = past with { Directory = past.Directory with { InSnapshot = null } };
+        if (past.File is { } file)
+            record = record with { File = file with { InSnapshot = null } };
+        return item with { Gains = (await Readers.CompareRestoredAsync(target, source, record, exists: false)).Gains };
     }
 
     /// <summary>Serves <c>--access</c> for clients of format 7, which walk the tree themselves.</summary>
@@ -173,13 +190,18 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
             IsDirectory = past is { IsDirectory: true },
         };
         if (DefaultPolicy is { } policy)
-            return [policy.Plan(item, past!, live)];
+        {
+            item = policy.Plan(item, past!, live);
+            if (live is not null && item.Action is RestoreAction.Copy or RestoreAction.Create)
+                item = await PlanReturnAsync(item, target!, source!, parent!, found.Entry!, live);
+            return [policy.IsCopy ? item : await AddSharesAsync(item, source!, past!, live)];
+        }
 
         var directory = live is { IsDirectory: true } ? live.Directory : parent?.Record;
         if (past is { Directory.Exclusion.IsActive: true } || directory is { Exclusion.IsActive: true })
             return [new(name, RestoreAction.Keep) { Note = "is left out of snapshots, and stays as it is" }];
         if (past is null)
-            return live is null ? [] : [PlanRemoval(target!, parent!, live)];
+            return live is null ? [] : [PlanRemoval(target!, parent!, found.Entry!, live)];
 
         var isClosed =
             !MayRead(source!, past) || (live is { IsDirectory: true } && !isOtherKind && !MayRead(target!, live));
@@ -189,10 +211,55 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
                 : [item with { Action = RestoreAction.Skip, Warning = "is skipped, because you cannot read it" }];
 
         var same = isOtherKind ? null : live;
-        item = PlanRestore(item, past, same, parent?.Record ?? past.Directory with { InSnapshot = null });
+        (item, var wanted) = PlanRestore(item, past, same, parent?.Record ?? past.Directory with { InSnapshot = null });
         item = await AddLinkAsync(item, source!, past);
         item = await AddSharesAsync(item, source!, past, same);
-        return isOtherKind ? [PlanRemoval(target!, parent!, live!), item] : [item];
+        var isCopied = item.Action is RestoreAction.Copy or RestoreAction.Create;
+        if (isCopied && same is not null)
+            item = item with { KeptIn = ChooseKeeping(target!, parent!, found.Entry!, isReplaced: true) };
+        if (target is not null && (item.Widens || (same is not null && Properties.IsWider(same, wanted))))
+            item = await AddReadersAsync(item, target, isCopied ? source : null, wanted, exists: same is not null);
+        return isOtherKind ? [PlanRemoval(target!, parent!, found.Entry!, live!), item] : [item];
+    }
+
+    /// <summary>Completes the step of a default restore onto an existing file, or skips one that would fail.</summary>
+    private async Task<RestoreItem> PlanReturnAsync(
+        RestoreItem item,
+        EosPath target,
+        EosPath source,
+        KnownPlace parent,
+        DirectoryEntry entry,
+        EntryState live
+    )
+    {
+        if (request.Options.ContainsKey(RestoreItem.KeepBothOption))
+            return item;
+
+        item = item with { KeptIn = ChooseKeeping(target, parent, entry, isReplaced: true) };
+        try
+        {
+            var wanted = await Planner.PlanReturnAsync($"{source}", target, parent.Record, live, keepsBoth: false);
+            return Properties.IsWider(live, wanted)
+                ? await AddReadersAsync(item, target, null, wanted, exists: true)
+                : item;
+        }
+        catch (EosException error) when (error.Why is Errno.NotPermitted or Errno.AccessDenied)
+        {
+            return item with { Action = RestoreAction.Skip, Why = error.Why, Warning = error.Message };
+        }
+    }
+
+    /// <inheritdoc cref="NewReaders.CompareRestoredAsync"/>
+    private async Task<RestoreItem> AddReadersAsync(
+        RestoreItem item,
+        EosPath target,
+        EosPath? source,
+        EntryState wanted,
+        bool exists
+    )
+    {
+        var (gains, losses) = await Readers.CompareRestoredAsync(target, source, wanted, exists);
+        return item with { Gains = gains, Losses = losses };
     }
 
     /// <summary>Checks whether the caller could read an own entry then, and has closed it since.</summary>
@@ -205,7 +272,7 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
             && (live.Mode & needed) != needed;
     }
 
-    private RestoreItem PlanRemoval(EosPath target, KnownPlace parent, EntryState live)
+    private RestoreItem PlanRemoval(EosPath target, KnownPlace parent, DirectoryEntry entry, EntryState live)
     {
         var name = target.Name;
         if (live is { IsDirectory: true, Directory.IsQuotaNode: true })
@@ -224,13 +291,21 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
             Live = live.Inode,
             IsDirectory = live.IsDirectory,
             IsVersioned = parent.Bucket is not null,
+            KeptIn = ChooseKeeping(target, parent, entry, isReplaced: false),
         };
     }
 
-    private RestoreItem PlanRestore(RestoreItem item, EntryState past, EntryState? live, DirectoryRecord parent)
+    private (RestoreItem Item, EntryState Wanted) PlanRestore(
+        RestoreItem item,
+        EntryState past,
+        EntryState? live,
+        DirectoryRecord parent
+    )
     {
         var stays = live is not null && (past.File is null || Properties.HasSameContents(past.File, live.File!));
-        var wanted = stays ? Properties.ForExisting(past, live!) : Properties.ForNew(past, parent, item.Name);
+        var wanted = stays
+            ? Properties.ForExisting(past, live!)
+            : Properties.ForReplacement(past, live, parent, item.Name);
         var changes = live is null ? "" : Properties.Describe(live, wanted);
         var action = (stays, past.File) switch
         {
@@ -241,7 +316,7 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
         };
 
         var missing = Properties.Describe(wanted, Caller.IsRoot ? past : past with { Quota = wanted.Quota });
-        return item with
+        item = item with
         {
             Action = action,
             IsLinked = past.File?.InSnapshot!.Links > 1,
@@ -258,6 +333,7 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
             Changes = changes,
             Warning = missing.Length > 0 ? $"not restored: {missing}" : "",
         };
+        return (item, wanted);
     }
 
     /// <summary>Describes a hard link. Only root can make a protected one again, in its creator's name.</summary>
@@ -276,49 +352,18 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
         };
     }
 
-    /// <summary>Names the shares of that time that have ended, and those that the entry has got since.</summary>
     private async Task<RestoreItem> AddSharesAsync(RestoreItem item, EosPath source, EntryState past, EntryState? live)
     {
-        if (Shares.IsEmpty && EndedShares.Count == 0)
+        var isExact = DefaultPolicy is null;
+        if (!Shares.MayApply(isExact) || item.Action == RestoreAction.Skip)
             return item;
 
-        var time = OpenSnapshot(source, past.Directory).Snapshot.CreatedAt;
-        var then = past.IsDirectory
+        var id = past.IsDirectory
             ? TreeSnapshotIds.Real(past.Directory.Id).Value
             : await ReadShareIdAsync(source, past);
-        var today = past.IsDirectory ? live?.Inode : live?.File!.ShareId;
-        if (item.Action == RestoreAction.Copy && today != then)
-            today = null;
-
-        var earlier = SharesOf(then)
-            .Where(share => share.Created <= time && (share.Expires == 0 || share.Expires > time))
-            .ToList();
-        var current = SharesOf(today).Where(share => !share.HasExpired(Facts.Now)).ToList();
-        var notes = earlier
-            .Except(current)
-            .Select(share => $"{NameOf(share)} has ended, and is not revived")
-            .Concat(current.Except(earlier).Select(share => $"{NameOf(share)} is newer, and stays"))
-            .ToList();
-        return item with
-        {
-            Note = string.Join("; ", notes.Take(MaxNamedShares)) + (notes.Count > MaxNamedShares ? "; and more" : ""),
-            Widens = item.Widens || (past.IsDirectory && current.Except(earlier).Any()),
-        };
-
-        IEnumerable<Share> SharesOf(ulong? id) =>
-            id is { } known && new SharedEntry(!past.IsDirectory, known) is var entry
-                ? Shares
-                    .OfEntry(entry)
-                    .Concat(EndedShares[entry])
-                    .Where(share => Caller.IsRoot || share.Owner == Who.Uid)
-                : [];
-
-        string NameOf(Share share) =>
-            share.Kind switch
-            {
-                ShareKind.User => $"the share {share.Id} with {Facts.Users().User(share.With)}",
-                ShareKind.Team => $"the share {share.Id} with {Facts.Users().Group(share.With)}",
-                _ => $"the link {share.Id}",
-            };
+        var then = RestoredShares.EntryOf(past, id);
+        var today = RestoredShares.EntryOf(past, past.IsDirectory ? live?.Inode : live?.File?.ShareId);
+        item = item with { FormerShares = then == today ? [] : await Shares.FindFormerAsync(then) };
+        return isExact ? Shares.Describe(item, then, today, OpenSnapshot(source, past.Directory).Snapshot) : item;
     }
 }

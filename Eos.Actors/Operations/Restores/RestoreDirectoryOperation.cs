@@ -27,8 +27,7 @@ internal sealed class RestoreDirectoryOperation(Administer request, VirtualIdent
             return Refuse(reserved);
         Demand(EntryAction.CreateDirectory, path, found.Self);
 
-        var planner = new RestorePlanner(request.Head, Who, Facts, Context);
-        var wanted = new EntryState(Require(await planner.PlanDirectoryAsync(source, path, found.Self)), null);
+        var wanted = new EntryState(Require(await Planner.PlanDirectoryAsync(source, path, found.Self)), null);
         if (Caller is { IsRoot: true, Token: null } && request.Options.ContainsKey("quota"))
         {
             var past = await ReadPastAsync(Require(await ParseAsync(source)));

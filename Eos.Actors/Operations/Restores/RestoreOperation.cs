@@ -7,13 +7,18 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// The base of the steps of <c>snapshot restore</c>. Users may change the tree meanwhile, so no step follows a symbolic
-/// link, and the client anchors the directories at both ends. The helpers throw <see cref="EosException"/>.
+/// The base of the steps of a restore. Users may change the tree meanwhile, so no step follows a symbolic link, and the
+/// client anchors the directories at both ends. The helpers throw <see cref="EosException"/>.
 /// </summary>
 internal abstract class RestoreOperation(Head head, VirtualIdentity who, OperationFacts facts)
     : RecycleOperation(head, who, facts)
 {
+    /// <summary>Whether root has waived keeping what the restore replaces or removes.</summary>
+    private bool _discardsNewer;
+
     protected ExactProperties Properties => new(Caller, Facts);
+
+    protected RestorePlanner Planner => new(HeadOf(Call), Who, Facts, Context);
 
     protected static T Require<T>(Result<T> result) => result.End is { } end ? throw ErrorOf(end) : result.Value;
 
@@ -37,10 +42,18 @@ internal abstract class RestoreOperation(Head head, VirtualIdentity who, Operati
 
     protected abstract Task<IFinal> RunStepAsync();
 
-    protected void RequireExactRestores()
+    /// <exception cref="EosException">EPERM: the request asks for the waiver, but the caller is not root.</exception>
+    protected void ReadWaiver(Administer command)
+    {
+        _discardsNewer = command.Options.ContainsKey(RestoreItem.DiscardOption);
+        if (_discardsNewer && !Caller.IsRoot)
+            throw new EosException(Errno.NotPermitted, "only root can use --discard-newer");
+    }
+
+    protected void RequireLogin()
     {
         if (Caller is not { Token: null, Grant: null, IsLent: false } || Who.Link is not null)
-            throw new EosException(Errno.NotPermitted, "--exact needs a login; a token or link does not allow it");
+            throw new EosException(Errno.NotPermitted, "this restore needs a login; a token or link does not allow it");
     }
 
     protected void Demand(EntryAction action, EosPath path, DirectoryRecord? directory, DirectoryEntry? entry = null)
@@ -66,6 +79,27 @@ internal abstract class RestoreOperation(Head head, VirtualIdentity who, Operati
     /// <summary>Checks whether newer entries go to the bin. Only root may use it where it is not turned on.</summary>
     protected bool UsesBin(EosPath path, DirectoryRecord directory) =>
         Caller.IsRoot || PlanRemoval(new Removal.OfFile(path, directory)) is EntryFate.Recycle;
+
+    /// <summary>Chooses where an entry stays when a restore takes its name.</summary>
+    /// <param name="isReplaced">Whether a file takes the name in the same commit.</param>
+    protected KeptIn ChooseKeeping(EosPath path, KnownPlace parent, DirectoryEntry entry, bool isReplaced)
+    {
+        var file = (entry as FileEntry)?.File;
+        if (entry is FileEntry key && BucketRulesOf(parent) is { } bucket && KeyHistory.IsKept(key, bucket))
+            return KeptIn.Version;
+        if (_discardsNewer)
+            return KeptIn.None;
+        if (UsesBin(path, parent.Record))
+            return file is { IsHardLink: true } ? KeptIn.OtherNames : KeptIn.Bin;
+
+        // Later saves can displace a version, so the bin comes first.
+        var hasVersions =
+            isReplaced
+            && file is { IsLink: false, IsHardLink: false }
+            && EosPath.CheckName(HiddenNames.VersionsOf(path.Name)) is null
+            && PlanRemoval(new Removal.ByUpload(parent.Record)) is EntryFate.Version;
+        return hasVersions ? KeptIn.Version : KeptIn.Directory;
+    }
 
     /// <summary>Looks up a name in a directory that the caller may enter.</summary>
     protected async Task<(KnownPlace Parent, DirectoryProtocol.Found Found)> LookUpAsync(EosPath path)

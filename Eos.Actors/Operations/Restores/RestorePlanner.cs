@@ -8,8 +8,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Limits <see cref="ExactProperties"/> for a default restore. An entry gets the first permissions that give nobody
-/// more access: those of an exact restore, those of the file that it replaces, or private ones.
+/// Limits <see cref="ExactProperties"/> for a default restore. A missing entry gets the permissions of an exact restore
+/// if they give nobody more access, or else private ones. <see cref="ReturningRights"/> decides if the name is in use.
 /// </summary>
 internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFacts facts, IOperationContext context)
     : DirectoryClient(head, who, facts, context)
@@ -32,7 +32,7 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
     )
     {
         var (source, end) = await ReadSourceAsync(sourcePath);
-        if (source is not { File: { IsLink: false } original })
+        if (source is not { File: { IsLink: false } })
             return (null, (end as Refused)?.Refusal ?? new(Errno.Invalid, $"{sourcePath}: is not a regular file"));
         if (await AskAsync(Lookup(directory.Directory, name)) is not DirectoryProtocol.Found found)
             return (null, new(Errno.NoEntry, "the directory was removed"));
@@ -49,48 +49,44 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
             return (null, denied);
 
         var path = directory.Path.Child(name);
-        var way = await ReadWayAsync(directory.Path);
-        var file = Properties.ForNew(new(source.Directory, original), found.Self, name).File!;
-        file = file with { Attributes = Allowed(file.Attributes, existing?.Attributes ?? NoOptions) };
-        var closed = file with
+        try
         {
-            Mode = file.Mode & ~Modes.GroupAndOthers,
-            Attributes = WithoutAcls(file.Attributes, NoOptions).SetItem(PosixRules.Key, PosixRules.Posix),
-        };
-        List<FileRecord> candidates =
-        [
-            file,
-            closed,
-            closed with
-            {
-                Owner = OwnershipRules.OwnerOfNew(Caller, found.Self),
-            },
-        ];
-        if (existing is not null)
-        {
-            var kept = RestoredProperties.Merge(file.Attributes, existing.Attributes, RestoredProperties.IsPermission);
-            var owner = Properties.ForNew(new(found.Self, existing), found.Self, name).Owner;
-            candidates.Insert(1, file with { Owner = owner, Mode = existing.Mode, Attributes = kept });
+            var chosen = existing is null
+                ? await ChooseForNewAsync(source, path, found.Self)
+                : await ChooseForReturnAsync(source, path, found.Self, existing, keepsBoth: false);
+            var attributes = RestoredProperties.Merge(NoOptions, chosen.Attributes, RestoredProperties.IsRestored);
+            var restored = new FileImport(chosen.Owner, chosen.Mode | chosen.SetIds, chosen.Times.Modified, attributes);
+            return (plan with { Restored = restored, Replaces = existing?.Id }, null);
         }
-        // If the original has been given to another user, its copy gets the old owner, but no permissions.
-        else if (
-            Comparison.IsNoWider(
-                new AccessSite(way, found.Self, closed).WithBuckets(path),
-                [source with { File = file }]
-            )
-        )
-            candidates.Insert(2, closed with { Mode = 0 });
-        AccessSite[] earlier = existing is null
-            ? [source]
-            : [source, new AccessSite(way, found.Self, existing).WithShares(Facts).WithBuckets(path)];
-        var chosen = candidates.Find(one => IsSafe(new AccessSite(way, found.Self, one).WithBuckets(path), earlier));
-        if (chosen is null)
-            return (null, WideningError);
+        catch (EosException error)
+        {
+            return (null, new(error.Why, error.Message));
+        }
+    }
 
-        var setIds = ReferenceEquals(chosen, file) ? file.SetIds : 0;
-        var attributes = RestoredProperties.Merge(NoOptions, chosen.Attributes, RestoredProperties.IsRestored);
-        var restored = new FileImport(chosen.Owner, chosen.Mode | setIds, file.Times.Modified, attributes);
-        return (plan with { Restored = restored, Replaces = existing?.Id }, null);
+    /// <summary>Returns the state of a file from a snapshot whose name is in use.</summary>
+    /// <param name="keepsBoth">Whether the file returns beside today's, instead of replacing it.</param>
+    /// <exception cref="EosException">The caller cannot read the source, or cannot replace the file safely.</exception>
+    public async Task<EntryState> PlanReturnAsync(
+        string sourcePath,
+        EosPath path,
+        DirectoryRecord parent,
+        EntryState live,
+        bool keepsBoth
+    )
+    {
+        var (source, end) = await ReadSourceAsync(sourcePath);
+        if (source?.File is not { } original || original.IsLink != live.File?.IsLink)
+            throw (end as Refused)?.Refusal.ToException() ?? new(Errno.Stale, $"{path}: is another kind of entry");
+        return original.IsLink
+            ? Properties.ForNew(new(source.Directory, original), parent, path.Name)
+            : new(parent, await ChooseForReturnAsync(source, path, parent, live.File, keepsBoth));
+    }
+
+    public async Task<ReturningRights> ReadRightsAsync(EosPath path, DirectoryRecord parent, FileRecord existing)
+    {
+        var site = new AccessSite(await ReadWayAsync(path.Parent), parent, existing);
+        return new(site.WithShares(Facts).WithBuckets(path), path, Caller, Facts);
     }
 
     /// <summary>Returns the record for a directory that the caller restores.</summary>
@@ -117,7 +113,7 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
         var own = closed with { Owner = OwnershipRules.OwnerOfNew(Caller, parent) };
         DirectoryRecord[] candidates = [directory, closed, own];
         await LearnLinkAsync(directory);
-        return candidates.FirstOrDefault(one => IsSafe(new(way, one, null), [source])) is { } chosen
+        return candidates.FirstOrDefault(one => IsSafe(new(way, one, null), source)) is { } chosen
             ? chosen
             : Refuse(WideningError, target);
 
@@ -147,12 +143,49 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
         return !Comparison.IsNoWider(restored, [source]);
     }
 
-    /// <param name="earlier">The original, and the replaced file. That stays private if it has the same owner.</param>
-    private bool IsSafe(AccessSite restored, AccessSite[] earlier) =>
-        earlier
-            .Where(site => site.File?.Owner.Uid == earlier[0].File?.Owner.Uid)
-            .All(site => EntryComparison.KeepsPrivacy(restored, site))
-        && Comparison.IsNoWider(restored.WithShares(Facts), earlier);
+    /// <summary>Returns the record of an exact restore, without the ACLs that the caller may not set.</summary>
+    private FileRecord CreateCopy(AccessSite source, EosPath path, DirectoryRecord parent, FileRecord? existing)
+    {
+        var file = Properties.ForNew(new(source.Directory, source.File), parent, path.Name).File!;
+        return file with { Attributes = Allowed(file.Attributes, existing?.Attributes ?? NoOptions), Holes = "" };
+    }
+
+    private async Task<FileRecord> ChooseForNewAsync(AccessSite source, EosPath path, DirectoryRecord parent)
+    {
+        var way = await ReadWayAsync(path.Parent);
+        var file = CreateCopy(source, path, parent, null);
+        var closed = file with
+        {
+            Mode = file.Mode & ~Modes.GroupAndOthers,
+            SetIds = 0,
+            Attributes = WithoutAcls(file.Attributes, NoOptions).SetItem(PosixRules.Key, PosixRules.Posix),
+        };
+        List<FileRecord> candidates = [file, closed];
+
+        // If the original has been given to another user, its copy gets the old owner, but no permissions.
+        if (Comparison.IsNoWider(SiteOf(closed), [source with { File = file }]))
+            candidates.Add(closed with { Mode = 0 });
+        candidates.Add(closed with { Owner = OwnershipRules.OwnerOfNew(Caller, parent) });
+        return candidates.Find(one => IsSafe(SiteOf(one), source)) ?? throw WideningError.ToException();
+
+        AccessSite SiteOf(FileRecord one) => new AccessSite(way, parent, one).WithBuckets(path);
+    }
+
+    private async Task<FileRecord> ChooseForReturnAsync(
+        AccessSite source,
+        EosPath path,
+        DirectoryRecord parent,
+        FileRecord existing,
+        bool keepsBoth
+    )
+    {
+        var rights = await ReadRightsAsync(path, parent, existing);
+        var file = CreateCopy(source, path, parent, existing);
+        return keepsBoth ? rights.ChooseForCopy(source, file) : rights.ChooseForReplacement(source, file);
+    }
+
+    private bool IsSafe(AccessSite restored, AccessSite source) =>
+        EntryComparison.KeepsPrivacy(restored, source) && Comparison.IsNoWider(restored.WithShares(Facts), [source]);
 
     private static bool IsSetByAdministrator(string key) => key is EntryAcl.SysKey or EntryAcl.EvaluateKey;
 

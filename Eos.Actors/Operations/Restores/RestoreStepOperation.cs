@@ -8,42 +8,40 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Implements <c>snapshot apply TARGET SOURCE ACTION PAST LIVE</c>, which carries out one <see cref="RestoreItem"/>. It
-/// fails with ESTALE unless both entries are those of the plan, and so does the retry of a step that has replaced one.
-/// The response has the entry's inode number.
+/// Implements <c>snapshot apply TARGET SOURCE ACTION PAST LIVE</c>, which carries out one <see cref="RestoreItem"/> of
+/// an exact restore, and <c>snapshot replace</c>, which does that for a default restore onto an existing file. Both
+/// fail with ESTALE unless the entries are those of the plan, and so does the retry of a step that has replaced one.
+/// The response has the entry's inode number and the <see cref="KeptEntry"/>.
 /// </summary>
 internal sealed class RestoreStepOperation(Administer request, VirtualIdentity who, OperationFacts facts)
-    : RestoreOperation(request.Head, who, facts)
+    : ReplacingOperation(request.Head, who, facts)
 {
-    private sealed record Target(EosPath Path, KnownPlace Parent, DirectoryProtocol.Found Found, EntryState? Live);
+    private bool IsExact => request.Verb == "apply";
 
     protected override async Task<IFinal> RunStepAsync()
     {
-        RequireExactRestores();
+        RequireLogin();
+        ReadWaiver(request);
         if (
             request.Arguments is not [var targetText, var sourceText, var actionText, var pastId, var liveId]
             || !Enum.TryParse<RestoreAction>(actionText, out var action)
+            || !(IsExact || action is RestoreAction.Copy or RestoreAction.Create)
         )
-            return Refuse(Errno.Invalid, "snapshot apply: needs a target, a source, an action and two ids");
+            return Refuse(Errno.Invalid, $"snapshot {request.Verb}: needs a target, a source, an action and two ids");
 
-        var path = Require(await ParseAsync(targetText));
-        var (parent, found) = await LookUpAsync(path);
-        var target = new Target(path, parent, found, await ReadLiveAsync(path, found));
+        var target = await ReadTargetAsync(Require(await ParseAsync(targetText)));
+        var path = target.Path;
         Validate(target, action);
-        if ($"{target.Live?.Inode ?? 0}" != liveId)
+        if ($"{target.Live?.Inode ?? 0}" != liveId || !(IsExact || target.Live is { IsDirectory: false }))
             throw StaleError(path);
-        if (
-            target.Live is { Entry: { } open }
-            && FileHolder.Recall(Op, target.Live.Directory.Id, open, Facts, Context) is { } recalled
-        )
+        if (Recall(target) is { } recalled)
             return recalled;
         if (action == RestoreAction.Unlock && target.Live is { } locked)
-            return Success(await UpdateAsync(target, Properties.ForExisting(Unlock(locked), locked)));
-        if (action is RestoreAction.Remove or RestoreAction.Discard)
-        {
-            await (action == RestoreAction.Remove ? RemoveAsync(target) : DiscardAsync(target));
-            return Success(0);
-        }
+            return await UpdateAsync(target, Properties.ForExisting(Unlock(locked), locked));
+        if (action == RestoreAction.Remove)
+            return Success(0, await RemoveAsync(target));
+        if (action == RestoreAction.Discard)
+            return await DiscardAsync(target);
 
         var source = Require(await ParseAsync(sourceText));
         var past = await ReadPastAsync(source);
@@ -53,10 +51,12 @@ internal sealed class RestoreStepOperation(Administer request, VirtualIdentity w
             return Refuse(Errno.AccessDenied, $"{source}: no permission");
         if (!path.Role.IsListed() && path.Name != source.Name)
             return Refuse(Errno.NotPermitted, $"{path}: the name is reserved");
-        return Success(await RestoreAsync(action, target, source, past));
+        return await RestoreAsync(action, target, source, past);
     }
 
-    private static void Validate(Target target, RestoreAction action)
+    private static bool IsStaged(string name) => name.StartsWith(RestoreItem.StagedPrefix, StringComparison.Ordinal);
+
+    private void Validate(Target target, RestoreAction action)
     {
         var (path, parent) = (target.Path, target.Parent.Record);
         var isAllowed =
@@ -66,30 +66,18 @@ internal sealed class RestoreStepOperation(Administer request, VirtualIdentity w
         if (!isAllowed)
             throw new EosException(Errno.NotPermitted, $"{path}: the name is reserved");
 
-        // A restore to another place uses this step too, for the owner of a symbolic link.
+        // A restore to another place replaces and discards files too, and sets the owner of a symbolic link.
         var directory = target.Live is { IsDirectory: true } ? target.Live.Directory : parent;
         var isLink = action == RestoreAction.Update && target.Live?.File is { IsLink: true };
-        if (!isLink && (directory.Snapshots == default || directory.Exclusion.IsActive))
+        var needsSnapshots = IsExact && !isLink && action != RestoreAction.Discard;
+        if (needsSnapshots && (directory.Snapshots == default || directory.Exclusion.IsActive))
             throw new EosException(Errno.NotPermitted, $"{path}: is not covered by snapshots");
     }
 
-    private static bool IsStaged(string name) => name.StartsWith(RestoreItem.StagedPrefix, StringComparison.Ordinal);
+    private Report Success(ulong inode, KeptEntry? kept = null) =>
+        new(Op, [(kept ?? KeptEntry.None).AddTo(AdminRecord.Empty.Add("inode", inode))], []);
 
-    private static RestoreEntry CommandFor(EntryState live, EntryState wanted, DirectoryProtocol.Call call)
-    {
-        var changed = NoOptions.AddRange(wanted.Attributes.Except(live.Attributes));
-        return new(live.Directory.Id, call, live.StoredName, new(wanted.Owner, wanted.Mode, wanted.Modified, changed))
-        {
-            SetIds = wanted.SetIds,
-            Removed = [.. live.Attributes.Keys.Except(wanted.Attributes.Keys)],
-            Holes = wanted.File?.Holes ?? "",
-            Contents = live.File is { } file ? RestoreEntry.ContentsOf(file) : "",
-        };
-    }
-
-    private Report Success(ulong inode) => new(Op, [AdminRecord.Empty.Add("inode", inode)], []);
-
-    private async Task<ulong> RestoreAsync(RestoreAction action, Target target, EosPath source, EntryState past)
+    private async Task<Report> RestoreAsync(RestoreAction action, Target target, EosPath source, EntryState past)
     {
         var parent = target.Parent.Record;
         switch (action, target.Live, past.File)
@@ -98,9 +86,8 @@ internal sealed class RestoreStepOperation(Administer request, VirtualIdentity w
                 when file is null || Properties.HasSameContents(file, live.File!):
                 return await UpdateAsync(target, Properties.ForExisting(past, live));
             case (RestoreAction.Create, null, null):
-                return (
-                    await MakeDirectoryAsync(target.Path, parent, Properties.ForNew(past, parent, target.Path.Name))
-                ).Value;
+                var directory = Properties.ForNew(past, parent, target.Path.Name);
+                return Success((await MakeDirectoryAsync(target.Path, parent, directory)).Value);
             case (RestoreAction.Create, _, { Content.Size: 0 } file):
                 return await PublishAsync(target, source, past, await StageAsync(target, file));
             case (RestoreAction.Copy, _, { IsLink: false } file):
@@ -112,18 +99,18 @@ internal sealed class RestoreStepOperation(Administer request, VirtualIdentity w
         }
     }
 
-    private async Task<ulong> UpdateAsync(Target target, EntryState wanted)
+    private async Task<Report> UpdateAsync(Target target, EntryState wanted)
     {
         var live = target.Live!;
         if (wanted.Quota != live.Quota)
             await SetQuotaAsync(live.Directory.Id, wanted.Quota!);
         if (Properties.Describe(live, wanted).Length == 0 && live.Modified == wanted.Modified)
-            return live.Inode;
+            return Success(live.Inode);
 
         Demand(live.IsDirectory ? EntryAction.ChangeDirectory : EntryAction.Touch, target.Path, null);
         await ChangeAsync(target, call => CommandFor(live, wanted, call));
         Facts.Cache.Forget(live.Directory.Id);
-        return live.Inode;
+        return Success(live.Inode);
     }
 
     /// <summary>Creates a symbolic link or special file under a hidden name.</summary>
@@ -170,118 +157,31 @@ internal sealed class RestoreStepOperation(Administer request, VirtualIdentity w
         return new(found.Self, file) { StoredName = name };
     }
 
-    private async Task<ulong> PublishAsync(Target target, EosPath source, EntryState past, EntryState staged)
+    private async Task<Report> PublishAsync(Target target, EosPath source, EntryState past, EntryState staged)
     {
+        var keepsBoth = !IsExact && request.Options.ContainsKey(RestoreItem.KeepBothOption);
+        var wanted = IsExact
+            ? Properties.ForReplacement(past, target.Live, target.Parent.Record, target.Path.Name)
+            : await Planner.PlanReturnAsync($"{source}", target.Path, target.Parent.Record, target.Live!, keepsBoth);
+        if (keepsBoth)
+            target = await FindCopyTargetAsync(target.Path, isDirectory: false);
+
         var (path, parent, file) = (target.Path, target.Parent.Record, staged.File!);
         Demand(EntryAction.Create, path, parent);
         var events = file.IsLink ? null : WorkflowEvents.For(request.Head, Who, null, Facts, Context);
         if (events is not null && await events.FireAsync(WorkflowNames.Create, path, parent, file.Id, null) is { } veto)
             throw ErrorOf(veto);
 
-        var wanted = Properties.MarkAsCopy(Properties.ForNew(past, parent, path.Name), past.File!, file);
-        var (replaced, bin) = await PrepareReplacingAsync(target);
-        if (replaced?.ShareId is { } share && share == await ReadShareIdAsync(source, past))
-            wanted = wanted.WithAttributes(wanted.Attributes.SetItem(AttributeKeys.ShareId, $"{share}"));
-        await ChangeAsync(target, call =>
-            CommandFor(staged, wanted, call) with
-            {
-                NewName = path.Name,
-                Replaces = replaced?.Id ?? default,
-                Displaces = new(null, bin) { Bucket = BucketRulesOf(target.Parent) },
-            }
-        );
-
+        var kept = await CommitAsync(target, staged, Properties.MarkAsCopy(wanted, past.File!, file));
         if (events is not null && await events.FireAsync(WorkflowNames.CloseWrite, path, parent, file) is { } failed)
             throw ErrorOf(failed);
-        return file.Inode;
+        return Success(file.Inode, kept) with { Lines = [$"{path}"] };
     }
 
-    /// <summary>Returns the file that the commit displaces. A file that it cannot keep is removed now.</summary>
-    private async Task<(FileRecord? Replaced, DirectoryProtocol.BinPlan? Bin)> PrepareReplacingAsync(Target target)
+    private async Task<Report> DiscardAsync(Target target)
     {
-        if (target.Found.Entry is FileEntry { File: { IsHardLink: false } file } entry)
-        {
-            if (BucketRulesOf(target.Parent) is { } bucket && KeyHistory.IsKept(entry, bucket))
-                return (file, null);
-            if (UsesBin(target.Path, target.Parent.Record))
-            {
-                var destination = Require(await FindBinDestinationAsync(target.Path, target.Parent.Record, file));
-                return (file, new(file.Id, destination, Marks(target.Path)));
-            }
-        }
-
-        await RemoveAsync(target);
-        return default;
-    }
-
-    private async Task RemoveAsync(Target target)
-    {
-        if (target.Found.Entry is not { } entry)
-            return;
-
-        var answer = await WithOwnIdAsync(call =>
-            entry is FileEntry file
-                ? RemoveFileAsync(target, file, call)
-                : RemoveTreeAsync(target, (ChildEntry)entry, call)
-        );
-        if (answer is not Done)
-            throw ErrorOf(answer);
-    }
-
-    private async Task<IFinal> RemoveFileAsync(Target target, FileEntry file, DirectoryProtocol.Call call)
-    {
-        var (path, parent) = (target.Path, target.Parent);
-        var removal = new Removal.OfFile(path, parent.Record) { Bucket = BucketRulesOf(parent), Entry = file };
-        if (PlanRemoval(removal) is EntryFate.Recycle or EntryFate.DeleteMarker)
-        {
-            Facts.Cache.Forget(parent.Directory); // The removal must see the same settings.
-            var head = HeadOf(call) with { Anchors = [new($"{path.Parent}", parent.Directory.Value, IsFile: false)] };
-            return await new RemoveFileOperation(new(head, $"{path}") { Only = file.File.Id }, Who, Facts).RunAsync(
-                Context
-            );
-        }
-
-        var answer = UsesBin(path, parent.Record)
-            ? await RecycleFileAsync(path, target.Found, file, call, null)
-            : await SetAsideAsync(target, call);
-        if (answer is Done && removal.Bucket is not null)
-            await MarkDeletedAsync(parent.Directory, path.Name);
-        return answer;
-    }
-
-    private async Task<IFinal> RemoveTreeAsync(Target target, ChildEntry tree, DirectoryProtocol.Call call)
-    {
-        var (path, parent) = (target.Path, target.Parent.Record);
-        if (await AskAsync(Lookup(tree.Id, "")) is not DirectoryProtocol.Found self)
-            throw StaleError(path);
-        if (target.Parent.Bucket is not null && self.Counts != default)
-            throw StaleError(path); // S3 versions must stay in their bucket.
-
-        Demand(EntryAction.RecycleTree, path, parent, tree);
-        if (await CheckContentsAsync($"{path}", path, tree.Id) is { } denied)
-            return Refuse(denied);
-        return UsesBin(path, parent)
-            ? (await RecycleTreeAsync(path, target.Found, tree, self, self.Self.Owner, call)).End ?? new Done(Op)
-            : await SetAsideAsync(target, call);
-    }
-
-    /// <summary>Renames an entry within its directory, where it keeps its permissions and its quota.</summary>
-    private Task<IFinal> SetAsideAsync(Target target, DirectoryProtocol.Call call)
-    {
-        var (path, directory, entry) = (target.Path, target.Parent.Directory, target.Found.Entry!);
-        Demand(EntryAction.MoveOutOf(entry), path, target.Parent.Record, entry);
-        var prefix = $"{RestoreItem.AsidePrefix}{(entry as FileEntry)?.File.Id.Value ?? target.Live!.Inode}";
-        var name = EosPath.CheckName($"{prefix}.{path.Name}") is null ? $"{prefix}.{path.Name}" : prefix;
-        return MoveEntryAsync(new(path, directory, path.Name, directory, name, Overwrite: false), call);
-    }
-
-    private Task DiscardAsync(Target target) =>
-        ChangeAsync(target, call => new DirectoryProtocol.RemoveFile(target.Parent.Directory, call, target.Path.Name));
-
-    private async Task ChangeAsync(Target target, Func<DirectoryProtocol.Call, DirectoryProtocol.ICommand> command)
-    {
-        var reply = await ChangeWithOwnIdAsync(command);
-        if (reply is not DirectoryProtocol.Done)
-            throw RefusalOf(reply, $"{target.Path}").ToException();
+        var (directory, name) = (target.Parent.Directory, target.Path.Name);
+        await ChangeAsync(target, call => new DirectoryProtocol.RemoveFile(directory, call, name));
+        return Success(0);
     }
 }

@@ -50,6 +50,7 @@ internal static class ShareCommand
                 With("End only the share with this user or team."),
                 Flag("--link", "End only the links.")
             ),
+            Resume(session),
             Verb(
                 session,
                 "leave",
@@ -71,6 +72,24 @@ internal static class ShareCommand
                 new("path")
             ),
         };
+
+    private static Command Resume(Session session)
+    {
+        var path = new Argument<string>("path") { Description = "The restored file or directory." };
+        var id = new Argument<string>("share") { Description = "The id of a share whose entry is deleted." };
+        var command = new Command("resume", "Give a restored entry a share or link of its original.") { path, id };
+        Printing.SetAction(command, session, async (parsed, form, cancel) =>
+        {
+            string[] arguments = [await session.ResolvePathAsync(parsed.GetValue(path)!, cancel), parsed.GetValue(id)!];
+            Reports.Print(
+                session,
+                form,
+                await session.Client.AdministerAsync("share", "resume", arguments, null, cancel)
+            );
+            return 0;
+        });
+        return command;
+    }
 
     private static Option<string[]> With(string description) =>
         new("--with") { Description = description, HelpName = "name" };

@@ -23,9 +23,11 @@ internal static class RecycleRestoreCommand
         };
         Option[] flags =
         [
-            Flag("--force", "-f", "If the original path is in use, rename the existing entry."),
+            Flag("--replace", "If the original path is in use, replace the existing entry, which is kept."),
+            Flag("--keep-both", "If the original path is in use, restore under another name."),
+            Flag("--force", "-f", "If the original path is in use, rename the existing entry to NAME.ID."),
             Flag("--parents", "-p", "Create missing parent directories."),
-            Flag("--versions", "-r", "Also restore the file's versions."),
+            Flag("--versions", "-r", "Has no effect: a file always returns with its versions."),
             NewReadersOption.Create(),
         ];
         var command = new Command("restore", "Restore a deleted file or directory tree.") { entry };

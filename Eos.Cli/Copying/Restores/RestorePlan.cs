@@ -60,20 +60,25 @@ internal sealed class RestorePlan(
     public int Unchanged { get; private set; }
 
     /// <summary>Compares one entry. An exact restore has two items for an entry of another kind.</summary>
-    public async Task<List<RestoreNode>> CompareAsync(RestoreNode parent, string target, string source)
+    public Task<List<RestoreNode>> CompareAsync(RestoreNode parent, string target, string source) =>
+        CompareAsync(parent, target, source, policy);
+
+    /// <summary>Adds the step that creates a missing directory, without its entries, and returns it.</summary>
+    public async Task<RestoreNode> AddParentAsync(RestoreNode above, string target, string source)
     {
-        var report = await client
-            .At(parent.Anchors)
-            .AdministerAsync("snapshot", "compare", [target, source], policy, cancel);
-        return [.. report.Records.Select(record => new RestoreNode(parent, RestoreItem.Parse(record), target, source))];
+        var directory = (await CompareAsync(above, target, source))[^1];
+        above.Children.Add(directory);
+        return directory;
     }
 
     /// <summary>Returns the entries of the plan, each directory before its entries.</summary>
     public async Task<List<RestoreNode>> BuildAsync(RestoreNode above, string target, string source)
     {
-        foreach (var node in await CompareAsync(above, target, source))
+        foreach (var node in await CompareAsync(above, target, source, policy.Add("space", "")))
             await AddAsync(node);
 
+        while (above.Parent is { } parent)
+            above = parent;
         List<RestoreNode> nodes = [.. above.Walk().Skip(1)];
         foreach (var names in nodes.Where(node => node.Item.IsLinked).GroupBy(node => node.Item.Past))
             PlanLinks([.. names]);
@@ -120,6 +125,24 @@ internal sealed class RestorePlan(
             directory.Children.Clear();
     }
 
+    private async Task<List<RestoreNode>> CompareAsync(
+        RestoreNode parent,
+        string target,
+        string source,
+        ImmutableSortedDictionary<string, string> options
+    )
+    {
+        var isMissing = parent.Item is { Action: RestoreAction.Create, Live: 0 };
+        var report = await (isMissing ? client : client.At(parent.Anchors)).AdministerAsync(
+            "snapshot",
+            "compare",
+            [isMissing ? "" : target, source],
+            options,
+            cancel
+        );
+        return [.. report.Records.Select(record => new RestoreNode(parent, RestoreItem.Parse(record), target, source))];
+    }
+
     private async Task AddAsync(RestoreNode node)
     {
         if (node.Item is { IsDirectory: true, Action: not (RestoreAction.Skip or RestoreAction.Unlock) })
@@ -141,7 +164,7 @@ internal sealed class RestorePlan(
 
         if (
             node.Children.Count > 0
-            || node.Item is not { Action: RestoreAction.None, IsLinked: false, Note: "", Warning: "" }
+            || node.Item is not { Action: RestoreAction.None, IsLinked: false, Note: "", Warning: "", FormerShares: [] }
         )
             node.Parent!.Children.Add(node);
         else

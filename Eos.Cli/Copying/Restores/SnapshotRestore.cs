@@ -8,15 +8,21 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Cli.Copying;
 
 /// <summary>
-/// Implements the default <c>snapshot restore</c>. The gateway chooses the steps and each entry's permissions. One of
-/// format 7 sends an exact plan, so no step relies on it to spare anything. A repeated run skips what is done.
+/// Implements the default <c>snapshot restore</c>. The gateway chooses the steps and each entry's permissions, and
+/// keeps each file that is replaced. A repeated run skips what is done.
 /// </summary>
-internal sealed class SnapshotRestore(Session session, IRestoreCopier copier, bool overwrites, CancellationToken cancel)
+internal sealed class SnapshotRestore(
+    Session session,
+    IRestoreCopier copier,
+    RestoreOptions options,
+    CancellationToken cancel
+)
 {
     private const string ClosedWarning =
         "came back private, because a share, link or team could give it new readers; 'eos share open' opens it";
 
     private readonly Lock _lock = new();
+    private readonly RestorePlanView _view = new(session, options);
 
     /// <summary>The new directories, each with the mode that it gets once it is filled.</summary>
     private readonly Dictionary<RestoreNode, string?> _created = [];
@@ -27,6 +33,8 @@ internal sealed class SnapshotRestore(Session session, IRestoreCopier copier, bo
     private int _different;
     private int _closed;
     private Errno _error;
+
+    private RestoreSteps Steps => field ??= new(session.Client, "replace", copier, options, _view, cancel);
 
     /// <summary>Returns an entry's path in a snapshot, and the target path with symbolic links resolved.</summary>
     public static async Task<(string Source, string Target)> LocateAsync(
@@ -60,24 +68,48 @@ internal sealed class SnapshotRestore(Session session, IRestoreCopier copier, bo
     {
         var (source, target) = await LocateAsync(session.Client, path, snapshot, to ?? path, cancel);
         _isCopy = to is not null;
-        var policy = NoOptions.Add("default", _isCopy ? "copy" : "original");
+        var policy = options.ForGateway.Add("default", _isCopy ? "copy" : "original");
         _forced = new(session.Client, policy.Add("force", ""), _ => { }, cancel);
-        var planner = overwrites ? _forced : new(session.Client, policy, _ => { }, cancel);
-        if (!_isCopy)
-            await RestoreParentsAsync(source, target, $"/{TreeSnapshotSettings.DirectoryName}/{snapshot}");
-        var plan = await planner.BuildAsync(RestoreNode.Above(), target, source);
+        var planner = options.Replaces || options.KeepsBoth ? _forced : new(session.Client, policy, _ => { }, cancel);
+        var above = _isCopy
+            ? RestoreNode.Above()
+            : await PlanParentsAsync(planner, source, target, $"/{TreeSnapshotSettings.DirectoryName}/{snapshot}");
+        var plan = await planner.BuildAsync(above, target, source);
+        _view.Show(plan, target);
+        RestorePlanView.RequireSpace(plan, target);
+        if (options.IsDryRun)
+        {
+            _view.ShowRemarks(plan);
+            _view.OfferShares(plan);
+            return 0;
+        }
+
+        if (NeedsConfirmation(plan))
+            Confirmation.Ask(session, "snapshot restore", "Type 'yes' to do this: ", "yes", "--yes");
         var run = new RestoreRun(RunStepAsync, copier.MaxConcurrency, _ => { }, cancel);
         await run.RunAsync(plan);
+        _view.ShowKept();
+        _view.OfferShares(plan);
+        return Finish(plan, run, target, planner.Unchanged);
+    }
 
-        var (restored, unchanged) = (0, planner.Unchanged);
+    private static bool IsCopied(RestoreAction action) => action is RestoreAction.Create or RestoreAction.Copy;
+
+    /// <summary>Scripts are not asked, unless the restore destroys something.</summary>
+    private bool NeedsConfirmation(List<RestoreNode> plan) =>
+        options is { IsConfirmed: false, Replaces: true }
+        && (options.DiscardsNewer || (session.Terminal.InputIsTerminal && !session.Options.Batch))
+        && plan.Exists(node => IsCopied(node.Item.Action) && node.Item.Live != 0);
+
+    private int Finish(List<RestoreNode> plan, RestoreRun run, string target, int unchanged)
+    {
+        var restored = 0;
         foreach (var node in plan.Where(node => !node.HasFailed && node.Item.Past != 0))
         {
             if (IsCopied(node.Item.Action))
                 restored++;
             else if (node.Item.Action == RestoreAction.Skip)
-                run.Errors.Add(new(node.Item.Why, $"{node.Target}: {node.Item.Warning}"));
-            else if (node.Item.Action == RestoreAction.Unlock)
-                run.Errors.Add(new(Errno.AccessDenied, $"{node.Target}: is skipped, because you cannot read it"));
+                run.Errors.Add(new(node.Item.Why, ErrorText.WithPath(node.Target, node.Item.Warning)));
             else
             {
                 unchanged++;
@@ -106,22 +138,16 @@ internal sealed class SnapshotRestore(Session session, IRestoreCopier copier, bo
         return 0;
     }
 
-    private static bool IsCopied(RestoreAction action) =>
-        action is RestoreAction.Create or RestoreAction.Copy or RestoreAction.Link;
-
     private async Task<Entry> GetAsync(EosClient client, string path) =>
         await LookAsync(client, path, cancel) ?? throw new EosException(Errno.NoEntry, $"{path}: no such entry");
 
-    /// <summary>Restores the directories above an entry that were deleted with it.</summary>
-    private async Task RestoreParentsAsync(string source, string target, string top)
+    /// <summary>Plans the directories above an entry that were deleted with it. Returns the deepest.</summary>
+    private async Task<RestoreNode> PlanParentsAsync(RestorePlan planner, string source, string target, string top)
     {
         var (from, to) = (RemotePath.Parent(source), RemotePath.Parent(target));
         if (source.EndsWith(top, StringComparison.Ordinal) || await LookAsync(session.Client, to, cancel) is not null)
-            return;
-        await RestoreParentsAsync(from, to, top);
-        var parent = new RestoreNode(RestoreNode.Above(), new("", RestoreAction.Create), to, from);
-        await MakeDirectoryAsync(session.Client, parent);
-        await CheckAsync(parent);
+            return RestoreNode.Above();
+        return await planner.AddParentAsync(await PlanParentsAsync(planner, from, to, top), to, from);
     }
 
     private async Task RunStepAsync(RestoreNode node, RestoreAction action)
@@ -135,13 +161,27 @@ internal sealed class SnapshotRestore(Session session, IRestoreCopier copier, bo
 
         if (action == RestoreAction.Update && _created.TryGetValue(node, out var mode))
             await FinishDirectoryAsync(node, mode);
-        else if (action == RestoreAction.Create)
-            await MakeLinkAsync(client, node);
-        else if (IsCopied(action))
-            await CopyAsync(client, node);
-        else
+        else if (!IsCopied(action))
             return;
+        else if (node.Item.Live == 0)
+            await (action == RestoreAction.Create ? MakeLinkAsync(client, node) : CopyAsync(client, node));
+        else if (await ReplaceAsync(client, node) is { } copy && options.KeepsBoth)
+        {
+            lock (_lock)
+                session.Out.WriteLine(PlainText.OneLine($"note: {node.Target}: is restored as {copy}"));
+            return;
+        }
+
         await CheckAsync(node);
+    }
+
+    /// <returns>The path that the restored file has got.</returns>
+    private async Task<string?> ReplaceAsync(EosClient client, RestoreNode node)
+    {
+        if (node.Item.Action == RestoreAction.Copy)
+            return await Steps.CopyAsync(node);
+        await GetLinkAsync(client, node);
+        return await Steps.ApplyAsync(node, RestoreAction.Create);
     }
 
     private async Task CheckAsync(RestoreNode restored) =>
@@ -169,8 +209,8 @@ internal sealed class SnapshotRestore(Session session, IRestoreCopier copier, bo
 
     private async Task MakeDirectoryAsync(EosClient client, RestoreNode node)
     {
-        var options = _isCopy ? NoOptions : NoOptions.Add("quota", "");
-        var report = await client.AdministerAsync("snapshot", "mkdir", [node.Source, node.Target], options, cancel);
+        var given = _isCopy ? NoOptions : NoOptions.Add("quota", "");
+        var report = await client.AdministerAsync("snapshot", "mkdir", [node.Source, node.Target], given, cancel);
         var created = report.Records.FirstOrDefault();
         var id = created?["id"] is { } text
             ? ulong.Parse(text, CultureInfo.InvariantCulture)
@@ -192,11 +232,15 @@ internal sealed class SnapshotRestore(Session session, IRestoreCopier copier, bo
             await client.ChangeModeAsync(node.Target, mode, cancel);
     }
 
+    private async Task<Entry> GetLinkAsync(EosClient client, RestoreNode node) =>
+        await GetAsync(client, node.Source) is { Kind: EntryKind.Link } original
+            ? original
+            : throw new EosException(Errno.NotSupported, $"{node.Target}: is a special file; use --exact");
+
     private async Task MakeLinkAsync(EosClient client, RestoreNode node)
     {
-        if (await GetAsync(client, node.Source) is not { Kind: EntryKind.Link } original)
-            throw new EosException(Errno.NotSupported, $"{node.Target}: is a special file; use --exact");
-        await client.LinkAsync(node.Target, original.Target, overwrites && node.Item.Live != 0, cancel);
+        var original = await GetLinkAsync(client, node);
+        await client.LinkAsync(node.Target, original.Target, false, cancel);
         var link = await GetAsync(client, node.Target);
         var inode = link.Origin == default ? link.Id : link.Origin.Value;
         string[] arguments = [node.Target, node.Source, $"{RestoreAction.Update}", $"{node.Item.Past}", $"{inode}"];
@@ -210,38 +254,12 @@ internal sealed class SnapshotRestore(Session session, IRestoreCopier copier, bo
         }
     }
 
-    /// <summary>Replaces a hard link or a read-only file by a rename, so other names keep their data.</summary>
-    private async Task CopyAsync(EosClient client, RestoreNode node)
+    private Task<FileId> CopyAsync(EosClient client, RestoreNode node)
     {
-        var options = new PutOptions(node.Item.Size, overwrites && node.Item.Live != 0)
+        var upload = new PutOptions(node.Item.Size, Overwrite: false)
         {
             Query = NoOptions.Add(CopyOptions.Restores, node.Source),
         };
-        try
-        {
-            await copier.CopyAsync(client, node, node.Target, options, cancel);
-        }
-        catch (EosException error) when (options.Overwrite && NeedsRename(error.Why))
-        {
-            var temporary = $"{RemotePath.Parent(node.Target)}/.restore-{Guid.NewGuid():N}";
-            await copier.CopyAsync(client, node, temporary, options with { Overwrite = false }, cancel);
-            await RenameAsync(client, temporary, node.Target);
-        }
-
-        bool NeedsRename(Errno why) =>
-            why == Errno.TooManyLinks || (node.Item.IsReadOnly && why is Errno.AccessDenied or Errno.NotPermitted);
-    }
-
-    private async Task RenameAsync(EosClient client, string temporary, string target)
-    {
-        try
-        {
-            await client.AskAsync<Done>(head => new Rename(head, temporary, target, true) { IsExact = true }, cancel);
-        }
-        catch (EosException error) when (error.Why != Errno.NoNetwork)
-        {
-            await client.RemoveAsync(temporary, cancel: cancel);
-            throw;
-        }
+        return copier.CopyAsync(client, node, node.Target, upload, cancel);
     }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Eos.Api;
 using Eos.Operations;
 using Microsoft.AspNetCore.Http;
 using static Eos.Gateway.GatewayProtocol;
@@ -17,7 +18,10 @@ internal static class ConsoleBin
         var names = await call.Dependencies.Names.ReadAsync();
         var report = await ConsolePaging.ReadAsync(call, [call["date"], $"{RecycleBin.MostListed}"], options);
 
-        var found = report.Records.ToList();
+        // A file's versions return and are purged with it.
+        var found = report
+            .Records.Where(item => !HiddenNames.IsVersions(item["restore-path"]!.Split('/')[^1]))
+            .ToList();
         if (call["limit"] != "")
             found = [.. found.OrderByDescending(SortKeyOf, StringComparer.Ordinal)];
         var next = ConsolePaging.NextOf(report);

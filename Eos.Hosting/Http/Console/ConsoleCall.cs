@@ -51,7 +51,13 @@ internal sealed record ConsoleCall(
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
         deadline.CancelAfter(Dependencies.Settings.GatewayTimeout);
-        var printed = await RunAsync(["--json", .. Route.ArgumentsFor(Values).All], deadline.Token);
+        return await ReadRecordsAsync(deadline.Token);
+    }
+
+    /// <inheritdoc cref="ReadRecordsAsync()"/>
+    public async Task<IEnumerable<JsonElement>> ReadRecordsAsync(CancellationToken cancel)
+    {
+        var printed = await RunAsync(["--json", .. Route.ArgumentsFor(Values).All], cancel);
         var json = JsonElement.Parse(printed.Length > 0 ? printed : """{"result":[]}""");
         JsonElement[] records = json.TryGetProperty("result", out var all) ? [.. all.EnumerateArray()] : [json];
         // An empty listing prints only its heading lines, which are not records.

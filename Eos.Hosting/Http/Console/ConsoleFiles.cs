@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Eos.Api;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
@@ -16,7 +17,8 @@ internal static class ConsoleFiles
 
     public static async Task DownloadAsync(ConsoleCall call)
     {
-        SetDisposition(call.Http.Response, call["path"].Split('/')[^1]);
+        var names = call["path"].Split('/');
+        SetDisposition(call.Http.Response, HiddenNames.FileOf(names[^2]) ?? names[^1]);
         var path = call["version"] == "" ? call["path"] : (await ConsoleObjectVersions.FindAsync(call)).Path;
         await call.Dependencies.Contents.GetAsync(TransferOf(call) with { Path = path }, sendsType: false);
     }
@@ -54,20 +56,16 @@ internal static class ConsoleFiles
         await call.SendMessageAsync(report.Lines[0]);
     }
 
-    /// <summary>Restores from a snapshot. A single file is first copied to the bin, if that is possible.</summary>
-    public static async Task RevertAsync(ConsoleCall call)
+    /// <summary>Responds with the first records of each action, and with their counts. A large tree takes long.</summary>
+    public static async Task PlanRevertAsync(ConsoleCall call)
     {
-        try
-        {
-            var target = call["to"] is "" ? call["path"] : call["to"];
-            await call.Client.AdministerAsync("recycle", "keep", [target], cancel: call.Cancel);
-        }
-        catch (EosException error) when (error.Why is not (Errno.TryAgain or Errno.TimedOut))
-        {
-            // The user has confirmed that changed files are overwritten.
-        }
-
-        await call.RunAsync();
+        const int maxListed = 100;
+        var plan = (await call.ReadRecordsAsync(call.Cancel)).ToLookup(step => step.GetProperty("action").GetString()!);
+        var listed = plan.SelectMany(steps =>
+            steps.Where((step, index) => index < maxListed || step.GetProperty("shares").GetString() != "")
+        );
+        var counts = plan.ToDictionary(steps => steps.Key, steps => steps.Count());
+        await call.Http.Response.WriteAsJsonAsync(new { Records = listed, Counts = counts }, call.Cancel);
     }
 
     /// <summary>Deletes a file and reports its restore key, which the command prints only for a tree.</summary>

@@ -60,7 +60,7 @@ internal static class ConsoleObjectVersions
 
         // While versioning is suspended, the current contents may get no version.
         if (!rules.IsEnabled)
-            await call.Client.AdministerAsync("recycle", "keep", [call["path"]], cancel: call.Cancel);
+            await call.Client.AdministerAsync("recycle", "keep", [call["path"]], [new("restore", "")], call.Cancel);
 
         // The copy is private if the version or the current file is.
         var isPrivate = PrivateEntries.IsPrivate(source.File.Mode, source.File.Attributes);

@@ -190,9 +190,17 @@ internal static class ConsoleRoutes
             new(Get, "files/history", "List an entry's states in snapshots", "snapshot history", "{path}"),
             new(Post, "files/revert", "Restore from the snapshot", "snapshot restore", "{path} {snapshot}")
             {
-                Options = "--force --to={to?}",
-                Warning = "Files that have changed since the snapshot are overwritten. Nothing is deleted.",
-                Handler = ConsoleFiles.RevertAsync,
+                Options = "--force --yes --to={to?}",
+                Warning = "Files that have changed since the snapshot are replaced. Their current contents are kept.",
+            },
+            new(Post, "files/revert-beside", "Restore beside changed files", "snapshot restore", "{path} {snapshot}")
+            {
+                Options = "--keep-both",
+            },
+            new(Get, "files/revert/plan", "Get what a restore would do", "snapshot restore", "{path} {snapshot}")
+            {
+                Options = "--force --dry-run",
+                Handler = ConsoleFiles.PlanRevertAsync,
             },
             new(Get, "bin", "List your deleted files", "recycle ls", "{date?}")
             {
@@ -213,6 +221,14 @@ internal static class ConsoleRoutes
                 Warning = "The owner will no longer be able to restore it.",
             },
             new(Post, "bin/restore", "Restore", "recycle restore", "{key}") { Options = "-p --new-readers={readers?}" },
+            new(Post, "bin/replace", "Restore, and replace what has the name", "recycle restore", "{key}")
+            {
+                Options = "-p --replace --new-readers={readers?}",
+            },
+            new(Post, "bin/restore-beside", "Restore beside what has the name", "recycle restore", "{key}")
+            {
+                Options = "-p --keep-both --new-readers={readers?}",
+            },
             new(Post, "bin/purge", "Delete permanently", "recycle purge")
             {
                 Options = "--yes --key={key}",

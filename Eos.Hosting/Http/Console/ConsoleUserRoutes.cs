@@ -28,7 +28,7 @@ internal static class ConsoleUserRoutes
                 ExtraParameters = "{path} {version}",
                 Warning =
                     "A copy of this version becomes the current one. If the bucket's versioning is suspended, it "
-                    + "replaces the version null.",
+                    + "replaces the version null, which goes to the recycle bin.",
                 Handler = ConsoleObjectVersions.RestoreAsync,
             },
             new(Get, "files/rights", "Get an entry's ACL, and whether you can read and write it", "")
@@ -89,6 +89,7 @@ internal static class ConsoleUserRoutes
                 ExtraParameters = "{password?}",
                 Handler = LinkLogins.CreateAsync,
             },
+            new(Post, "shares/resume", "Give a restored entry its former share", "share resume", "{path} {share}"),
             new(Post, "shares/leave", "Leave a share that you have received", "share leave", "{share}"),
             new(Post, "shares/open", "Open your private entries to shares and to the team", "share open", "{path}")
             {

@@ -145,6 +145,7 @@ internal static class ClientOnly
                 "share leave",
                 "share ls",
                 "share open",
+                "share resume",
                 "share rm",
                 "sso disable",
                 "sso enable",

@@ -68,10 +68,11 @@ public sealed class ConsolePreviewTests(GuideNode node) : IClassFixture<GuideNod
         await ann.SeesAsync("2001-09-0", "dd");
         await ann.CaptureAsync("versions");
         await ann.ClickAsync("recycle bin");
-        await ann.ClickAsync("Restore", "a.replaced-");
-        await ann.SubmitAsync();
-        var restored = Regex.Match(await node.RunAsync($"eos ls {Home}/edited"), @"a\.replaced-\S+").Value;
-        Assert.Equal(GuideNode.Notes, await node.RunAsync($"eos cat {Home}/edited/{restored}"));
+        await ann.ClickAsync("Restore", "a.txt");
+        await ann.ClickAsync("Restore");
+        await ann.ClickAsync("Keep both");
+        await ann.SeesAsync("Restored a (restored).txt", "#notices");
+        Assert.Equal(GuideNode.Notes, await node.RunAsync($"eos cat '{Home}/edited/a (restored).txt'"));
         Assert.Equal("new", await node.RunAsync($"eos cat {Home}/edited/a.txt"));
         Assert.Empty(ann.Faults);
     }

@@ -125,7 +125,7 @@ public sealed class SnapshotTests(SiteNetwork site) : IClassFixture<SiteNetwork>
               'click:Log in with password' see:max \
               "open:https://host1:8443/console/#entry?path=$H" see:Versions click:then see:tree \
               "open:https://host1:8443/console/#entry?path=$H" see:then \
-              click:Restore see:overwritten 'click:Restore from the snapshot' see:restored
+              click:Restore see:Newer 'click:Restore from the snapshot' see:Restored
             as max diff -r /mnt/tree m/tree
 
             admin snapshot purge $H/tree/large --yes; soon holds 61
@@ -153,8 +153,9 @@ public sealed class SnapshotTests(SiteNetwork site) : IClassFixture<SiteNetwork>
             as ida sh -ec 'echo newer >m/d/c'
             browse open:https://host1:8443/console/ type:user=ida "type:password=ida's password" \
               'click:Log in with password' see:ida "open:https://host1:8443/console/#entry?path=$H/d/c" see:links \
-              click:Restore see:overwritten 'click:Restore from the snapshot' see:restored
-            is c "$(as ida eos cat $H/d/c)"; has /d/c.replaced- "$(as ida eos recycle ls)"
+              click:Restore see:Replaces 'click:Restore from the snapshot' see:Restored
+            is c "$(as ida eos cat $H/d/c)"
+            as ida eos recycle restore --replace $H/d/c; is newer "$(as ida eos cat $H/d/c)"
             echo text >text; fails 403 dav ida $H/d/.snap -T text
             admin snapshot rm /eos/dev links
             """

@@ -31,16 +31,17 @@ internal sealed class RestoreInMemory(SnapshotsInMemory tree) : IGatewayLink, IR
 
     /// <summary>Restores with <c>--exact</c>, and returns all output.</summary>
     public Task<string> ExactAsync(uint uid, string path, bool isDryRun = false, bool isConfirmed = true) =>
-        RunAsync(uid, session =>
-            new ExactRestore(session, this, default) { IsDryRun = isDryRun, IsConfirmed = isConfirmed }.RunAsync(
-                path,
-                Snapshot
-            )
-        );
+        ExactAsync(uid, path, new RestoreOptions { IsDryRun = isDryRun, IsConfirmed = isConfirmed });
+
+    public Task<string> ExactAsync(uint uid, string path, RestoreOptions options) =>
+        RunAsync(uid, session => new ExactRestore(session, this, options, default).RunAsync(path, Snapshot));
 
     /// <summary>Restores without <c>--exact</c>, by default with <c>--force</c>.</summary>
     public Task<string> ForceAsync(uint uid, string path, string? to = null, bool overwrites = true) =>
-        RunAsync(uid, session => new SnapshotRestore(session, this, overwrites, default).RunAsync(path, Snapshot, to));
+        DefaultAsync(uid, path, new() { Replaces = overwrites }, to);
+
+    public Task<string> DefaultAsync(uint uid, string path, RestoreOptions options, string? to = null) =>
+        RunAsync(uid, session => new SnapshotRestore(session, this, options, default).RunAsync(path, Snapshot, to));
 
     /// <summary>Describes every entry of a live tree, from the states of its directories.</summary>
     public List<string> Describe(string top)

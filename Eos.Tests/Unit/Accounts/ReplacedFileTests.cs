@@ -25,10 +25,10 @@ public sealed class ReplacedFileTests
         _lab.Run(uid, $"recycle keep {Paper}");
 
         var kept = Assert.Single(_lab.Run(Ann, "recycle ls").Records);
-        var path = kept["restore-path"]!;
-        Assert.Matches($@"^{Team}/paper\.replaced-\d{{8}}-\d{{6}}\.txt$", path);
+        Assert.Equal(Paper, kept["restore-path"]);
         Assert.Equal(["paper.txt"], _lab.Eos.Ls(Team));
-        _lab.Run(Ann, $"recycle restore {kept["restore-key"]}");
+        _lab.Run(Ann, $"recycle restore {kept["restore-key"]} --keep-both");
+        const string path = $"{Team}/paper (restored).txt";
         Assert.Equal(_lab.OwnerOf(Paper), _lab.OwnerOf(path));
         Assert.Equal((true, isOpen), (_lab.Reads(Ann, path), _lab.Reads(Bob, path)));
     }
@@ -50,7 +50,17 @@ public sealed class ReplacedFileTests
 
         _lab.Run(Cem, $"recycle keep {letter}");
 
-        Assert.StartsWith($"{letter}.replaced-", Assert.Single(_lab.Listed(Ann)));
+        Assert.Equal([letter], _lab.Listed(Ann));
+    }
+
+    [Fact]
+    public void A_restore_is_refused_where_nothing_would_keep_the_file()
+    {
+        _lab.Mkdir(Ann, "/eos/dev/plain");
+        _lab.Put(Ann, "/eos/dev/plain/f");
+
+        _lab.Run(Ann, "recycle keep /eos/dev/plain/f");
+        Assert.Equal(Errno.NotPermitted, _lab.Fails(Ann, "recycle keep /eos/dev/plain/f --restore"));
     }
 
     [Fact]

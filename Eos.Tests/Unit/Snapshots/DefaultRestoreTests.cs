@@ -37,28 +37,12 @@ public sealed class DefaultRestoreTests
     public async Task A_changed_file_needs_force_and_a_repeated_run_skips_what_is_done()
     {
         var output = await _restore.ForceAsync(Ann, Top, overwrites: false);
-        Assert.Contains($"error: {Top}/changed: has changed since; --force overwrites it", output);
+        Assert.Contains($"error: {Top}/changed: has changed since; use --force to replace it, or --keep-both", output);
         Assert.Contains($"Exists: {Top}: 2 entries restored, 2 unchanged, 1 failed", output);
 
         Assert.Contains("1 entries restored, 4 unchanged", await _restore.ForceAsync(Ann, Top));
         Assert.Contains("0 entries restored, 5 unchanged", await _restore.ForceAsync(Ann, Top));
         Assert.Equal(["changed", "d", "newer", "same"], Eos.Ls(Top));
-    }
-
-    [Theory]
-    [InlineData(false, 7ul)]
-    [InlineData(true, 3ul)]
-    public async Task The_exact_plan_of_an_earlier_gateway_removes_and_opens_nothing(bool overwrites, ulong size)
-    {
-        _lab.Chmod($"{Top}/same", "600");
-        _restore.Rewrite = request =>
-            request is Administer command ? command with { Options = command.Options.Remove("default") } : request;
-
-        await _restore.ForceAsync(Ann, Top, overwrites: overwrites);
-
-        Assert.Equal(["changed", "d", "newer", "same"], Eos.Ls(Top));
-        Assert.Equal((size, 3ul), (_tree.Read($"{Top}/changed"), _tree.Read($"{Top}/d/f")));
-        Assert.Equal(Modes.Parse("600"), RecordOf("same").Mode);
     }
 
     [Fact]

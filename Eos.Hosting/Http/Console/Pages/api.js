@@ -25,10 +25,11 @@ export const NEW_READERS = 13;
 
 export class ApiError extends Error {
     /** A status of 0 means that the node did not respond. A reason of 0 means that it gave none. */
-    constructor(status, text, reason = 0) {
+    constructor(status, text, reason = 0, errno = 0) {
         super(text);
         this.status = status;
         this.reason = reason;
+        this.errno = errno;
     }
 }
 
@@ -93,6 +94,7 @@ async function send(url, options) {
         const outcome = options.method ? " The action may or may not have been applied." : "";
         throw new ApiError(0, `The node is not responding.${outcome}`);
     }
-    if (!response.ok) throw new ApiError(response.status, body.error, Number(response.headers.get("X-Eos-Reason")));
+    const reason = Number(response.headers.get("X-Eos-Reason"));
+    if (!response.ok) throw new ApiError(response.status, body.error, reason, body.errno);
     return body;
 }

@@ -1,10 +1,11 @@
 // The recycle bins of the user and of the user's teams. Root sees those of everybody.
-import { action, askingAct, confirm, notify } from "./actions.js";
-import { hasAccount, may, previewOf, read, routeOf } from "./api.js";
+import { action, confirm, notify } from "./actions.js";
+import { act, hasAccount, may, previewOf, read, routeOf } from "./api.js";
 import { badge, button, bytes, count, go, h, link, name, number, sum, table, time, update } from "./dom.js";
 import { panel, refreshPanels, watch } from "./panels.js";
 import { baseName, isWithin, parentOf } from "./paths.js";
 import { placeOf, stepsTo, withSidebar } from "./places.js";
+import { notifyKept, restoreDialog, restoring } from "./restore.js";
 
 /** @typedef {Record<string, any>} Deleted A record of `eos recycle ls`. */
 /** @typedef {{ text: string, date: string }} Filter */
@@ -41,7 +42,7 @@ export function bin(query) {
     function rowActions(item) {
         const options = { about: pathOf(item), given: { key: keyOf(item) }, done: () => selected.forget(item) };
         return [
-            action("Restore", "bin/restore", options),
+            button("Restore", () => restoreDialog(pathOf(item), keyOf(item), options.done)),
             mayPurge(item) && action("Delete permanently", `${route}/purge`, options),
         ];
     }
@@ -225,6 +226,8 @@ function applyToAll(route, outcome, items, onDone) {
     const status = h("p.quiet", { role: "status" });
     const cost = h("p.cost");
     if (route.endsWith("/purge")) describeCost(route, items).then((text) => update(cost, text));
+    /** @type {string[]} */
+    const messages = [];
     const summary = () => `${outcome} ${count(items.length - pending.size, "item")}`;
 
     /** @param {Deleted} item */
@@ -232,16 +235,18 @@ function applyToAll(route, outcome, items, onDone) {
 
     async function run() {
         let problem = "";
-        const send = askingAct();
+        const restore = restoring(items.length > 1);
+        const send = route === "bin/restore" ? restore : (/** @type {string} */ key) => act(route, { key });
         for (const item of pending) {
             if (!status.isConnected) return;
-            const result = await send(route, { key: keyOf(item) }).catch((error) => error);
+            const result = await send(keyOf(item), pathOf(item)).catch((error) => error);
             const isGone = result.status === 404 && leftWithTree(item);
             if (result instanceof Error && !isGone) {
                 problem ||= result.message;
                 continue;
             }
             pending.delete(item);
+            messages.push(result.message ?? "");
             onDone(item);
             update(status, summary());
         }
@@ -255,7 +260,7 @@ function applyToAll(route, outcome, items, onDone) {
         content: [cost, status],
         run,
         onEnd: () => {
-            if (pending.size < items.length) notify(summary());
+            if (pending.size < items.length) notifyKept(summary(), messages.join("\n"));
             refreshPanels();
         },
     });

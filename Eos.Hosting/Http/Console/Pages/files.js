@@ -24,6 +24,7 @@ import { panel, watch } from "./panels.js";
 import { baseName, join, parentOf } from "./paths.js";
 import { places, startPath, trail, withSidebar } from "./places.js";
 import { isImage } from "./preview.js";
+import { revertButtonInSnapshot } from "./restore.js";
 import { searchForm } from "./search.js";
 import { selection } from "./selection.js";
 import { directLinkButton, makePrivateButton, mayShare, shareDialog, shareMarks, sharesCovering } from "./shares.js";
@@ -254,6 +255,7 @@ function actionsOf(item, { readable, movable, rename, done, listed }) {
     return {
         look: readable && !isDirectory && button("Preview", () => openFile(item, listed)),
         download: readable && h("a.choice", { href: download, download: true }, "Download"),
+        restore: readable && hasAccount() && revertButtonInSnapshot(path),
         share: readable && mayShare(item) && button("Share", () => shareDialog(item)),
         close: readable && mayShare(item) && item.closable !== false && makePrivateButton(path),
         rename: movable && button("Rename", rename),

@@ -5,14 +5,20 @@ import { resolveNames } from "./formats.js";
 import { baseName, namesOf, parentOf } from "./paths.js";
 import { isPlainClick, preview } from "./preview.js";
 
-/** @typedef {{ path: string, size?: number, version?: string }} Item A version is the id of an S3 version. */
+/**
+ * @typedef {object} Item
+ * @property {string} path
+ * @property {number} [size]
+ * @property {string} [version] The id of an S3 version.
+ * @property {string} [name] The name to show, if it is not that in the path.
+ */
 
 /** @param {Item} item */
 export const contentsUrl = ({ path, version }) => urlOf("files/contents", version ? { path, version } : { path });
 
 /** @param {Item} item @returns {import("./preview.js").Previewed} */
 const previewedOf = (item) => ({
-    name: baseName(item.path),
+    name: item.name ?? baseName(item.path),
     url: contentsUrl(item),
     size: item.size,
     details: hashOf("entry", { path: item.path }),

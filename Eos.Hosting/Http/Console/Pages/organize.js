@@ -5,6 +5,7 @@ import { count, h, name, quiet, update } from "./dom.js";
 import { refreshPanels } from "./panels.js";
 import { baseName, isSame, isWithin, join, parentOf } from "./paths.js";
 import { ownPlaces, sharedPlaces, startPath, stepsTo } from "./places.js";
+import { notifyKept, restoring } from "./restore.js";
 
 /** @typedef {{ path: string, isDirectory: boolean }} Item */
 
@@ -21,7 +22,7 @@ const removeRoute = (item) => (item.isDirectory ? "files/remove-tree" : "files/r
  */
 export function remove(items, done) {
     const pending = [...items];
-    /** @type {string[]} */
+    /** @type {{ key: string, path: string }[]} */
     const keys = [];
     confirm({
         title: "Delete",
@@ -35,7 +36,7 @@ export function remove(items, done) {
             for (const item of pending.slice()) {
                 const { message } = await act(removeRoute(item), { path: item.path });
                 const key = message.match(/'recycle restore (\S+)'/)?.[1];
-                if (key) keys.push(key);
+                if (key) keys.push({ key, path: item.path });
                 pending.shift();
             }
             done?.();
@@ -50,19 +51,19 @@ export function remove(items, done) {
     });
 }
 
-/** @param {string[]} keys */
+/** @param {{ key: string, path: string }[]} keys */
 async function restore(keys) {
+    /** @type {string[]} */
     const failures = [];
-    const send = askingAct();
-    for (const key of keys) {
-        const failure = await send("bin/restore", { key }).then(
-            () => "",
-            (error) => error.message,
-        );
-        if (failure) failures.push(failure);
+    /** @type {string[]} */
+    const messages = [];
+    const send = restoring(keys.length > 1);
+    for (const { key, path } of keys) {
+        const result = await send(key, path).catch((error) => error);
+        (result instanceof Error ? failures : messages).push(result.message);
     }
     const failed = `${count(failures.length, "item")} could not be restored from the recycle bin: ${failures[0]}`;
-    notify(failures.length > 0 ? failed : `Restored ${count(keys.length, "item")}`);
+    notifyKept(failures.length > 0 ? failed : `Restored ${count(keys.length, "item")}`, messages.join("\n"));
     refreshPanels();
 }
 

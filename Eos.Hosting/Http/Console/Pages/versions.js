@@ -4,7 +4,8 @@ import { urlOf } from "./api.js";
 import { button, bytes, h, link, name, quiet, table, time, update } from "./dom.js";
 import { contentsUrl, fileLink } from "./open.js";
 import { watch } from "./panels.js";
-import { baseName } from "./paths.js";
+import { baseName, join, parentOf } from "./paths.js";
+import { revertButton } from "./restore.js";
 
 /** @typedef {Record<string, any>} Row A version, an S3 version, or a state in a snapshot. */
 
@@ -30,12 +31,22 @@ export function versionsPanel(path, isFile, rights) {
         rights.writable && action("Restore", route, { about: path, given: { path, ...values } });
 
     /** @param {Row} version */
+    const itemOf = (version) => ({
+        path: join(parentOf(path), `.sys.v#.${baseName(path)}/${version.name}`),
+        size: Number(version.size),
+        name: baseName(path),
+    });
+
+    /** @param {Row} version */
     const ofVersion = (version) => ({
         id: version.name,
         modified: Number(version.mtime),
         size: version.size,
-        source: `version ${version.name}`,
-        actions: restore("files/restore", { version: version.name }),
+        source: fileLink(itemOf(version), undefined, `version ${version.name}`),
+        actions: [
+            h("a.choice", { href: contentsUrl(itemOf(version)), download: true }, "Download"),
+            restore("files/restore", { version: version.name }),
+        ],
     });
 
     /** @param {Row} object */
@@ -71,7 +82,7 @@ export function versionsPanel(path, isFile, rights) {
                 : fileLink({ path: state.path, size: Number(state.size) }, undefined, state.snapshot),
             h("small.quiet", `snapshot of ${time(seconds(state.created))}`),
         ],
-        actions: [download(state), restore("files/revert", { snapshot: state.snapshot })],
+        actions: [download(state), rights.writable && revertButton(path, state.snapshot)],
     });
 
     section.redraw = () => {
@@ -85,7 +96,7 @@ export function versionsPanel(path, isFile, rights) {
             ["Kept in", (/** @type {Row} */ row) => row.source, "text"],
             ["", (/** @type {Row} */ row) => row.actions, "actions"],
         ];
-        const bin = link("recycle bin", "bin", { text: baseName(path).replace(/(.)\.[^.]*$/, "$1") });
+        const bin = link("recycle bin", "bin", { text: baseName(path) });
         rows.sort((a, b) => b.modified - a.modified);
         update(
             body,
@@ -96,7 +107,7 @@ export function versionsPanel(path, isFile, rights) {
                 objectPage.after && button("Newest S3 versions", () => showObjects("")),
                 next && button("Older S3 versions", () => showObjects(next)),
             ),
-            isFile && quiet("Contents that were replaced in the console may be in the ", bin, "."),
+            isFile && quiet("Contents that were replaced may also be in the ", bin, "."),
         );
     };
 

@@ -1,0 +1,142 @@
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>What a restore from the recycle bin does if the original name is in use.</summary>
+internal enum NameConflict
+{
+    Fail,
+
+    /// <summary>The existing entry gets the name <c>NAME.ID</c>.</summary>
+    RenameExisting,
+
+    Replace,
+
+    /// <summary>The restored entry gets another name.</summary>
+    KeepBoth,
+}
+
+/// <summary>
+/// Prepares the return of an entry from the bin to a name that is in use. It limits the entry's permissions to those of
+/// the existing one, and responds with a free name. A file that is to replace another returns beside it first, so that
+/// a crash loses neither; <see cref="ReplaceByRestoredOperation"/> completes that.
+/// </summary>
+/// <param name="path">The original path, with symbolic links resolved.</param>
+/// <param name="folder">The directory of the bin that stores the entry.</param>
+internal sealed class NameConflictOperation(
+    Head head,
+    EosPath path,
+    NameConflict choice,
+    DirectoryId folder,
+    string storedName,
+    VirtualIdentity who,
+    OperationFacts facts
+) : ReplacingOperation(head, who, facts)
+{
+    private readonly List<string> _lines = [];
+
+    protected override async Task<IFinal> RunStepAsync()
+    {
+        var target = await ReadTargetAsync(path);
+        if (target.Live is not { } live)
+            return ReportName(path.Name);
+        if (choice == NameConflict.Fail)
+            return Refuse(Errno.Exists, $"{path}: already exists; use --replace or --keep-both");
+        if (await AskAsync(Lookup(folder, storedName)) is not DirectoryProtocol.Found found)
+            throw StaleError(path);
+
+        var old = await ReadLiveAsync(path, found) ?? throw StaleError(path);
+        var replacesFile = choice == NameConflict.Replace && old.IsRegularFile && live.IsRegularFile;
+        if (choice != NameConflict.KeepBoth)
+            await CheckDisplacingAsync(target, replacesFile);
+        if (replacesFile && Recall(target) is { } recalled)
+            return recalled;
+
+        await LimitAsync(old, await ChooseRightsAsync(old, target, replacesFile));
+        if (replacesFile || choice == NameConflict.KeepBoth)
+            return ReportName((await FindCopyTargetAsync(path, old.IsDirectory)).Path.Name);
+        await DisplaceAsync(target);
+        return ReportName(path.Name);
+    }
+
+    private Report ReportName(string name) => new(Op, [AdminRecord.Empty.Add("name", name)], [.. _lines]);
+
+    private async Task CheckDisplacingAsync(Target target, bool replacesFile)
+    {
+        var (parent, entry) = (target.Parent, target.Found.Entry!);
+        Demand(replacesFile ? EntryAction.Replace : EntryAction.MoveOutOf(entry), path, parent.Record, entry);
+        if (replacesFile && ChooseKeeping(path, parent, entry, isReplaced: true) == KeptIn.Bin)
+            Require(await FindBinDestinationAsync(path, parent.Record, target.Live!.File!));
+        if (entry is not ChildEntry || Caller.Shares.IsEmpty)
+            return;
+        if (await new RecipientChecks(HeadOf(Call), Who, Facts, Context).CheckMoveAsync(path, path) is { } notShared)
+            throw notShared.ToException();
+    }
+
+    private async Task<EntryState> ChooseRightsAsync(EntryState old, Target target, bool replacesFile)
+    {
+        var live = target.Live!;
+        if (!old.IsRegularFile || !live.IsRegularFile)
+        {
+            var closes = old.File is not { IsLink: true } && PrivateEntries.IsPrivate(live.Directory, live.File);
+            return closes && !old.IsPrivate ? ReturningRights.Close(old) : old;
+        }
+
+        var rights = await Planner.ReadRightsAsync(path, target.Parent.Record, live.File!);
+        var source = rights.SiteOf(old.File!);
+        var file = replacesFile
+            ? rights.ChooseForReplacement(source, rights.WithCurrentPermissions(old.File!)).Unshared()
+            : rights.ChooseForCopy(source, old.File!);
+        return old with { File = file };
+    }
+
+    private async Task LimitAsync(EntryState old, EntryState wanted)
+    {
+        if ((old.Owner, old.Mode) == (wanted.Owner, wanted.Mode) && !old.ChangedKeys(wanted).Any())
+            return;
+
+        var reply = await AsKeeperAsync(call => AskAsync(CommandFor(old, wanted, call)));
+        if (reply is not DirectoryProtocol.Done)
+            throw RefusalOf(reply, $"{path}").ToException();
+        Facts.Cache.Forget(old.Directory.Id);
+        if (wanted.IsPrivate && !old.IsPrivate)
+            _lines.Add($"warning: it comes back private, because {path} has fewer readers; 'eos share open' opens it");
+    }
+
+    private async Task DisplaceAsync(Target target)
+    {
+        var entry = target.Found.Entry!;
+        var isShared = await Facts.ShareLocations.IsSharedAsync(Context, entry, Who.Uid, Facts);
+        var kept = choice == NameConflict.Replace ? await RemoveAsync(target) : await RenameAsync(target);
+        Facts.Cache.Forget(target.Parent.Directory, path.Name);
+        _lines.Add(
+            choice == NameConflict.Replace
+                ? ReplaceByRestoredOperation.Describe(path, kept)
+                : $"warning: renamed restore path={path} to backup-path={kept.Path}"
+        );
+        if (isShared)
+            _lines.Add(
+                $"warning: shares and links stay with {(kept.Path is "" ? "the replaced entry" : kept.Path)}; see "
+                    + "'eos share ls', end them with 'eos share rm', and share what you restored with 'eos share add'"
+            );
+    }
+
+    private async Task<KeptEntry> RenameAsync(Target target)
+    {
+        var id = (target.Found.Entry as FileEntry)?.File.Id.Value ?? target.Live!.Inode;
+        var name = $"{path.Name}.{id:x16}";
+        await ChangeAsync(target, call => new DirectoryProtocol.Rename(
+            target.Parent.Directory,
+            call,
+            path.Name,
+            name,
+            Overwrite: false
+        ));
+        await MoveVersionsAsync(target.Parent.Directory, path.Name, path.Parent.Child(name));
+        return new(KeptIn.Directory, $"{path.Parent.Child(name)}");
+    }
+}
