@@ -9,7 +9,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>
-/// Implements <c>user credentials|revoke|logout</c>. Users manage their own credentials; root and sudoers manage all.
+/// Implements <c>user credentials|revoke|logout|end-session</c>. Users manage their own credentials; root and sudoers
+/// manage all.
 /// </summary>
 internal static class CredentialVerbs
 {
@@ -17,7 +18,11 @@ internal static class CredentialVerbs
     public const int MaxRevoked = 500;
 
     /// <summary>A listed credential. Times are in Unix seconds; 0 means unknown or never.</summary>
-    internal sealed record Credential(string Id, long Created, long Expires, string Label);
+    internal sealed record Credential(string Id, long Created, long Expires, string Label)
+    {
+        /// <summary>The lineage of a token. That of a stored credential is in the configuration.</summary>
+        public string TokenLineage { get; init; } = "";
+    }
 
     public static readonly AdminVerb[] All =
     [
@@ -26,6 +31,7 @@ internal static class CredentialVerbs
         ),
         new("user", "revoke", AdminRight.Everybody, f => ForUser(f, f.Word(0), (uid, all) => Revoke(f, uid, all))),
         new("user", "logout", AdminRight.Everybody, LogOut),
+        new("user", "end-session", AdminRight.Everybody, f => ForUser(f, f.Word(0), (_, all) => EndSession(f, all))),
     ];
 
     /// <summary>Reads all currently valid credentials of a user.</summary>
@@ -43,9 +49,20 @@ internal static class CredentialVerbs
                 ),
                 .. from token in tokens.Select(IssuedToken.Parse)
                 where token.IsValid(f.TokenSigners(), f.Instance, f.Now)
-                select new Credential(token.Id, token.Created, token.Expires, token.Label),
+                select new Credential(token.Id, token.Created, token.Expires, token.Label)
+                {
+                    TokenLineage = token.Lineage,
+                },
             ])
         );
+
+    /// <summary>Names the credentials that end with the one that <c>user revoke --id</c> would revoke.</summary>
+    public static AdminVerdict PreviewRevocation(AdminFacts f) => ForUser(f, f.Word(0), (_, all) =>
+        {
+            var derived = NameDerived(f, all, f.Option("id"));
+            string[] lines = derived.Count > 0 ? [$"this also revokes {string.Join(", ", derived)}"] : [];
+            return Rows([PreviewVerbs.RecordOf(lines, isHarmful: derived.Count > 0)], lines);
+        });
 
     /// <summary>
     /// Returns the change that revokes all credentials of a user, including the password and invitation.
@@ -79,6 +96,33 @@ internal static class CredentialVerbs
             : Refuse(Errno.NotPermitted, "only root and sudoers can manage the credentials of other users");
     }
 
+    /// <summary>Names what was created with a credential, also for other users. Many tokens are only counted.</summary>
+    private static List<string> NameDerived(AdminFacts f, ImmutableArray<Credential> all, string id)
+    {
+        const int maxNamedTokens = 20;
+        var labels = all.ToLookup(one => one.Id, one => one.Label);
+        var tokens = all.Where(one => one.Id != id && Lineage.Ids(one.TokenLineage).Contains(id)).ToList();
+        var names = CredentialTable
+            .Of(f.Instance)
+            .Derived[id]
+            .Where(other =>
+                labels.Contains(other) || !other.StartsWith(CredentialIds.Console, StringComparison.Ordinal)
+            )
+            .Concat(tokens.Take(maxNamedTokens).Select(token => token.Id))
+            .Select(other => labels[other].FirstOrDefault() is [_, ..] label ? $"{other} ({label})" : other)
+            .ToList();
+        if (tokens.Count > maxNamedTokens)
+            names.Add($"{tokens.Count - maxNamedTokens} more tokens");
+        return names;
+    }
+
+    private static Credential OfSession(AdminFacts f, string id, ConsoleSession session)
+    {
+        var own = ConsoleSession.FamilyOf(ConsoleSession.IdOf(f.Request.Head.Claim.Login));
+        var label = ConsoleSession.FamilyOf(id) == own ? "this browser" : "browser";
+        return new(ConsoleSession.CredentialOf(id), session.Ends - ConsoleSession.LifeSeconds, session.Ends, label);
+    }
+
     private static IEnumerable<Credential> OfAccount(Account? user)
     {
         if (user is { PasswordHash.Length: > 0 })
@@ -97,7 +141,7 @@ internal static class CredentialVerbs
             .. ConsoleSession
                 .In(f.Instance, CredentialTable.Of(f.Instance).SessionIds[uid])
                 .Where(row => !row.Session.IsLoggedOut && row.Session.Ends > f.Now.Seconds)
-                .Select(row => new Credential(ConsoleSession.CredentialOf(row.Id), 0, row.Session.Ends, "browser"))
+                .Select(row => OfSession(f, row.Id, row.Session))
                 .DistinctBy(one => one.Id),
             .. from one in PasswordVerbs.RowsOf(f.Instance, uid)
             let id = CredentialIds.Password + one.Id
@@ -119,7 +163,9 @@ internal static class CredentialVerbs
                     $"success: revoked all credentials of {name}"
                 )
             );
-        return Change(RevokeOne, $"success: revoked {id}, and all that was made with it");
+        var derived = NameDerived(f, all, id);
+        var named = derived.Count > 0 ? $": {string.Join(", ", derived)}" : "";
+        return Change(RevokeOne, $"success: revoked {id}, and all that was made with it{named}");
 
         Revision RevokeOne(InstanceState now)
         {
@@ -157,6 +203,21 @@ internal static class CredentialVerbs
                 "success: logged out"
             )
             : Refuse(Errno.Invalid, "cannot log out: these credentials were not created by 'eos login'");
+    }
+
+    /// <summary>Logs out a browser or a login. Keys and tokens that were created with it stay valid.</summary>
+    private static AdminVerdict EndSession(AdminFacts f, ImmutableArray<Credential> all)
+    {
+        var id = f.Option("id");
+        var isSession =
+            id.StartsWith(CredentialIds.Console, StringComparison.Ordinal)
+            || id.StartsWith(CredentialIds.Login, StringComparison.Ordinal);
+        return isSession && all.Any(one => one.Id == id)
+            ? Change(
+                now => CredentialRules.Drop(Revision.None with { Note = $"log out {id}" }, now, id, f.Now),
+                "success: logged out"
+            )
+            : Refuse(Errno.NoEntry, $"there is no session or login '{PlainText.OneLine(id)}'");
     }
 
     private static AdminRecord RecordOf(Credential one) =>

@@ -7,14 +7,16 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>
-/// Implements the previews that a client requests before a purge or a change of limits. Each takes the arguments of its
-/// command. They are verbs of their own, because a node of an earlier release would ignore an option, and act.
+/// Implements the previews that a client requests before a command that deletes, opens or limits something. Each takes
+/// the arguments of its command. They are verbs of their own, because an earlier release would ignore an option.
 /// </summary>
 internal static class PreviewVerbs
 {
     public static readonly AdminVerb[] All =
     [
         new("preview", "purge", AdminRight.Everybody, f => RecycleVerbs.Purge(f, isPreview: true)),
+        UserVerbs.ReadOnlyVerb("preview", "open", f => Run(facts => new PrivateEntriesOperation(f, facts))),
+        new("preview", "revoke", AdminRight.Everybody, CredentialVerbs.PreviewRevocation),
         new("preview", "allowance", AdminRight.Root, Allowance),
         new("preview", "quota", AdminRight.Everybody, f =>
             QuotaVerbs.ChangeLimits(f, isRemoval: false, isPreview: true)

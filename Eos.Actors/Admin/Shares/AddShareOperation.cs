@@ -58,7 +58,7 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
 
         share = FindSame(instance, share) ?? share;
         Facts.LogAccess(ShareLog.Describe("add", [share], Who, Admin.Users));
-        var opener = new TreeOpener(Admin.Request.Head, Who, Facts, Context) { Handling = PrivateHandling.FindFirst };
+        var opener = new TreeOpener(Admin.Request.Head, Who, Facts, Context) { Handling = PrivateHandling.Find };
         if (!share.IsUpload)
             await opener.RunAsync(found.Path);
         var record = RecordOf(share, state);

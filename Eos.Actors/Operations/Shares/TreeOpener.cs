@@ -13,8 +13,8 @@ internal enum PrivateHandling
     OpenTop,
     OpenAll,
 
-    /// <summary>Changes nothing, and stops at the first private entry below the top.</summary>
-    FindFirst,
+    /// <summary>Changes nothing, and stops once it has found enough private entries below the top.</summary>
+    Find,
 }
 
 /// <summary>
@@ -25,7 +25,7 @@ internal sealed class TreeOpener(Head head, VirtualIdentity who, OperationFacts 
     : DirectoryClient(head with { Anchors = [] }, who, facts, context),
         ITreeVisitor
 {
-    /// <summary>The max number of entries that <see cref="PrivateHandling.FindFirst"/> checks.</summary>
+    /// <summary>The max number of entries that <see cref="PrivateHandling.Find"/> checks.</summary>
     private const int MaxChecked = 20_000;
 
     private readonly BackgroundTasks _changes = new();
@@ -37,14 +37,20 @@ internal sealed class TreeOpener(Head head, VirtualIdentity who, OperationFacts 
 
     public PrivateHandling Handling { get; init; }
 
+    /// <summary>The max length of <see cref="Private"/>.</summary>
+    public int MaxPrivate { get; init; } = 1;
+
+    /// <summary>The first entries that stay private.</summary>
+    public List<(string Path, Owner Owner, bool IsDirectory)> Private { get; } = [];
+
     /// <summary>The path of the first entry that stays private, or null if there is none.</summary>
-    public string? FirstPrivate { get; private set; }
+    public string? FirstPrivate => Private is [var first, ..] ? first.Path : null;
 
     /// <summary>The first error, or null if there has been none.</summary>
     public Refusal? Error { get; private set; }
 
     bool ITreeVisitor.HasEnough =>
-        Handling == PrivateHandling.FindFirst && (FirstPrivate is not null || _visited >= MaxChecked);
+        Handling == PrivateHandling.Find && (Private.Count >= MaxPrivate || _visited >= MaxChecked);
 
     /// <summary>Checks whether a move between two directories brings an entry to a team.</summary>
     public static bool IsNewToTeam(DirectoryRecord from, DirectoryRecord to) =>
@@ -111,6 +117,8 @@ internal sealed class TreeOpener(Head head, VirtualIdentity who, OperationFacts 
             isPrivate,
             directory.Depth == 0
         );
+        if (directory.IsClosed && Private.Count < MaxPrivate)
+            Private.Add((directory.Path, self.Owner, true));
     }
 
     void ITreeVisitor.File(TreeNode directory, FileEntry file) =>
@@ -144,7 +152,8 @@ internal sealed class TreeOpener(Head head, VirtualIdentity who, OperationFacts 
         if (file.IsLink || role.IsUnfinished() || role.IsObjectHistory())
             return;
         var isPrivate = PrivateEntries.IsPrivate(directory, file);
-        Visit(directory.Id, caller, entry.Name, path, isPrivate, isTop);
+        if (!Visit(directory.Id, caller, entry.Name, path, isPrivate, isTop) && Private.Count < MaxPrivate)
+            Private.Add((path, file.Owner, false));
     }
 
     /// <param name="name">The file's name, or empty for the directory itself.</param>
@@ -154,12 +163,9 @@ internal sealed class TreeOpener(Head head, VirtualIdentity who, OperationFacts 
         _visited++;
         var opens = Handling == PrivateHandling.OpenAll || (isTop && Handling != PrivateHandling.Keep);
         if (isPrivate && !opens)
-        {
-            FirstPrivate ??= path;
             return false;
-        }
 
-        if (Handling != PrivateHandling.FindFirst && (isPrivate || _team is not null))
+        if (Handling != PrivateHandling.Find && (isPrivate || _team is not null))
             _changes.Start(OpenAsync(directory, caller, name, path, isPrivate));
         return true;
     }

@@ -64,6 +64,22 @@ internal sealed record ConsoleCall(
         return records.Where(record => !record.TryGetProperty("line", out _));
     }
 
+    /// <summary>Sends a request that no command offers. Responds with its records for a GET, or its text.</summary>
+    public async Task AdministerAsync(
+        string noun,
+        string verb,
+        string argument,
+        params KeyValuePair<string, string>[] options
+    )
+    {
+        var report = await Client.AdministerAsync(noun, verb, [argument], options, Cancel);
+        await (
+            Route.Method == ConsoleRoutes.Get
+                ? SendRecordsAsync(report.Records.Select(JsonOf))
+                : SendMessageAsync(string.Join('\n', report.Lines))
+        );
+    }
+
     /// <summary>Responds with entry records, adding the user and group names for <c>uid</c> and <c>gid</c>.</summary>
     public async Task SendRecordsWithOwnersAsync(IEnumerable<JsonElement> records)
     {

@@ -50,13 +50,7 @@ internal static class ConsoleFiles
     public static Task UploadAsync(ConsoleCall call) =>
         call.Dependencies.Contents.PutAsync(TransferOf(call) with { MayBeRepeated = true });
 
-    public static async Task KeepAsync(ConsoleCall call)
-    {
-        var report = await call.Client.AdministerAsync("recycle", "keep", [call["path"]], cancel: call.Cancel);
-        await call.SendMessageAsync(report.Lines[0]);
-    }
-
-    /// <summary>Responds with the first records of each action, and with their counts. A large tree takes long.</summary>
+    /// <summary>Responds with the first records and the count of each action. A large tree takes long.</summary>
     public static async Task PlanRevertAsync(ConsoleCall call)
     {
         const int maxListed = 100;

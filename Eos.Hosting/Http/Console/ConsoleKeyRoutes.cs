@@ -3,11 +3,38 @@ using static Eos.Host.Http.ConsoleRoutes;
 
 namespace Eos.Host.Http;
 
-/// <summary>The routes for S3 keys and trust rules. None has an option that reads a file of the node.</summary>
+/// <summary>The routes for credentials, keys and trust rules. None has an option that reads a node's file.</summary>
 internal static class ConsoleKeyRoutes
 {
     private const string Owner = "--user={user?} --team={team?}",
         Limits = "--bucket={bucket?} --prefix={prefix?} --expires={until?}";
+
+    public static ConsoleRoute[] Credentials =>
+        [
+            new(Get, "credentials", "List the credentials of a user", "user credentials", "{user?}"),
+            new(Post, "credentials/revoke", "Revoke the credential", "user revoke", "{user?}")
+            {
+                Options = "--id={credential}",
+                Warning = "It stops working, and so does everything that was created with it.",
+            },
+            new(Get, "credentials/revoke/preview", "Get what was created with a credential", "")
+            {
+                ExtraParameters = "{user?} {credential}",
+                Handler = call => AboutCredentialAsync(call, "preview", "revoke"),
+            },
+            new(Post, "credentials/log-out", "Log out", "")
+            {
+                ExtraParameters = "{user?} {credential}",
+                Warning = "The session ends. The keys, passwords and tokens that were created in it stay valid.",
+                Handler = call => AboutCredentialAsync(call, "user", "end-session"),
+            },
+            new(Post, "credentials/revoke-all", "Revoke all credentials", "user revoke", "{user?}")
+            {
+                Options = "--all",
+                Warning = "The password is revoked too. The user needs a new invitation.",
+            },
+            new(Post, "credentials/password", "Create a WebDAV password", "password new", "{label}"),
+        ];
 
     public static ConsoleRoute[] All =>
         [
@@ -52,4 +79,7 @@ internal static class ConsoleKeyRoutes
                 RightOverride = AdminRight.Administrator,
             },
         ];
+
+    private static Task AboutCredentialAsync(ConsoleCall call, string noun, string verb) =>
+        call.AdministerAsync(noun, verb, call["user"], KeyValuePair.Create("id", call["credential"]));
 }

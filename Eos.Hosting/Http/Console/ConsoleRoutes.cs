@@ -286,18 +286,7 @@ internal static class ConsoleRoutes
                 Options = "--archive",
                 Warning = "All credentials of the user are revoked. The files move to an archive that only root reads.",
             },
-            new(Get, "credentials", "List the credentials of a user", "user credentials", "{user?}"),
-            new(Post, "credentials/revoke", "Revoke the credential", "user revoke", "{user?}")
-            {
-                Options = "--id={credential}",
-                Warning = "It stops working, and so does everything that was created with it.",
-            },
-            new(Post, "credentials/revoke-all", "Revoke all credentials", "user revoke", "{user?}")
-            {
-                Options = "--all",
-                Warning = "The password is revoked too. The user needs a new invitation.",
-            },
-            new(Post, "credentials/password", "Create a WebDAV password", "password new", "{label}"),
+            .. ConsoleKeyRoutes.Credentials,
             new ConsoleRoute(Get, "teams", "List teams", "team ls").WithPages(),
             new(Post, "teams/add", "Add a team", "team add", "{name} {members?}") { Options = "--quota={quota?}" },
             new(Post, "teams/join", "Add members", "team join", "{name} {members}"),

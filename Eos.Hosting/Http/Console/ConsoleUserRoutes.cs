@@ -39,7 +39,7 @@ internal static class ConsoleUserRoutes
             new(Post, "files/keep", "Copy a file to the recycle bin before it is replaced", "")
             {
                 ExtraParameters = "{path}",
-                Handler = ConsoleFiles.KeepAsync,
+                Handler = call => call.AdministerAsync("recycle", "keep", call["path"]),
             },
             new(Post, "files/move", "Move or rename to a path that is not in use", "file rename", "{path} {to}")
             {
@@ -91,10 +91,12 @@ internal static class ConsoleUserRoutes
             },
             new(Post, "shares/resume", "Give a restored entry its former share", "share resume", "{path} {share}"),
             new(Post, "shares/leave", "Leave a share that you have received", "share leave", "{share}"),
-            new(Post, "shares/open", "Open your private entries to shares and to the team", "share open", "{path}")
+            new(Get, "shares/private", "List the first of your private entries below a directory", "")
             {
-                Options = "--all",
+                ExtraParameters = "{path}",
+                Handler = call => call.AdministerAsync("preview", "open", call["path"]),
             },
+            new(Post, "shares/open", "Open a private entry of yours to shares and to the team", "share open", "{path}"),
             new(Post, "shares/remove", "Remove the share", "share rm", "{share}"),
         ];
 }

@@ -39,17 +39,17 @@ internal static class GrowthExemptions
         recycle clean, config, keep, project
         route link, unlink
         service clear, config, release
-        share add, leave, rm
+        share add, leave, resume, rm
         site home
         snapshot allowance, apply, create, disable, enable, exclude, include, keep, lock, mkdir, pause, purge
-        snapshot resume, rm, schedule
+        snapshot replace, resume, rm, schedule
         space config, define, node-set, quota, reset, rm, set
         sso disable, enable, rebind, unbind
         team add, join, leave, link, rm, unlink
         token
         tree add, notify, rm, watch
         upgrade finish
-        user add, enable, invite, logout, revoke, rm, set
+        user add, enable, end-session, invite, logout, revoke, rm, set
         vid add, anonymous, disable, enable, publicaccesslevel, remove, rm, set, tokensudo
         webhook add, rm
         """;
@@ -90,7 +90,7 @@ internal static class GrowthExemptions
         network status
         ns behaviour, mutex
         permissions compare
-        preview handover, home, quota
+        preview handover, home, open, quota, revoke
         route ls
         s3 trust
         share link
@@ -110,13 +110,14 @@ internal static class GrowthExemptions
     private const string ReportPages = """
         /backups /bans /busiest /disks /health /health/files /health/log /load/day /load/hour /mappings /members
         /mirrors /s3/trust /services /services/status /session /session/clients /session/methods /spaces /upgrade
-        /bin/empty/preview /bin/purged
+        /bin/empty/preview /bin/purged /credentials/revoke/preview
         """;
 
     /// <summary>These pages read one entry or directory, or the tree that the caller names.</summary>
     private const string EntryPages = """
         /files/archive /files/contents /files/info /files/object-versions /files/search /files/versions
         /bin/purge/preview /bins/purge/preview /quota/set/preview /teams/remove/preview /users/remove/preview
+        /files/revert/plan /shares/private
         """;
 
     /// <summary>These services work disk by disk; <c>LargeViewTests</c> measures how they plan.</summary>

@@ -97,7 +97,13 @@ function teamTable(teams) {
 
 /** Lists the credentials of a user, or with "" those of the caller. */
 export function credentials(user) {
-    const revoke = ({ id }) => action("Revoke", "credentials/revoke", { about: id, given: { user, credential: id } });
+    function revoke({ id }) {
+        const options = { about: id, given: { user, credential: id } };
+        return [
+            /^(console|login):/.test(id) && action("Log out", "credentials/log-out", options),
+            action("Revoke", "credentials/revoke", options),
+        ];
+    }
     const draw = (all) =>
         table(
             [

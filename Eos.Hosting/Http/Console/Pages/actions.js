@@ -93,7 +93,7 @@ export function ask(route, { title, about, given = {}, fields = {}, warning, kee
         return isNew && !!preview?.harmful;
     }
 
-    if (inputs.length === 0) showCost();
+    let pendingCost = inputs.length === 0 && showCost().finally(() => (pendingCost = false));
 
     const dialog = confirm({
         title,
@@ -101,7 +101,7 @@ export function ask(route, { title, about, given = {}, fields = {}, warning, kee
         about,
         content: [inputs, cost, description["x-eos-command"] && command],
         run: async () => {
-            if (inputs.length > 0 && (await showCost())) throw new Error(`Choose "${title}" again to go on.`);
+            if (await (inputs.length > 0 ? showCost() : pendingCost)) throw new Error(`Choose "${title}" again to go on.`);
             const { message } = await askingAct()(route, values());
             if (keep) showToCopy(keep, extract?.(message) ?? message);
             else notifyOutcome(message, `${title}: ${outcome}`);

@@ -1,9 +1,9 @@
 // The Share dialog, and the marks on shared entries.
-import { action, copyButton, show } from "./actions.js";
+import { action, confirm, copyButton, show } from "./actions.js";
 import { act, commandOf, hasAccount, isRoot, read, session } from "./api.js";
 import { badge, button, bytes, h, name, quiet, table, time, update } from "./dom.js";
 import { refreshPanels } from "./panels.js";
-import { baseName, isSame, isWithin } from "./paths.js";
+import { baseName, isSame, isWithin, join } from "./paths.js";
 import { places, sharedPlaces } from "./places.js";
 
 /**
@@ -209,7 +209,7 @@ export function shareDialog({ path, isDirectory }) {
             const { message } = await act(route, values);
             update(
                 notes,
-                notesOf(message, () => change("shares/open", { path })),
+                notesOf(message, () => openDialog(path, refresh)),
             );
             refreshPanels();
             await refresh();
@@ -233,6 +233,42 @@ export function shareDialog({ path, isDirectory }) {
     const unlisted = h("small.quiet", "Administrators can read everything. Tokens cannot be listed here.");
     const dialog = show(`Share ${baseName(path)}`, forms, problem, notes, head, list, unlisted, command);
     refresh();
+}
+
+/**
+ * Lists the user's private entries below a directory, and opens only those that she selects.
+ * @param {string} top
+ * @param {() => unknown} onEnd
+ */
+function openDialog(top, onEnd) {
+    const list = h("div.plan", quiet("Loading…"));
+
+    /** @param {{ path: string, type: string }} entry */
+    const row = ({ path, type }) =>
+        h(
+            "label.inline",
+            h("input", { type: "checkbox", value: path }),
+            h(
+                "span",
+                name(isWithin(path, top) ? path.slice(join(top, "").length) : path),
+                type === "directory" && "/, with what is not private in it",
+            ),
+        );
+
+    read("shares/private", { path: top }).then(
+        ({ records }) => update(list, records.length > 0 ? records.map(row) : quiet("They belong to other users.")),
+        (error) => update(list, h("p.problem", error.message)),
+    );
+    confirm({
+        title: "Share the selected entries",
+        about: top,
+        warning: "Everybody who has access to this directory, also by a link, can then read what you select.",
+        content: list,
+        run: async () => {
+            for (const box of list.querySelectorAll("input:checked")) await act("shares/open", { path: box.value });
+        },
+        onEnd,
+    });
 }
 
 /** @typedef {(route: string, values: Record<string, string>) => Promise<boolean>} Change */
@@ -299,14 +335,14 @@ function linkForm(path, isDirectory, change) {
 /**
  * Returns the notes in the output of a command. The one about private entries gets a button.
  * @param {string} message
- * @param {() => void} open Opens those entries.
+ * @param {() => void} open Lets the user open some of those entries.
  */
 const notesOf = (message, open) =>
     [...message.matchAll(/^(?:note|warning): (.*)/gm)].map(([, note]) => {
         const example = note.match(/^private entries such as (.*) stay closed;/)?.[1];
         if (!example) return h("p.caution", "Note: ", name(note));
         const text = ["Private entries such as ", name(baseName(example)), " stay closed. "];
-        return h("p.caution", text, button("Share them too", open));
+        return h("p.caution", text, button("Choose which to share", open));
     });
 
 /**
