@@ -30,7 +30,7 @@ public sealed class ConsoleRestoreTests(GuideNode node) : IClassFixture<GuideNod
         await ann.CaptureAsync("restore-plan");
         await ann.SubmitAsync();
 
-        await ann.SeesAsync($"The newer {text} is in the recycle bin.", "#notices");
+        await ann.SeesAsync($"The newer {text} is kept in the recycle bin.", "#notices");
         Assert.Equal($"draft\n{GuideNode.Notes}", await node.RunAsync($"eos cat {text} {Team}/paper/figures/plot.txt"));
         Assert.Contains(" bob ", await node.RunAsync($"eos ls -l {text}"));
 
@@ -58,9 +58,9 @@ public sealed class ConsoleRestoreTests(GuideNode node) : IClassFixture<GuideNod
             eos rm -r --no-confirmation {Home}/slides
             """
         );
-        await using var ann = await node.OpenConsoleAsync();
 
-        await ann.GoAsync($"files?path={Home}/.snap/shared");
+        // The address is opened without a session, and survives the login.
+        await using var ann = await node.OpenConsoleAsync($"files?path={Home}/.snap/shared");
         await ann.ChooseAsync("Restore", "slides");
         await ann.SeesAsync("Anyone with the link", "dialog");
         await ann.Page.EvaluateExpressionAsync(

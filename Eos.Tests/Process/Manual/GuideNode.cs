@@ -91,9 +91,10 @@ public sealed partial class GuideNode : IAsyncLifetime
     }
 
     /// <summary>Logs Ann in at the bare address of the node, as the guide does.</summary>
-    internal async Task<BrowserTab> OpenConsoleAsync()
+    /// <param name="page">The address of a page in her home to open instead.</param>
+    internal async Task<BrowserTab> OpenConsoleAsync(string? page = null)
     {
-        var tab = await OpenAsync($"https://{_placeholders["host1:8443"]}");
+        var tab = await OpenAsync($"https://{_placeholders["host1:8443"]}{(page is null ? "" : $"/console/#{page}")}");
         await tab.SeesAsync("Log in with password");
         await tab.Page.TypeAsync("[name=user]", "ann");
         await tab.Page.TypeAsync("[name=password]", "the password of Ann\n");

@@ -2,19 +2,6 @@
 import { act, session } from "./api.js";
 import { button, go, h, link, name, properties, time, update } from "./dom.js";
 
-/** A login, above all by single sign-on, loses the address of the page, so the tab remembers it. */
-const WAITING = "device-request";
-
-/** @param {string} hash */
-export const rememberDevice = (hash) => sessionStorage.setItem(WAITING, hash);
-
-/** Returns the address of the request that has waited for a login, or null. */
-export function takeWaitingDevice() {
-    const hash = sessionStorage.getItem(WAITING);
-    sessionStorage.removeItem(WAITING);
-    return hash;
-}
-
 /** @param {URLSearchParams} query */
 export function device(query) {
     const request = query.get("request") ?? "";

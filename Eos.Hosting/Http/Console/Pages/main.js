@@ -5,7 +5,7 @@ import { h, hashOf, link, name, quiet, update } from "./dom.js";
 import { closePanels } from "./panels.js";
 import { bin } from "./bin.js";
 import { buckets } from "./buckets.js";
-import { device, rememberDevice, takeWaitingDevice } from "./device.js";
+import { device } from "./device.js";
 import { disks } from "./disks.js";
 import { entry, files } from "./files.js";
 import { moveBetweenRows, skipToList } from "./keyboard.js";
@@ -27,20 +27,26 @@ const HEARTBEAT_TIMEOUT_MS = 8000;
 /** How often the failover login link is renewed. A link is valid for ten minutes. */
 const SPARE_LINK_MS = 240_000;
 
+/** A login, above all by single sign-on, loses the address of the page, so the tab remembers it under this key. */
+const WAITING_ADDRESS = "waiting-address";
+
+/** The node describes an anonymous caller only if it serves one. */
+const isServed = () => session.caller !== NOBODY;
+
 /** `needs` checks whether a page is offered. `below` is the menu entry that it belongs to. */
 const PAGES = {
     overview: { title: "Overview", draw: overview, needs: () => may("health") },
     disks: { title: "Disks", draw: disks, needs: isAdministrator },
     services: { title: "Services", draw: services, needs: () => may("services") },
     metadata: { title: "Metadata", draw: metadata, needs: () => may("members") },
-    files: { title: "Files", draw: files },
-    entry: { title: "Files", draw: entry, below: "files" },
-    search: { title: "Search", draw: search, below: "files" },
+    files: { title: "Files", draw: files, needs: isServed },
+    entry: { title: "Files", draw: entry, below: "files", needs: isServed },
+    search: { title: "Search", draw: search, below: "files", needs: isServed },
     shared: { title: "Shared with me", draw: sharedWithMe, below: "files", needs: hasAccount },
     sharing: { title: "Shared by me", draw: sharedByMe, below: "files", needs: hasAccount },
     news: { title: "What is new", draw: news, below: "files", needs: hasAccount },
     shares: { title: "All shares", draw: allShares, below: "files", needs: isRoot },
-    bin: { title: "Recycle bin", draw: bin, below: "files" },
+    bin: { title: "Recycle bin", draw: bin, below: "files", needs: isServed },
     buckets: { title: "Buckets", draw: buckets, needs: hasAccount },
     people: { title: "People", draw: people, needs: isAdministrator },
     account: { title: "Account", draw: profile, needs: hasAccount },
@@ -56,24 +62,27 @@ let spare = { code: "", createdAt: 0 };
 
 const isLoggedIn = () => session.caller.uid !== NOBODY.uid || session.caller.proof === "token";
 
-/** The node describes an anonymous caller only if it serves one. */
-const isServed = () => session.caller !== NOBODY;
-
 function invitationPage() {
     const code = new URLSearchParams(location.hash.slice(1)).get("invitation") ?? "";
     return invited(code, isLoggedIn() && session.caller.user, enter);
 }
 
-/** Keeps a sync client's request until the user has logged in, and then returns to it. */
-function followDevice() {
-    if (!hasAccount() && location.hash.startsWith("#device?")) rememberDevice(location.hash);
-    const waiting = hasAccount() && takeWaitingDevice();
-    if (waiting) history.replaceState(null, "", location.pathname + waiting);
+const splitAddress = () => location.hash.slice(1).split(/[?=](.*)/s);
+
+/** Keeps the address of a page that needs a login until the user has logged in, and then returns to it. */
+function followWaitingAddress() {
+    const [wanted] = splitAddress();
+    const waiting = sessionStorage.getItem(WAITING_ADDRESS);
+    if (hasAccount() && waiting) {
+        sessionStorage.removeItem(WAITING_ADDRESS);
+        history.replaceState(null, "", location.pathname + waiting);
+    } else if (!hasAccount() && Object.hasOwn(PAGES, wanted) && !isOffered(PAGES[wanted]))
+        sessionStorage.setItem(WAITING_ADDRESS, location.hash);
 }
 
 function show() {
-    followDevice();
-    const [wanted, query] = location.hash.slice(1).split(/[?=](.*)/s);
+    followWaitingAddress();
+    const [wanted, query] = splitAddress();
     const home = !isLoggedIn() ? "login" : may("health") ? "overview" : "files";
     const isShown =
         wanted === "invitation" || (Object.hasOwn(PAGES, wanted) && isOffered(PAGES[wanted]) && !loginProblem);
@@ -110,10 +119,10 @@ async function logOut() {
     }
 }
 
-/** Reloads the session and the page after a login or logout. */
+/** Reloads the page after a login or logout. The heartbeat may show it first, so the address changes at once. */
 async function enter(hash = "") {
-    await readSession();
     history.replaceState(null, "", location.pathname + hash);
+    await readSession();
     show();
 }
 
