@@ -47,7 +47,7 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? r
 
         var depth = DavHeaders.Depth(call.Request) ?? DavHeaders.Infinity;
         if (call.Device is { } device && depth == 1 && IsForSync(named))
-            await device.Listing.BeginAsync(entry, call.Top!);
+            await device.Listing.BeginAsync(entry, call.Top!, SyncProperties.BeginSync(named!));
         var lists = depth > 0 && entry.Kind == EntryKind.Directory;
         if (lists && depth > 1)
             await SendXmlAsync(

@@ -23,6 +23,13 @@ internal static class SyncProperties
     public static bool IsLive(XName name) =>
         name.Namespace == OwnCloud || name.NamespaceName == "http://nextcloud.org/ns";
 
+    /// <summary>
+    /// Checks for the properties of a sync's first listing. Virtual files on a Mac ask for the fingerprint in every
+    /// listing, but never for <c>dDC</c>.
+    /// </summary>
+    public static bool BeginSync(List<XName> names) =>
+        names.Contains(OwnCloud + "data-fingerprint") && names.Contains(OwnCloud + "dDC");
+
     /// <summary>Symbolic links are left out, because a change of their target changes no tag above them.</summary>
     public static bool IsSynced(Entry entry) =>
         entry.Kind != EntryKind.Link && entry.Sync!.Rights.HasFlag(SyncRights.Read);

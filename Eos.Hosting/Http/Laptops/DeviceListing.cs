@@ -23,8 +23,17 @@ internal sealed class DeviceListing(SyncDevice device, DeviceLookups lookups, La
     private bool IsDivided => HasPrivateFolders && Exists && path.IsInItem && (!path.IsPrivate || path.IsVirtual);
 
     /// <summary>Precedes the response to a sync's request for the entries.</summary>
-    public async Task BeginAsync(Entry entry, TopFolder top)
+    /// <param name="beginsSync">Whether the request itself shows that it is the first of a sync.</param>
+    public async Task BeginAsync(Entry entry, TopFolder top, bool beginsSync)
     {
+        // A recovery ends when the client stores the folder's ETag, and it stores none for the first folder of a sync.
+        if (beginsSync && top.IsRestored && !path.IsTop)
+            throw new EosException(
+                Errno.NotSupported,
+                "Eos has been restored, and a sync of this folder alone could delete your newer files; sync your "
+                    + "top folder instead, and copy them there"
+            );
+
         if (entry.Kind != EntryKind.Directory)
         {
             // The client would take the description of a file for an empty listing.
@@ -83,7 +92,7 @@ internal sealed class DeviceListing(SyncDevice device, DeviceLookups lookups, La
                 await device.Watches.HoldAsync(item);
         }
 
-        var needsNewFingerprint = await device.Watches.NeedsNewFingerprintAsync(path);
+        var needsNewFingerprint = await device.Watches.NeedsNewFingerprintAsync();
         if (path.IsTop && top.IsRestored && device.State.Progress?.Epoch != top.Epoch)
             await device.Watches.RecoverAllAsync();
         await device.State.BeginSyncAsync(top, needsNewFingerprint);

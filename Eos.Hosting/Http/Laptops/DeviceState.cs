@@ -18,12 +18,6 @@ internal sealed record DeviceProgress(string Epoch)
     public bool HasNewFingerprint { get; init; }
 
     /// <summary>
-    /// The number of further syncs in which an upload may be of a file that a restore has lost. It matters to clients
-    /// that sync single folders, since nothing shows how many those are.
-    /// </summary>
-    public int RecoverySyncs { get; init; }
-
-    /// <summary>
     /// No folder that the device has was born later, and no file has changed later. In Unix nanoseconds.
     /// </summary>
     public long Newest { get; init; }
@@ -39,9 +33,6 @@ internal sealed record DeviceProgress(string Epoch)
 internal sealed class DeviceState(SyncDevices devices, DeviceRows rows, IClock clock)
 {
     private const string Key = "#state";
-
-    /// <summary>Far more syncs than a client needs to attempt each upload once, even if some are interrupted.</summary>
-    private const int SyncsAfterRestore = 20;
 
     /// <summary>Null until the device's first sync after <c>eos upgrade finish</c>.</summary>
     public DeviceProgress? Progress { get; private set; }
@@ -71,8 +62,6 @@ internal sealed class DeviceState(SyncDevices devices, DeviceRows rows, IClock c
                 Epoch = top.Epoch!,
                 Salt = needsNewFingerprint ? NewSalt() : now.Salt,
                 HasNewFingerprint = needsNewFingerprint || now.Epoch != top.Epoch,
-                RecoverySyncs =
-                    now.Epoch != top.Epoch && top.IsRestored ? SyncsAfterRestore : Math.Max(0, now.RecoverySyncs - 1),
                 NewestBeforeSync = now.Newest,
                 SyncBegan = clock.Now.Nanoseconds,
             };

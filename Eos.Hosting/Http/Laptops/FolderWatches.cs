@@ -14,14 +14,10 @@ internal sealed class FolderWatches(DeviceRows rows, DeviceFolders folders, Devi
     /// <summary>
     /// Checks whether a recovery needs a new fingerprint, which may also be that of an earlier password.
     /// </summary>
-    /// <param name="root">The folder at which the sync begins.</param>
-    public async Task<bool> NeedsNewFingerprintAsync(LaptopPath root) =>
+    public async Task<bool> NeedsNewFingerprintAsync() =>
         state.Progress is null
             ? await rows.AnyAsync($"{Prefix}recovery")
-            : (await ReadAsync())
-                .Where(watch => watch.Recovery is { IsDue: true })
-                .Select(watch => new LaptopPath(watch.Path))
-                .Any(path => path.IsWithin(root) || root.IsWithin(path));
+            : (await ReadAsync()).Any(watch => watch.Recovery is { IsDue: true });
 
     /// <summary>Puts the home, team or share of a folder on hold.</summary>
     public async Task HoldAsync(LaptopPath folder, bool holdsChanges = false)
@@ -63,12 +59,11 @@ internal sealed class FolderWatches(DeviceRows rows, DeviceFolders folders, Devi
     {
         var recoveries = await FindRecoveriesAsync(folder);
         var isAboveItems = !folder.IsInItem && folder.Parent.IsTop;
-        if (isAboveItems || state.Progress is not { } progress || progress.RecoverySyncs + recoveries.Count == 0)
+        if (isAboveItems || recoveries.Count == 0)
             return false;
 
-        var unit = await FindUnitAsync(folder);
-        if (recoveries.Find(watch => unit.IsSame(new(watch.Path))) is not { } running)
-            await StartRecoveryAsync(unit);
+        if (recoveries.Find(watch => folder.Item.IsSame(new(watch.Path))) is not { } running)
+            await StartRecoveryAsync(folder.Item);
         else if (running != running.Restart())
             await SaveAsync(running.Restart());
 
@@ -87,7 +82,7 @@ internal sealed class FolderWatches(DeviceRows rows, DeviceFolders folders, Devi
     /// <exception cref="EosException">The listing would make the client delete files that it must keep.</exception>
     public async Task BeginListingAsync(LaptopPath folder, bool isRoot, bool exists)
     {
-        await AdmitAsync(folder, isRoot, exists);
+        await AdmitAsync(folder, exists);
         foreach (var watch in (await ReadAsync()).ToList())
         {
             var path = new LaptopPath(watch.Path);
@@ -124,14 +119,14 @@ internal sealed class FolderWatches(DeviceRows rows, DeviceFolders folders, Devi
         $"{Prefix}{(watch.Recovery is null ? "hold" : "recovery")}/{DeviceRows.DigestOf(watch.Path)}";
 
     /// <summary>Lets the listing of a folder in recovery pass only if the sync has a new fingerprint.</summary>
-    private async Task AdmitAsync(LaptopPath folder, bool isRoot, bool exists)
+    private async Task AdmitAsync(LaptopPath folder, bool exists)
     {
         var recoveries = await FindRecoveriesAsync(folder);
-        if (recoveries is not [.., { Recovery: { } recovery } watch] || !(isRoot || folder.IsSame(new(watch.Path))))
+        if (recoveries is not [.., { Recovery: { } recovery } watch] || !folder.IsSame(new(watch.Path)))
             return;
 
         // The client skips a refused folder. So it can finish the other teams or shares, and their recovery ends.
-        var awaited = recoveries.FindAll(outer => !isRoot && outer != watch && !new LaptopPath(outer.Path).IsInItem);
+        var awaited = recoveries.FindAll(outer => outer != watch && !new LaptopPath(outer.Path).IsInItem);
         var now = clock.Now;
         if (awaited.Count == 0 && state.Progress!.HasNewFingerprint)
         {
@@ -143,7 +138,7 @@ internal sealed class FolderWatches(DeviceRows rows, DeviceFolders folders, Devi
         // This sync gets the changes of all other folders, so that few are left for the one with a new fingerprint.
         var isDue = awaited.Count == 0 && recovery.MayRetry(now, exists);
         await SaveAsync(watch with { Recovery = recovery with { IsDue = isDue } });
-        foreach (var failed in isRoot ? [] : (await FindAsync(folder)).Except(awaited))
+        foreach (var failed in (await FindAsync(folder)).Except(awaited))
             await SaveAsync(failed.Renew());
         await folders.ListAgainAsync(new LaptopPath(watch.Path).Parent);
         throw new EosException(
@@ -158,8 +153,8 @@ internal sealed class FolderWatches(DeviceRows rows, DeviceFolders folders, Devi
         await FindRootAsync(folder) is { IsInItem: true } root ? root : folder.Item;
 
     /// <summary>
-    /// Returns the folder at which the syncs of a folder begin. That is the parent of the outermost folder that a
-    /// listing has shown to this device.
+    /// Returns the folder at which the syncs of a folder begin: the parent of the outermost folder, on the way to it,
+    /// that a listing has shown to this device.
     /// </summary>
     private async Task<LaptopPath> FindRootAsync(LaptopPath folder)
     {

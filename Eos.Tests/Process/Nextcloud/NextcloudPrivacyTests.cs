@@ -104,6 +104,23 @@ public sealed class NextcloudPrivacyTests(NextcloudSite site) : IClassFixture<Ne
         );
 
     [NextcloudFact]
+    public Task A_move_into_the_folder_that_never_reaches_a_node_is_undone_with_an_error_and_leaves_no_trace() =>
+        InTeamAsync(
+            "ola",
+            "pia",
+            """
+            save $L/paper/draft text; save "$L/Private files/diary" secret; synced $A-1
+            soon is_idle $A-1; start_proxy; touch proxy-rejects-moves
+            received() { requests $A-1 | grep -v MOVE | grep -oP '(PROPFIND|PUT|POST|MKCOL|GET|DELETE).*?/dav/\S*'; }
+            synced $A-1; received >without-move
+
+            mv $L/paper "$L/Private files"; ! try_sync $A-1 || exit 1
+            rm proxy-rejects-moves
+            test -f $L/paper/draft; test -s without-move; received | diff without-move -
+            """
+        );
+
+    [NextcloudFact]
     public Task A_laptop_that_syncs_only_one_folder_gets_a_hold_and_gets_out_of_it() =>
         InTeamAsync(
             "ida",

@@ -97,18 +97,20 @@ public sealed class NextcloudRecoveryTests(NextcloudSite site) : IClassFixture<N
         );
 
     [NextcloudFact]
-    public Task A_laptop_that_syncs_only_one_folder_keeps_its_files_after_a_restore_and_then_syncs_as_usual() =>
+    public Task After_a_restore_a_laptop_that_syncs_only_one_folder_is_refused_and_keeps_its_files() =>
         site.RunAsync(
             """
-            enroll fay; P=/eos/dev/home/fay/paper; one() { try_sync fay-1 --path /home/paper; }
-            as fay eos mkdir $P; admin attr set sys.acl='u:fay:!w' $P; backup=$(back_up)
-            admin attr rm sys.acl $P; save fay-1/f newer; soon one
+            enroll fay; one() { try_sync fay-1 --path /home/paper; }
+            as fay eos mkdir /eos/dev/home/fay/paper; as fay eos password new second >fay-2.password; backup=$(back_up)
+            mkdir fay-1; save fay-1/f newer
 
             restore $backup dev-5 fay
-            for _ in {1..12}; do ! one || exit 1; done; is newer "$(cat fay-1/f)"
+            start_proxy; touch proxy-rejects-uploads
+            for _ in {1..5}; do ! one || exit 1; done; is newer "$(cat fay-1/f)"
+            grep -q 'sync your top folder instead' fay-1.log
 
-            admin attr rm sys.acl $P; soon eval 'one; dav fay /my/home/paper/f'
-            soon eval 'one && one && one'
+            rm proxy-rejects-uploads; synced fay-2; cp fay-1/f fay-2/home/paper; synced fay-2
+            is newer "$(dav fay /my/home/paper/f)"
             """
         );
 

@@ -168,7 +168,9 @@ public sealed class FolderWatchTests : SyncDeviceFixture
         var device = Device;
         await device.State.LoadAsync();
         var top = TopFolderOf(isRestored);
-        await device.State.BeginSyncAsync(top, await device.Watches.NeedsNewFingerprintAsync(At("")));
+        if (isRestored && device.State.Progress?.Epoch != top.Epoch)
+            await device.Watches.RecoverAllAsync();
+        await device.State.BeginSyncAsync(top, await device.Watches.NeedsNewFingerprintAsync());
         await device.Watches.BeginListingAsync(At(""), isRoot: true, exists: true);
         if (listsHome)
             await device.Watches.BeginListingAsync(Home, isRoot: false, exists: true);
