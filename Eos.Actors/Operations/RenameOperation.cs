@@ -395,6 +395,6 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         var (destination, end) = await FindBinDestinationAsync(target.Path, target.Directory, file);
         if (end is not null)
             return new(end);
-        return new DirectoryProtocol.Displacement(null, new(file.Id, destination, await CreateMarksAsync(target.Path)));
+        return new(new(null, new(file.Id, destination, await CreateMarksOfReplacedAsync(target.Path))), null);
     }
 }

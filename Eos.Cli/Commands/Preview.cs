@@ -21,6 +21,12 @@ internal sealed class Preview(Session session, string verb, string description)
     public static Preview OfPurge(Session session) =>
         new(session, "purge", "Only show what the purge would free.") { IsAlwaysShown = true };
 
+    public static Preview OfRestore(Session session) =>
+        new(session, "restore", "Only show what the restore would add or replace, and who would gain or lose access.")
+        {
+            IsAlwaysShown = true,
+        };
+
     public static Preview OfLimits(Session session, string verb) =>
         new(session, verb, "Only show whom the change would lock out, or cost entries of the recycle bin.");
 

@@ -61,7 +61,7 @@ internal static class CredentialVerbs
         {
             var derived = NameDerived(f, all, f.Option("id"));
             string[] lines = derived.Count > 0 ? [$"this also revokes {string.Join(", ", derived)}"] : [];
-            return Rows([PreviewVerbs.RecordOf(lines, isHarmful: derived.Count > 0)], lines);
+            return Rows([PreviewRecord.Of(lines, isHarmful: derived.Count > 0)], lines);
         });
 
     /// <summary>

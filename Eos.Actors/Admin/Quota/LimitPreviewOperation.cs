@@ -119,7 +119,7 @@ internal sealed class LimitPreviewOperation(
             lines.Add($"{_lines.Count - MaxNamed} more warnings like these are not shown");
         if (lines.Count == 0)
             lines.Add("the change would lock nobody out, and cost no entry of a recycle bin");
-        return new Report(Op, [PreviewVerbs.RecordOf(lines, _lines.Count > 0)], [.. lines]);
+        return new Report(Op, [PreviewRecord.Of(lines, _lines.Count > 0)], [.. lines]);
     }
 
     private async Task<Result<(KnownPlace Place, QuotaProtocol.QuotaRead Node)>> ReadNodeAsync(

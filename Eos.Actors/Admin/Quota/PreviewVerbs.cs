@@ -15,6 +15,7 @@ internal static class PreviewVerbs
     public static readonly AdminVerb[] All =
     [
         new("preview", "purge", AdminRight.Everybody, f => RecycleVerbs.Purge(f, isPreview: true)),
+        new("preview", "restore", AdminRight.Everybody, RecycleVerbs.Restore),
         UserVerbs.ReadOnlyVerb("preview", "open", f => Run(facts => new PrivateEntriesOperation(f, facts))),
         new("preview", "revoke", AdminRight.Everybody, CredentialVerbs.PreviewRevocation),
         new("preview", "allowance", AdminRight.Root, Allowance),
@@ -24,11 +25,6 @@ internal static class PreviewVerbs
         UserVerbs.ManagementVerb("preview", "home", f => HomeLimits.Set(f, isPreview: true)),
         UserVerbs.ManagementVerb("preview", "handover", Handover),
     ];
-
-    /// <summary>Returns the record of a preview.</summary>
-    /// <param name="isHarmful">Whether the client should ask before it goes on.</param>
-    public static AdminRecord RecordOf(IEnumerable<string> lines, bool isHarmful) =>
-        AdminRecord.Empty.Add("harmful", isHarmful ? 1ul : 0).Add("text", string.Join("; ", lines));
 
     private static AdminVerdict Allowance(AdminFacts f)
     {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
@@ -75,7 +76,7 @@ internal sealed class RecyclePurgeOperation(
             };
 
         var (lines, isFutile) = await forecast.DescribeAsync();
-        return new Report(Op, [forecast.AddTo(PreviewVerbs.RecordOf(lines, isFutile))], [.. lines]);
+        return new Report(Op, [forecast.AddTo(PreviewRecord.Of(lines, isFutile))], [.. lines]);
     }
 
     /// <summary>Purges the versions that went to the bin with a file.</summary>

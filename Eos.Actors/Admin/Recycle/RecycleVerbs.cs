@@ -116,7 +116,7 @@ internal static class RecycleVerbs
     private static AdminVerdict RejectToken() =>
         Refuse(Errno.AccessDenied, "the recycle bin cannot be accessed with a token");
 
-    private static AdminVerdict Restore(AdminFacts f)
+    public static AdminVerdict Restore(AdminFacts f)
     {
         if (f.Who.Caller.Token is not null)
             return RejectToken();

@@ -51,6 +51,9 @@ internal static class TreeSnapshotVerbs
         new(Noun, "compare", AdminRight.Everybody, f =>
             AdminVerdict.Run(facts => new RestoreComparisonOperation(f.Request, f.Who, facts))
         ),
+        new(Noun, "fits", AdminRight.Everybody, f =>
+            AdminVerdict.Run(facts => new BinSpaceOperation(f.Request, f.Who, facts))
+        ),
         .. from verb in (string[])["apply", "replace"]
         select new AdminVerb(Noun, verb, AdminRight.Everybody, f =>
             AdminVerdict.Run(facts => new RestoreStepOperation(f.Request, f.Who, facts))

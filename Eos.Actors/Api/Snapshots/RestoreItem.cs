@@ -78,7 +78,7 @@ internal sealed record RestoreItem(string Name, RestoreAction Action)
     /// <summary>Whether the entry is in a bucket with S3 versions.</summary>
     public bool IsVersioned { get; init; }
 
-    /// <summary>Whether the mode keeps the owner from changing this directory, or overwriting this file.</summary>
+    /// <summary>Whether the mode keeps the owner from changing this directory.</summary>
     public bool IsReadOnly { get; init; }
 
     /// <summary>Whether the action gives somebody more access than today.</summary>
@@ -106,6 +106,12 @@ internal sealed record RestoreItem(string Name, RestoreAction Action)
 
     /// <summary>Where the entry that the action replaces or removes will be kept.</summary>
     public KeptIn KeptIn { get; init; }
+
+    /// <summary>The size of that entry if it is a file that goes to the bin.</summary>
+    public ulong KeptSize { get; init; }
+
+    /// <summary>The free name under which the entry returns beside one of another kind, or empty.</summary>
+    public string CopyName { get; init; } = "";
 
     /// <summary>Names those who gain read access, or is empty.</summary>
     public string Gains { get; init; } = "";
@@ -141,6 +147,8 @@ internal sealed record RestoreItem(string Name, RestoreAction Action)
             Warning = record["warning"]!,
             Note = record["note"]!,
             KeptIn = KeptEntry.Parse(record).Where,
+            KeptSize = Number("keptsize"),
+            CopyName = record["copyname"] ?? "",
             Gains = record["gains"] ?? "",
             Losses = record["losses"] ?? "",
             FormerShares = FormerShare.ParseAll(record["shares"] ?? ""),
@@ -172,6 +180,8 @@ internal sealed record RestoreItem(string Name, RestoreAction Action)
             .Add("warning", Warning)
             .Add("note", Note)
             .Add("kept", $"{KeptIn}")
+            .Add("keptsize", KeptSize)
+            .Add("copyname", CopyName)
             .Add("gains", Gains)
             .Add("losses", Losses)
             .Add("shares", FormerShare.FormatAll(FormerShares))

@@ -29,13 +29,14 @@ public static class VersionRules
     /// <summary>
     /// Returns the versions to purge, newest first. Keeps the newest <paramref name="keep"/> and, in each age bucket
     /// without one of those, the oldest, so that versions can age into the next bucket. Names that are not versions are
-    /// ignored.
+    /// ignored, and so are those with <see cref="VersionProtection"/> unless none is to be kept.
     /// </summary>
     public static ImmutableArray<string> Superfluous(IEnumerable<FileEntry> versions, int keep, Instant now)
     {
         var newestFirst = versions
             .Select(version => (version.Name, version.File, Seconds: HiddenNames.SecondsOf(version.Name)))
             .Where(version => version.Seconds is not null)
+            .Where(version => keep <= 0 || !VersionProtection.IsActive(version.File, now))
             .OrderByDescending(version => version.Seconds)
             .ThenByDescending(version => version.File.Times.Changed)
             .ThenByDescending(version => version.File.Id)

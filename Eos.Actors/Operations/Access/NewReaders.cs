@@ -92,11 +92,18 @@ internal sealed class NewReaders(Head head, Caller user, OperationFacts facts, I
     }
 
     /// <summary>Returns an error if an entry in the bin would have new readers at its original path, or null.</summary>
-    /// <param name="trace">The record of the entry's deletion.</param>
     public async Task<IFinal?> CheckRestoreAsync(EosPath recycled, EosPath original, string trace)
     {
+        var (readers, end) = await FindForRestoreAsync(recycled, original, trace);
+        return end ?? (readers is null ? null : Reject(original, readers));
+    }
+
+    /// <summary>Names the new readers of an entry in the bin at its original path. Returns null if there are none.</summary>
+    /// <param name="trace">The record of the entry's deletion.</param>
+    public async Task<Result<string?>> FindForRestoreAsync(EosPath recycled, EosPath original, string trace)
+    {
         var (site, end) = await ReadSiteAsync(recycled, original);
-        return end ?? (DescribeRestored(site, original, trace) is { } readers ? Reject(original, readers) : null);
+        return new(DescribeRestored(site, original, trace), end);
     }
 
     /// <summary>Returns the warning for an entry that has come back from the bin, or an empty string.</summary>

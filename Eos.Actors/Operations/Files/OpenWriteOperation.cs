@@ -288,7 +288,9 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         var booking = Math.Max(request.Size ?? options.TargetSize ?? 0, choice.Booking);
         var maxVersions = Authorization.IsRecipient(Caller, directory.Record) ? null : options.Versions;
         var removal = new Removal.ByUpload(directory.Record, maxVersions);
-        if (request is { Head.Claim.IsSyncClient: true, Metadata.Continues: true, Replaces: not null })
+        var source = request.Options.GetValueOrDefault(CopyOptions.Restores);
+        var isSave = request is { Head.Claim.IsSyncClient: true, Metadata.Continues: true, Replaces: not null };
+        if (isSave || (source is not null && Overwrites))
             removal = removal.BySyncClient(directory.Path, at);
         var fate = PlanRemoval(removal);
         var keepsVersion = fate is EntryFate.Version;
@@ -334,18 +336,17 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
                 : left is { } volume ? Math.Max(unchanged, choice.Layout.LogicalOf(volume))
                 : null,
         };
+        if (source is not null)
+            return await new RestoringUpload(request.Head, directory, name, Who, Facts, Context).PlanAsync(
+                plan,
+                source,
+                fate
+            );
         if (removal.SyncedPath is { } path)
             return await new RecycleOverwrittenOperation(request.Head, path, name, Who, Facts).PlanAsync(
                 plan,
                 fate,
                 Context
-            );
-        if (request.Options.TryGetValue(CopyOptions.Restores, out var source))
-            return await new RestorePlanner(request.Head, Who, Facts, Context).PlanFileAsync(
-                plan,
-                source,
-                directory,
-                name
             );
         if (!CopiedPermissions.AreRequested(request.Options))
             return (plan, null);

@@ -7,8 +7,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Moves a file's versions to another name. It acts as root, because the caller has checked the permissions for both
-/// files.
+/// Moves a file's versions to another name, or protects one. It acts as root, because the caller has checked the
+/// permissions for the files.
 /// </summary>
 internal sealed class VersionMover(OperationFacts facts, IOperationContext context)
     : DirectoryClient(new Head(facts.NewOp(), 0, Claim.Nobody), RecycleBin.Keeper, facts, context)
@@ -55,6 +55,28 @@ internal sealed class VersionMover(OperationFacts facts, IOperationContext conte
         await WithOwnIdAsync(call =>
             new PurgeVersionsOperation(HeadOf(call), merged, null, Who, Facts).RunAsync(Context)
         );
+    }
+
+    /// <summary>Gives a file that a restore has just replaced <see cref="VersionProtection"/>, if it is a version.</summary>
+    public async Task ProtectAsync(DirectoryId directory, FileEntry replaced)
+    {
+        if (Facts.Format < Levels.SafeDefaultsFormat)
+            return;
+        var reply = await AskAsync(Lookup(directory, HiddenNames.VersionsOf(replaced.Name)));
+        if (reply is not DirectoryProtocol.Found { Entry: ChildEntry versions })
+            return;
+
+        Learn(directory, versions);
+        var mark = NoOptions.Add(VersionProtection.Key, VersionProtection.ValueFor(replaced.File.Id, Facts.Now));
+        var name = HiddenNames.VersionOf(replaced.File);
+        await ChangeWithOwnIdAsync(call => new DirectoryProtocol.SetAttributes(
+            versions.Id,
+            call,
+            name,
+            mark,
+            [],
+            OnlyNew: false
+        ));
     }
 
     private async Task MergeAsync(DirectoryId from, DirectoryId to)

@@ -171,7 +171,12 @@ public sealed class GrabVersionOperation(
             place,
             shares
         ));
-        return done is Done ? report : done;
+        if (done is not Done || there.Entry is not FileEntry replaced)
+            return done is Done ? report : done;
+
+        await new VersionMover(Facts, Context).ProtectAsync(there.Directory, replaced);
+        var note = $"note: the replaced contents are kept as the version {HiddenNames.VersionOf(replaced.File)}";
+        return report with { Lines = report.Lines.Add(note) };
     }
 }
 

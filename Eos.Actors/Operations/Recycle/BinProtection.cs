@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text.Json.Nodes;
 using Eos.Namespace;
 
 namespace Eos.Operations;
@@ -9,17 +8,12 @@ internal static class BinProtection
 {
     private const string Field = "restore";
 
-    private static readonly TimeSpan Period = TimeSpan.FromDays(7);
-
-    /// <summary>Marks the trace in the attributes that an entry gets in the bin.</summary>
-    public static ImmutableSortedDictionary<string, string> AddTo(ImmutableSortedDictionary<string, string> marks)
-    {
-        var trace = JsonNode.Parse(marks[RecycleNames.TraceKey])!;
-        trace[Field] = true;
-        return marks.SetItem(RecycleNames.TraceKey, trace.ToJsonString());
-    }
+    /// <summary>Records in an entry's trace that a restore has moved it to the bin.</summary>
+    /// <param name="marks">The attributes that the entry gets in the bin.</param>
+    public static ImmutableSortedDictionary<string, string> AddTo(ImmutableSortedDictionary<string, string> marks) =>
+        TraceFlags.Set(marks, Field);
 
     /// <summary>Returns the earliest time of an item's early purge, in Unix seconds.</summary>
     public static long EndOf(RecycleItem item) =>
-        item.Deleted + (RecycleBin.Read<bool>(item.Trace, Field) ? (long)Period.TotalSeconds : 0);
+        item.Deleted + (RecycleBin.Read<bool>(item.Trace, Field) ? (long)VersionProtection.Period.TotalSeconds : 0);
 }

@@ -230,6 +230,13 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
     private protected Task<ImmutableSortedDictionary<string, string>> CreateMarksAsync(EosPath path) =>
         new OpenParents(Facts, Context).AddAsync(path, Marks(OriginalOf(path)));
 
+    /// <summary>Returns the attributes for a file whose name gets other contents.</summary>
+    private protected async Task<ImmutableSortedDictionary<string, string>> CreateMarksOfReplacedAsync(EosPath path)
+    {
+        var marks = await CreateMarksAsync(path);
+        return Facts.Format >= Levels.SafeDefaultsFormat ? EarlierStates.Mark(marks) : marks;
+    }
+
     protected ImmutableSortedDictionary<string, string> Marks(EosPath path)
     {
         var marks = RecycleBin.AttributesForRecycledEntry(path, Who, Facts.Now);

@@ -55,7 +55,7 @@ internal sealed class RecycleOverwrittenOperation(
         (var destination, end) = await FindBinDestinationAsync(path, found.Self, file);
         if (end is not null)
             return end;
-        _bin = new(file.Id, destination, await CreateMarksAsync(path));
+        _bin = new(file.Id, destination, await CreateMarksOfReplacedAsync(path));
         return new Done(Op);
     }
 }

@@ -50,6 +50,8 @@ public sealed class RecycleRestoreOperation(
 
     private NewReaders Readers => new(request.Head, Caller, Facts, Context);
 
+    private bool IsPreview => request.Noun == "preview";
+
     internal override string? RealNameOf(string text) => text.Length > 0 ? _restored : null;
 
     private sealed record Recycled(
@@ -75,7 +77,7 @@ public sealed class RecycleRestoreOperation(
         if (!HasIndexes)
             return Refuse(Errno.NotSupported, "this instance has no indexes, so entries cannot be found by id");
         var isInBin = !WayInBin(place).IsEmpty;
-        if (place is not null && !isInBin && wanted == key && await ResumeAsync(place) is { } resumed)
+        if (place is not null && !isInBin && wanted == key && !IsPreview && await ResumeAsync(place) is { } resumed)
             return resumed;
         if (!isInBin || await FindRecycledAsync(place!) is not { } recycled)
             return Refuse(Errno.NoEntry, $"{wanted}: there is no such key in the recycle bin");
@@ -96,6 +98,12 @@ public sealed class RecycleRestoreOperation(
         path = Conflicts.Follow(path);
         if (wanted == key && await CheckQuotaAsync(path, recycled) is { } exceeded)
             return exceeded;
+        if (IsPreview)
+        {
+            var (readers, _) = await Readers.FindForRestoreAsync(place, path, recycled.Trace);
+            return await Conflicts.PreviewAsync(path, recycled.Folder, recycled.Entry, readers);
+        }
+
         var keepsReaders = wanted == key && request.Options.GetValueOrDefault("new-readers") == "refuse";
         if (keepsReaders && await Readers.CheckRestoreAsync(place, path, recycled.Trace) is { } widens)
             return widens;

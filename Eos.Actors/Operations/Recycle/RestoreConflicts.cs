@@ -32,7 +32,7 @@ internal sealed class RestoreConflicts(
             ? original
             : path;
 
-    /// <summary>Returns the path for the versions or the contents of the requested entry, which follow it.</summary>
+    /// <summary>If the requested entry returns under another name, maps the path of its versions or contents to it.</summary>
     public EosPath Follow(EosPath original) =>
         _renamed is { } renamed && original.Names.Length >= renamed.Path.Names.Length
             ? renamed.OriginalOf(original)
@@ -48,7 +48,9 @@ internal sealed class RestoreConflicts(
         bool isAsked
     )
     {
-        if (await AskAsync(Lookup(home, path.Name)) is not DirectoryProtocol.Found { Entry: not null })
+        var isEarlierState = isAsked && entry is FileEntry { File: var file } && EarlierStates.Contains(file);
+        var isInUse = await AskAsync(Lookup(home, path.Name)) is DirectoryProtocol.Found { Entry: not null };
+        if (!isInUse && !isEarlierState)
             return path;
         if (path.Role == EntryRole.VersionDirectory && entry is ChildEntry versions)
             return path.Parent.Child(HiddenNames.VersionsOf($"{RestoreItem.AsidePrefix}{versions.Id.Value}"));
@@ -69,6 +71,21 @@ internal sealed class RestoreConflicts(
         if (free.Name != path.Name)
             _renamed = new(path, free.Name);
         return free;
+    }
+
+    /// <summary>Returns the lines that say what the restore of the requested entry would do.</summary>
+    /// <param name="readers">Those who would gain access if the entry kept its permissions, or null.</param>
+    public async Task<IFinal> PreviewAsync(EosPath path, DirectoryId folder, DirectoryEntry entry, string? readers)
+    {
+        if (await ResolveDirectoryIdAsync(path.Parent) is not ({ } parent, null))
+            return RestorePreview.Adding(path, readers).ToReport(Op);
+
+        var real = parent.Path.Child(path.Name);
+        var operation = new NameConflictOperation(_head, real, choice, folder, entry.Name, Who, Facts)
+        {
+            Preview = RestorePreview.Adding(path, readers),
+        };
+        return await operation.RunAsync(Context);
     }
 
     /// <summary>Merges versions that have returned under a temporary name with those of their file.</summary>

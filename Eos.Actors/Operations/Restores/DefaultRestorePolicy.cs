@@ -9,12 +9,15 @@ namespace Eos.Operations;
 /// <param name="IsCopy">Whether the target is elsewhere, where it has no quota and belongs to its creator.</param>
 internal sealed record DefaultRestorePolicy(Caller Caller, ExactProperties Properties, bool IsCopy, bool Overwrites)
 {
+    public static bool IsOtherKind(EntryState past, EntryState? live) =>
+        live is not null && (live.IsDirectory, live.File?.IsLink) != (past.IsDirectory, past.File?.IsLink);
+
     public RestoreItem Plan(RestoreItem item, EntryState past, EntryState? live)
     {
         if (past.Directory.Exclusion.IsActive && past.IsDirectory)
             return Skip(Errno.NoData, "is skipped, because the snapshot left it out");
-        if (live is not null && (live.IsDirectory, live.File?.IsLink) != (past.IsDirectory, past.File?.IsLink))
-            return Skip(Errno.Exists, "exists as another kind of entry; move it away, or use --to");
+        if (IsOtherKind(past, live))
+            return Skip(Errno.Exists, "exists as another kind of entry; use --force to replace it, or --keep-both");
         if (live is not null)
             item = item with
             {
@@ -31,7 +34,6 @@ internal sealed record DefaultRestorePolicy(Caller Caller, ExactProperties Prope
         return item with
         {
             Action = past.File is { IsLink: false, Special.Type: 0 } ? RestoreAction.Copy : RestoreAction.Create,
-            IsReadOnly = (live?.Mode & Modes.OwnerWrite) == 0,
             Size = past.File?.Content.Size ?? 0,
         };
 

@@ -21,9 +21,9 @@ internal enum NameConflict
 }
 
 /// <summary>
-/// Prepares the return of an entry from the bin to a name that is in use. It limits the entry's permissions to those of
-/// the existing one, and responds with a free name. A file that is to replace another returns beside it first, so that
-/// a crash loses neither; <see cref="ReplaceByRestoredOperation"/> completes that.
+/// Prepares the return of an entry from the bin to a name that another one has or had. It limits the entry's
+/// permissions, and responds with a free name. A file that is to replace another returns beside it first, so that a
+/// crash loses neither; <see cref="ReplaceByRestoredOperation"/> completes that.
 /// </summary>
 /// <param name="path">The original path, with symbolic links resolved.</param>
 /// <param name="folder">The directory of the bin that stores the entry.</param>
@@ -39,28 +39,78 @@ internal sealed class NameConflictOperation(
 {
     private readonly List<string> _lines = [];
 
+    /// <summary>If set, nothing changes, and the response is a preview. This one applies if the name is free.</summary>
+    public RestorePreview? Preview { get; init; }
+
     protected override async Task<IFinal> RunStepAsync()
     {
         var target = await ReadTargetAsync(path);
-        if (target.Live is not { } live)
-            return ReportName(path.Name);
-        if (choice == NameConflict.Fail)
+        if (target.Live is not null && choice == NameConflict.Fail)
             return Refuse(Errno.Exists, $"{path}: already exists; use --replace or --keep-both");
         if (await AskAsync(Lookup(folder, storedName)) is not DirectoryProtocol.Found found)
             throw StaleError(path);
 
         var old = await ReadLiveAsync(path, found) ?? throw StaleError(path);
+        if (target.Live is not { } live)
+            return await ReturnToFreeNameAsync(old, found.Entry!);
+
         var replacesFile = choice == NameConflict.Replace && old.IsRegularFile && live.IsRegularFile;
         if (choice != NameConflict.KeepBoth)
             await CheckDisplacingAsync(target, replacesFile);
-        if (replacesFile && Recall(target) is { } recalled)
+        if (Preview is null && replacesFile && Recall(target) is { } recalled)
             return recalled;
 
-        await LimitAsync(old, await ChooseRightsAsync(old, target, replacesFile));
+        var wanted = await ChooseRightsAsync(old, target, replacesFile);
+        if (Preview is not null)
+            return (await DescribeAsync(target, old, wanted, replacesFile)).ToReport(Op);
+
+        await LimitAsync(old, wanted, $"{path} has fewer readers");
         if (replacesFile || choice == NameConflict.KeepBoth)
             return ReportName((await FindCopyTargetAsync(path, old.IsDirectory)).Path.Name);
         await DisplaceAsync(target);
         return ReportName(path.Name);
+    }
+
+    private async Task<IFinal> ReturnToFreeNameAsync(EntryState old, DirectoryEntry entry)
+    {
+        var closes =
+            entry is FileEntry { File: var file }
+            && EarlierStates.Contains(file)
+            && old.IsRegularFile
+            && !old.IsPrivate;
+        if (Preview is not null)
+            return (Preview with { Closes = closes }).ToReport(Op);
+        if (closes)
+            await LimitAsync(old, ReturningRights.Close(old), "the file that replaced it is no longer there");
+        return ReportName(path.Name);
+    }
+
+    private async Task<RestorePreview> DescribeAsync(
+        Target target,
+        EntryState old,
+        EntryState wanted,
+        bool replacesFile
+    )
+    {
+        var closes = wanted.IsPrivate && !old.IsPrivate;
+        if (choice == NameConflict.KeepBoth)
+            return RestorePreview.Adding((await FindCopyTargetAsync(path, old.IsDirectory)).Path, Preview!.Gains) with
+            {
+                Closes = closes,
+            };
+
+        var where =
+            choice == NameConflict.Replace
+                ? ChooseKeeping(path, target.Parent, target.Found.Entry!, replacesFile)
+                : KeptIn.Directory;
+        var preview = RestorePreview.Displacing(path, new(where)) with { Closes = closes };
+        if (!replacesFile)
+            return preview with { Gains = Preview!.Gains };
+
+        var readers = new NewReaders(HeadOf(Call), Caller, Facts, Context);
+        var shares = target.Live!.File!.Attributes.Where(one => one.Key == AttributeKeys.ShareId);
+        var shared = wanted.WithAttributes(wanted.Attributes.SetItems(shares));
+        return preview with { Losses = (await readers.CompareRestoredAsync(path, null, shared, exists: true)).Losses };
     }
 
     private Report ReportName(string name) => new(Op, [AdminRecord.Empty.Add("name", name)], [.. _lines]);
@@ -94,7 +144,8 @@ internal sealed class NameConflictOperation(
         return old with { File = file };
     }
 
-    private async Task LimitAsync(EntryState old, EntryState wanted)
+    /// <param name="reason">Why an entry that was open returns private.</param>
+    private async Task LimitAsync(EntryState old, EntryState wanted, string reason)
     {
         if ((old.Owner, old.Mode) == (wanted.Owner, wanted.Mode) && !old.ChangedKeys(wanted).Any())
             return;
@@ -104,7 +155,7 @@ internal sealed class NameConflictOperation(
             throw RefusalOf(reply, $"{path}").ToException();
         Facts.Cache.Forget(old.Directory.Id);
         if (wanted.IsPrivate && !old.IsPrivate)
-            _lines.Add($"warning: it comes back private, because {path} has fewer readers; 'eos share open' opens it");
+            _lines.Add($"warning: it comes back private, because {reason}; 'eos share open' opens it");
     }
 
     private async Task DisplaceAsync(Target target)

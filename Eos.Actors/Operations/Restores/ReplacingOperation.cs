@@ -62,6 +62,8 @@ internal abstract class ReplacingOperation(Head head, VirtualIdentity who, Opera
     {
         var (command, kept) = await PlanCommitAsync(target, CommandFor(file, wanted, Call));
         await ChangeAsync(target, call => command with { Call = call, NewName = target.Path.Name });
+        if (kept.Where == KeptIn.Version && target.Found.Entry is FileEntry replaced)
+            await new VersionMover(Facts, Context).ProtectAsync(target.Parent.Directory, replaced);
         return kept;
     }
 
@@ -118,7 +120,7 @@ internal abstract class ReplacingOperation(Head head, VirtualIdentity who, Opera
         {
             case KeptIn.Bin:
                 var destination = Require(await FindBinDestinationAsync(path, parent.Record, file));
-                var bin = new DirectoryProtocol.BinPlan(file.Id, destination, await CreateMarksAsync(path));
+                var bin = new DirectoryProtocol.BinPlan(file.Id, destination, await CreateMarksOfReplacedAsync(path));
                 return (command with { Displaces = displaces with { Bin = bin } }, kept);
             case KeptIn.Version:
                 var versions = await PrepareVersionAsync(new(VersionRules.All));

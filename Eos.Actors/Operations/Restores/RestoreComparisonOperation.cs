@@ -15,7 +15,7 @@ namespace Eos.Operations;
 /// target stands for one whose directory is missing.
 /// </summary>
 internal sealed class RestoreComparisonOperation(Administer request, VirtualIdentity who, OperationFacts facts)
-    : RestoreOperation(request.Head, who, facts)
+    : ReplacingOperation(request.Head, who, facts)
 {
     private const int PageLength = 200,
         MaxPageCharacters = 40_000;
@@ -26,7 +26,7 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
 
     /// <summary>The policy of a default restore, or null for an exact one.</summary>
     private DefaultRestorePolicy? DefaultPolicy =>
-        (request.Options.GetValueOrDefault("default") ?? request.Options.GetValueOrDefault("access")) is { } place
+        request.Options.GetValueOrDefault("default") is { } place
             ? new(Caller, Properties, place == "copy", request.Options.ContainsKey("force"))
             : null;
 
@@ -39,9 +39,6 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
         var after = request.Options.GetValueOrDefault("after");
         var target = targetText.Length == 0 ? null : Require(await ParseAsync(targetText));
         var source = after is not null && sourceText.Length == 0 ? null : Require(await ParseAsync(sourceText));
-        if (after is null && target is not null && request.Options.ContainsKey("access"))
-            return await CompareAccessAsync(target, source!);
-
         if (DefaultPolicy is null || Who.Link is not null)
             RequireLogin();
         if (after is not null)
@@ -70,13 +67,6 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
         if (past.File is { } file)
             record = record with { File = file with { InSnapshot = null } };
         return item with { Gains = (await Readers.CompareRestoredAsync(target, source, record, exists: false)).Gains };
-    }
-
-    /// <summary>Serves <c>--access</c> for clients of format 7, which walk the tree themselves.</summary>
-    private async Task<Report> CompareAccessAsync(EosPath target, EosPath source)
-    {
-        var live = await ReadLiveAsync(target, (await LookUpAsync(target)).Found) ?? throw StaleError(target);
-        return new(Op, [], [DefaultPolicy!.DescribeAccess(await ReadPastAsync(source), live)]);
     }
 
     private async Task<Report> ComparePageAsync(EosPath? target, EosPath? source, string after)
@@ -188,7 +178,14 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
             Past = past?.Inode ?? 0,
             Live = isOtherKind ? 0 : live?.Inode ?? 0,
             IsDirectory = past is { IsDirectory: true },
+            KeptSize = live?.File?.Content.Size ?? 0,
         };
+        if (DefaultPolicy is { Overwrites: true } forced && DefaultRestorePolicy.IsOtherKind(past!, live))
+            return await PlanOtherKindAsync(
+                forced.Plan(item with { Live = 0 }, past!, null),
+                new(target!, parent!, found, live),
+                past!
+            );
         if (DefaultPolicy is { } policy)
         {
             item = policy.Plan(item, past!, live);
@@ -220,6 +217,21 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
         if (target is not null && (item.Widens || (same is not null && Properties.IsWider(same, wanted))))
             item = await AddReadersAsync(item, target, isCopied ? source : null, wanted, exists: same is not null);
         return isOtherKind ? [PlanRemoval(target!, parent!, found.Entry!, live!), item] : [item];
+    }
+
+    /// <summary>Frees the name for a default restore, or chooses another one.</summary>
+    private async Task<RestoreItem[]> PlanOtherKindAsync(RestoreItem item, Target target, EntryState past)
+    {
+        if (item.Action == RestoreAction.Skip)
+            return [item];
+        if (request.Options.ContainsKey(RestoreItem.KeepBothOption))
+            return [item with { CopyName = (await FindCopyTargetAsync(target.Path, past.IsDirectory)).Path.Name }];
+
+        var removal = PlanRemoval(target.Path, target.Parent, target.Found.Entry!, target.Live!);
+        const string stays = "exists as another kind of entry, which you cannot replace; use --keep-both";
+        return removal.Action == RestoreAction.Remove
+            ? [removal, item]
+            : [item with { Action = RestoreAction.Skip, Why = Errno.Exists, Warning = stays }];
     }
 
     /// <summary>Completes the step of a default restore onto an existing file, or skips one that would fail.</summary>
@@ -291,6 +303,7 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
             Live = live.Inode,
             IsDirectory = live.IsDirectory,
             IsVersioned = parent.Bucket is not null,
+            KeptSize = live.File?.Content.Size ?? 0,
             KeptIn = ChooseKeeping(target, parent, entry, isReplaced: false),
         };
     }

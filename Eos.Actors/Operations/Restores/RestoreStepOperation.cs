@@ -25,14 +25,17 @@ internal sealed class RestoreStepOperation(Administer request, VirtualIdentity w
         if (
             request.Arguments is not [var targetText, var sourceText, var actionText, var pastId, var liveId]
             || !Enum.TryParse<RestoreAction>(actionText, out var action)
-            || !(IsExact || action is RestoreAction.Copy or RestoreAction.Create)
+            || !(IsExact || action is RestoreAction.Copy or RestoreAction.Create or RestoreAction.Remove)
         )
             return Refuse(Errno.Invalid, $"snapshot {request.Verb}: needs a target, a source, an action and two ids");
 
         var target = await ReadTargetAsync(Require(await ParseAsync(targetText)));
         var path = target.Path;
         Validate(target, action);
-        if ($"{target.Live?.Inode ?? 0}" != liveId || !(IsExact || target.Live is { IsDirectory: false }))
+        if (
+            $"{target.Live?.Inode ?? 0}" != liveId
+            || !(IsExact || action == RestoreAction.Remove || target.Live is { IsDirectory: false })
+        )
             throw StaleError(path);
         if (Recall(target) is { } recalled)
             return recalled;

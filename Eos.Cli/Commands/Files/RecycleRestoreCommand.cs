@@ -32,10 +32,15 @@ internal static class RecycleRestoreCommand
         ];
         var command = new Command("restore", "Restore a deleted file or directory tree.") { entry };
         Array.ForEach(flags, command.Add);
+        var preview = Preview.OfRestore(session);
+        preview.AddTo(command);
         Printing.SetAction(command, session, async (parsed, form, cancel) =>
         {
             var key = await FindKeyAsync(session, parsed.GetValue(entry)!, cancel);
             var options = Reports.OptionsOf(parsed, flags);
+            if (!await preview.ShowAsync(parsed, form, [key], options, cancel))
+                return 0;
+
             var report = await session.Client.AdministerAsync("recycle", "restore", [key], options, cancel);
             Reports.Print(session, form, report);
             return 0;

@@ -49,7 +49,7 @@ internal sealed class ExactRestore(
             _view.Show(plan, target);
             _view.ShowRemarks(plan);
             _view.OfferShares(plan);
-            RestorePlanView.RequireSpace(plan, target);
+            await _view.RequireSpaceAsync(plan, target, cancel);
             if (options.IsDryRun)
                 return 0;
             if (!plan.Exists(node => node.IsStep))

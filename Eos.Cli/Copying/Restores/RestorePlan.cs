@@ -10,7 +10,7 @@ internal sealed class RestoreNode(RestoreNode? parent, RestoreItem item, string 
 {
     public RestoreNode? Parent => parent;
 
-    public string Target => target;
+    public string Target { get; } = item.CopyName is "" ? target : $"{RemotePath.Parent(target)}/{item.CopyName}";
 
     public string Source => source;
 
@@ -32,7 +32,7 @@ internal sealed class RestoreNode(RestoreNode? parent, RestoreItem item, string 
             is not (RestoreAction.None or RestoreAction.Keep or RestoreAction.KeepVersion or RestoreAction.Skip);
 
     /// <summary>Pins the paths of a directory to the directories that were compared.</summary>
-    public Anchor[] Anchors => [new(target, Item.Live, IsFile: false), new(source, Item.Past, IsFile: false)];
+    public Anchor[] Anchors => [new(Target, Item.Live, IsFile: false), new(source, Item.Past, IsFile: false)];
 
     /// <summary>Returns a node for the directory above a plan. Without a path, it pins nothing.</summary>
     public static RestoreNode Above(string path = "", ulong id = 0) =>

@@ -16,9 +16,14 @@ internal sealed class RestorePlanView(Session session, RestoreOptions options)
         node.IsStep
         && node.Item is not ({ Action: RestoreAction.Discard } or { Action: RestoreAction.Update, Changes: "" });
 
-    /// <summary>Fails if the files that stay in their directories leave no space for those that replace them.</summary>
-    public static void RequireSpace(List<RestoreNode> plan, string target)
+    /// <summary>Fails if what the plan replaces does not fit into the bin, or into the quota where it stays.</summary>
+    public async Task RequireSpaceAsync(List<RestoreNode> plan, string target, CancellationToken cancel)
     {
+        await RequireBinSpaceAsync(
+            plan.FindAll(node => node is { IsStep: true, Item.KeptIn: KeptIn.Bin }),
+            target,
+            cancel
+        );
         var needed = plan.Where(node => node.IsStep && node.Item.KeptIn is KeptIn.Version or KeptIn.Directory)
             .Aggregate(0ul, (sum, node) => sum + node.Item.Size);
         if (plan.Max(node => node.Item.SpaceLeft) is { } left && needed > left)
@@ -94,6 +99,26 @@ internal sealed class RestorePlanView(Session session, RestoreOptions options)
             session.Out.WriteLine(PlainText.OneLine($"info: {subject} kept {place.Key.Description}"));
         }
         _kept.Clear();
+    }
+
+    private async Task RequireBinSpaceAsync(List<RestoreNode> recycled, string target, CancellationToken cancel)
+    {
+        if (recycled.Count == 0)
+            return;
+
+        var bytes = recycled.Aggregate(0ul, (sum, node) => sum + node.Item.KeptSize);
+        try
+        {
+            await session.Client.AdministerAsync("snapshot", "fits", [$"{bytes}", $"{recycled.Count}"], null, cancel);
+        }
+        catch (EosException full) when (full.Why != Errno.NoNetwork)
+        {
+            throw new EosException(
+                full.Why,
+                $"{target}: nothing was changed; the recycle bin must take {recycled.Count} entries with "
+                    + $"{ByteCount.Format(bytes)}: {full.Message}"
+            );
+        }
     }
 
     private static bool HasRemarks(RestoreItem item) =>

@@ -76,7 +76,7 @@ internal sealed class SnapshotRestore(
             : await PlanParentsAsync(planner, source, target, $"/{TreeSnapshotSettings.DirectoryName}/{snapshot}");
         var plan = await planner.BuildAsync(above, target, source);
         _view.Show(plan, target);
-        RestorePlanView.RequireSpace(plan, target);
+        await _view.RequireSpaceAsync(plan, target, cancel);
         if (options.IsDryRun)
         {
             _view.ShowRemarks(plan);
@@ -99,7 +99,9 @@ internal sealed class SnapshotRestore(
     private bool NeedsConfirmation(List<RestoreNode> plan) =>
         options is { IsConfirmed: false, Replaces: true }
         && (options.DiscardsNewer || (session.Terminal.InputIsTerminal && !session.Options.Batch))
-        && plan.Exists(node => IsCopied(node.Item.Action) && node.Item.Live != 0);
+        && plan.Exists(node =>
+            (IsCopied(node.Item.Action) && node.Item.Live != 0) || node.Item.Action == RestoreAction.Remove
+        );
 
     private int Finish(List<RestoreNode> plan, RestoreRun run, string target, int unchanged)
     {
@@ -153,6 +155,11 @@ internal sealed class SnapshotRestore(
     private async Task RunStepAsync(RestoreNode node, RestoreAction action)
     {
         var client = session.Client.At(node.Parent!.Anchors);
+        if (action == RestoreAction.Remove)
+        {
+            await Steps.ApplyAsync(node, action);
+            return;
+        }
         if (action == RestoreAction.Create && node.Item.IsDirectory)
         {
             await MakeDirectoryAsync(client, node);

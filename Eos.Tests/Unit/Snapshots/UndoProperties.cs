@@ -35,14 +35,15 @@ public sealed class UndoProperties
             for (var round = 0; round < 6; round++)
             {
                 Change(8);
+                var closed = CloseChangedFile();
                 var before = ReadFiles();
-                var (output, isExact) = await RestoreAsync();
+                var (output, isExact) = await RestoreAsync(closed);
                 Eos.Now += TimeSpan.FromSeconds(2);
                 var after = ReadFiles();
 
                 foreach (var file in before.Where(file => file.Readers.Contains(file.Owner)))
                     Assert.True(IsAvailable(file, after), $"{file} is lost by:\n{output}");
-                foreach (var (file, old) in after.Join(before, one => one.Path, one => one.Path, (a, b) => (a, b)))
+                foreach (var (file, old) in PairByName(before, after))
                 {
                     var isAnnounced = isExact && Regex.IsMatch(output, @"^widen ", RegexOptions.Multiline);
                     var isOtherFile = output.Contains("backup-path=") || output.Contains($"{file.Path[..^2]} is kept");
@@ -53,6 +54,14 @@ public sealed class UndoProperties
                 }
             }
         });
+
+    /// <summary>Pairs each file with the one that had its name, or beside which it has just been restored.</summary>
+    private static IEnumerable<(Stored File, Stored Old)> PairByName(List<Stored> before, List<Stored> after) =>
+        from file in after
+        let isNew = !before.Exists(one => one.Path == file.Path)
+        let name = isNew ? Regex.Replace(file.Path, @" \(restored( \d+)?\)$", "") : file.Path
+        join old in before on name equals old.Path
+        select (file, old);
 
     private void Begin(int seed)
     {
@@ -93,9 +102,24 @@ public sealed class UndoProperties
         Eos.AddFilesystem(1);
     }
 
-    private async Task<(string Output, bool IsExact)> RestoreAsync()
+    /// <summary>Overwrites a file and makes it private, so that its old contents have more readers.</summary>
+    private string CloseChangedFile()
     {
-        var (uid, path) = (Pick(Root, Ann, Bob), Pick(PickPath(), Pick(Tops)));
+        if (ReadFiles().FindAll(file => !file.Path.Contains(' ')) is not [_, ..] files)
+            return PickPath();
+
+        var (path, _, owner, _) = Pick([.. files]);
+        _lab.Try(owner, $"recycle keep {path}");
+        if (Eos.Do(new OpenWrite(Eos.HeadOfAnother(owner), path, ++_size, true, null)) is Redirect opened)
+            Eos.Commit(opened, _size);
+        _lab.Try(owner, $"share close {path}");
+        Eos.Now += TimeSpan.FromSeconds(2);
+        return path;
+    }
+
+    private async Task<(string Output, bool IsExact)> RestoreAsync(string closed)
+    {
+        var (uid, path) = (Pick(Root, Ann, Bob), Pick(closed, PickPath(), Pick(Tops)));
         switch (_random.Next(5))
         {
             case 0:
@@ -106,7 +130,10 @@ public sealed class UndoProperties
                 return (await _restore.DefaultAsync(uid, path, new RestoreOptions { KeepsBoth = true }), false);
         }
 
-        var keys = _lab.Run(Root, "recycle ls --all").Records.Select(item => item["restore-key"]).ToArray();
+        var items = _lab.Run(Root, "recycle ls --all").Records;
+        var keys = items
+            .Where(item => path != closed || item["restore-path"] == path)
+            .Select(item => item["restore-key"]);
         var command = $"recycle restore {Pick([.. keys, "1"])} --parents --{Pick("replace", "keep-both", "force")}";
         var answer = _lab.Try(uid, command);
         return ($"{command}\n{(answer is Report report ? string.Join('\n', report.Lines) : answer)}", false);

@@ -1,7 +1,7 @@
 // Restores from the recycle bin and from snapshots. Whatever a restore replaces is kept, and the user is told where.
 import { askingAct, choose, confirm, notify } from "./actions.js";
-import { act, commandOf, read } from "./api.js";
-import { button, count, h, name, number, quiet, update } from "./dom.js";
+import { act, commandOf, previewOf, read } from "./api.js";
+import { button, count, h, name, number, quiet, sentences, update } from "./dom.js";
 import { refreshPanels } from "./panels.js";
 import { baseName, namesOf, parentOf } from "./paths.js";
 import { places } from "./places.js";
@@ -63,10 +63,15 @@ export function restoring(isForSeveral) {
 
 /** @param {string} path @param {string} key @param {() => void} done */
 export function restoreDialog(path, key, done) {
+    const plan = h("p.cost", { role: "status" });
+    previewOf("bin/restore", { key }).then((preview) => {
+        update(plan, name(preview ? sentences(preview.text) : ""));
+        plan.classList.toggle("caution", !!preview?.harmful);
+    });
     confirm({
         title: "Restore",
         about: path,
-        content: h("code.command", commandOf("bin/restore", { key })),
+        content: [plan, h("code.command", commandOf("bin/restore", { key }))],
         run: async () => {
             const { message } = await restoring(false)(key, path);
             notifyKept(`Restored ${baseName(message.match(/^success: restored path=(.*)$/m)?.[1] ?? path)}`, message);
@@ -156,11 +161,12 @@ function describePlan({ records, counts }, top) {
     return [
         list("create", "Adds", () => ""),
         list("replace", "Replaces", fateOf),
+        list("remove", "Makes room by removing", ({ kept }) => `It is kept ${kept}.`),
         list("skip", "Skips", (step) => name(step.warning)),
         counts.create || counts.replace
             ? quiet("Nobody gains access to a file. Newer files stay.")
             : quiet("There is nothing to add or replace."),
-        (counts.replace || counts.skip) && [
+        (counts.replace || counts.remove || counts.skip) && [
             choice("files/revert", "Replace the changed files", true),
             choice("files/revert-beside", "Keep both: restore them under another name", false),
         ],

@@ -1,0 +1,26 @@
+using System.Collections.Immutable;
+using System.Text.RegularExpressions;
+using Eos.Api;
+using Eos.Namespace;
+
+namespace Eos.Operations;
+
+/// <summary>
+/// Recognizes the files in the bin that were replaced, and not deleted. Their successor may have been closed and
+/// renamed since, so they return private unless a file with their name says who may read them.
+/// </summary>
+internal static partial class EarlierStates
+{
+    private const string Field = "replaced";
+
+    /// <param name="marks">The attributes that the file gets in the bin.</param>
+    public static ImmutableSortedDictionary<string, string> Mark(ImmutableSortedDictionary<string, string> marks) =>
+        TraceFlags.Set(marks, Field);
+
+    public static bool Contains(FileRecord file) =>
+        RecycleBin.Read<bool>(file.Attributes.GetValueOrDefault(RecycleNames.TraceKey, "{}"), Field)
+        || NameUpToFormat9().IsMatch(file.Attributes.GetValueOrDefault(RecycleNames.PathKey, ""));
+
+    [GeneratedRegex(@"\.replaced-\d{8}-\d{6}(\.[^./]*)?$")]
+    private static partial Regex NameUpToFormat9();
+}
