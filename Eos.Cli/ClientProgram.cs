@@ -8,7 +8,12 @@ internal static class ClientProgram
 {
     /// <param name="hint">Returns a notice to print when a command connects, or null for no notice.</param>
     /// <param name="moreHelp">Text to print after the output of the command.</param>
-    public static Task<int> RunAsync(string[] args, Func<GlobalOptions, string?>? hint = null, string moreHelp = "")
+    public static Task<int> RunAsync(
+        string[] args,
+        Func<GlobalOptions, string?>? hint = null,
+        string moreHelp = "",
+        IBackupMounts? mounts = null
+    )
     {
         Connection.Preload();
         var output = StandardOutput.ForCurrentProcess();
@@ -17,13 +22,18 @@ internal static class ClientProgram
 
         async Task<int> RunCommandAsync()
         {
-            var code = await RunAsync(terminal, args, hint);
+            var code = await RunAsync(terminal, args, hint, mounts);
             await terminal.Out.WriteAsync(moreHelp);
             return code;
         }
     }
 
-    private static async Task<int> RunAsync(Terminal terminal, string[] args, Func<GlobalOptions, string?>? hint)
+    private static async Task<int> RunAsync(
+        Terminal terminal,
+        string[] args,
+        Func<GlobalOptions, string?>? hint,
+        IBackupMounts? mounts
+    )
     {
         using var stopping = new CancellationTokenSource();
         var session = new Session(
@@ -39,6 +49,7 @@ internal static class ClientProgram
         )
         {
             UsesAccounts = true,
+            BackupMounts = mounts,
             Directory = WorkingDirectory.Load(WorkingDirectory.File),
         };
         Console.CancelKeyPress += (_, e) =>

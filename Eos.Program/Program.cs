@@ -13,4 +13,5 @@ if (args is ["help", var topic] && LocalCommands.Has(topic))
     return await LocalCommands.RunAsync(topic, ["--help"]);
 var hint = LocalInstanceDiscovery.ConfigureClient(Home.ForCurrentUser);
 var moreHelp = args is ["--help" or "-h" or "help"] ? $"\nMounting, and running nodes:\n{LocalCommands.Usage}" : "";
-return await ClientProgram.RunAsync(args is ["-h"] ? ["--help"] : args, hint, moreHelp);
+var mounts = OperatingSystem.IsLinux() && Environment.Is64BitProcess ? new BackupMounts(args) : null;
+return await ClientProgram.RunAsync(args is ["-h"] ? ["--help"] : args, hint, moreHelp, mounts);

@@ -143,6 +143,12 @@ groups:
         annotations:
           summary: "The metadata has not been backed up for two days"
           description: "Run eos backup, and set eos.backup.interval."
+      - alert: EosContentBackupOverdue
+        expr: time() - (max(eos_content_backup_overdue_seconds) > 0) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "The backup of the contents is overdue by {{ $value | humanizeDuration }}"
+          description: "Run eos backup status, and journalctl -u eos-backup on the node that makes it."
       - alert: EosBackupFailing
         expr: max(eos_backups_failing) > 0
         for: 10m

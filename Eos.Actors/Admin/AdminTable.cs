@@ -52,6 +52,7 @@ public static class AdminTable
         FsVerbs.All,
         DiskVerbs.All,
         NodeAdminVerbs.All,
+        BackupVerbs.All,
         FileVerbs.All,
         NsVerbs.All,
         RecycleVerbs.All,

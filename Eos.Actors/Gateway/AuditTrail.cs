@@ -132,6 +132,7 @@ internal sealed class AuditTrail(IActorRef? log)
             Administer { Noun: "recycle", Verb: "restore" } command => OfCommand("RESTORE", command),
             Administer { Noun: "recycle" or "file", Verb: "purge" } command => OfCommand("PURGE", command),
             Administer { Noun: "snapshot", Verb: "apply" or "replace" } command => OfCommand("RESTORE", command),
+            Administer { Noun: "backup", Verb: "stage" } command => OfCommand("RESTORE", command),
             Administer { Noun: "file", Verb: "grab" } command => OfCommand("RESTORE", command),
             Administer { Noun: "share", Verb: "add" or "open" or "resume" } command => OfCommand("SHARE", command),
             Administer { Noun: "share", Verb: "rm" or "close" or "leave" } command => OfCommand("UNSHARE", command),

@@ -22,6 +22,9 @@ internal sealed class Session(Terminal terminal, Func<GlobalOptions, EosClient> 
     /// <summary>Whether the names of the instance's own accounts are requested from the server.</summary>
     public bool UsesAccounts { get; init; }
 
+    /// <summary>Null if this program cannot mount.</summary>
+    public IBackupMounts? BackupMounts { get; init; }
+
     public Names Names => field ??= UsesAccounts ? names.With(new AccountNames(this)) : names;
     public IClock Clock { get; init; } = SystemClock.Instance;
 

@@ -76,6 +76,7 @@ public class FloorPlanTests
         "Eos.Mount/Restarts",
         "Eos.Mount/Logins",
         "Eos.Mount/Files",
+        "Eos.Mount/Backups",
         "Eos.Mount",
         // The combined executable.
         "Eos.Program/Local",

@@ -52,7 +52,9 @@ internal sealed record BackupNote(string Node, string Folder, long Made, string 
         if (age <= (newest is null ? Math.Min(2 * interval, MaxSecondsWithoutFirstBackup) : 2 * interval))
             yield break;
 
-        var text = newest is null ? "the metadata has no backup" : $"the newest backup is {FormatDuration(age)} old";
+        var text = newest is null
+            ? "the metadata has no backup"
+            : $"the newest metadata backup is {FormatDuration(age)} old";
         var reason = automatic.Find(note => note.Trouble.Length > 0) is { } failed ? $": {failed.Trouble}" : "";
         yield return new(
             HealthLevel.Warning,
@@ -69,7 +71,7 @@ internal sealed record BackupNote(string Node, string Folder, long Made, string 
         if (newest is not null)
         {
             var age = now.Seconds - newest.Made;
-            var text = $"the last good backup is {FormatDuration(age)} old";
+            var text = $"the last good metadata backup is {FormatDuration(age)} old";
             var interval = notes.Select(note => note.Interval).Where(seconds => seconds > 0).DefaultIfEmpty().Min();
             yield return interval > 0 && age > 2 * interval
                 ? new(
@@ -85,7 +87,7 @@ internal sealed record BackupNote(string Node, string Folder, long Made, string 
             yield return new(
                 HealthLevel.Warning,
                 "backup",
-                $"the last backup on {note.Node} failed: {note.Trouble}",
+                $"the last metadata backup on {note.Node} failed: {note.Trouble}",
                 $"Fix the cause, then run 'eos backup --node {note.Node}'."
             );
     }
@@ -103,7 +105,7 @@ internal sealed record BackupNote(string Node, string Folder, long Made, string 
             .Add("failure", Trouble);
     }
 
-    private static string FormatDuration(long seconds) =>
+    public static string FormatDuration(long seconds) =>
         seconds switch
         {
             < 120 => $"{Math.Max(0, seconds)} s",

@@ -56,6 +56,9 @@ internal sealed record HealthReport(
 
     public ImmutableArray<BackupNote> Backups { get; init; } = [];
 
+    /// <summary>Null if no backup of the contents has been attempted.</summary>
+    public ContentBackupNote? ContentBackup { get; init; }
+
     public ImmutableArray<MirrorView> Mirrors { get; init; } = [];
 
     /// <summary>The problems with bucket notifications and snapshots.</summary>

@@ -13,7 +13,11 @@ internal enum ShareKind
 
 /// <summary>Identifies a shared entry independently of its name.</summary>
 /// <param name="Id">A directory's id, or a file's <see cref="Api.AttributeKeys.ShareId"/>.</param>
-internal readonly record struct SharedEntry(bool IsFile, ulong Id);
+internal readonly record struct SharedEntry(bool IsFile, ulong Id)
+{
+    /// <summary>Stands for an entry that is still to be restored from a backup. No directory has this id.</summary>
+    public static readonly SharedEntry Unrestored = new(IsFile: false, 1UL << 61);
+}
 
 /// <summary>The stored record of a share.</summary>
 /// <param name="Owner">The uid of the user who shares. A share never gives more than this user has.</param>

@@ -4,14 +4,20 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>Gives a mirrored entry exactly the properties of its original at the other site.</summary>
+/// <summary>Gives an entry exactly the properties of its original, at another site or in a backup.</summary>
 internal static class MirrorRules
 {
     public static Decision Copy(DirectoryState s, TreeProtocol.CopyEntry c, Facts facts)
     {
         var (original, stamp) = (c.Original, c.StampAt(facts));
-        if (!TreeRules.IsMirror(c.Call.Caller))
-            return c.Refuse(Errno.NotPermitted, "only a mirror can copy entries");
+        if (c.Call.Caller is not { IsRoot: true, App: TreeRules.MirrorApp or TreeRules.RestoreApp })
+            return c.Refuse(Errno.NotPermitted, "only a mirror or a restore can copy entries");
+        if (original.LinkedBy.Length > 0 && HardLinkRules.FindLink(s, c.Name) is { } link)
+        {
+            var attributes = link.Attributes.SetItem(HardLinkRules.CreatorKey, original.LinkedBy);
+            return Decision.Accept(new FileMade(stamp, c.Name, link with { Attributes = attributes }), c.Done());
+        }
+
         if (c.Name.Length == 0)
         {
             var self = Apply(s.Self!, original.Properties);

@@ -17,6 +17,9 @@ internal static class TreeRules
     /// <summary>The application name that a mirror uses, as root, to change its tree.</summary>
     public const string MirrorApp = "eos-mirror";
 
+    /// <summary>The application name of a restore from a backup. Unlike a mirror, it changes trees as a user.</summary>
+    public const string RestoreApp = "eos-restore";
+
     private const string BinKey = "sys.recycle";
 
     public static bool IsMirror(Caller caller) => caller is { IsRoot: true, App: MirrorApp };

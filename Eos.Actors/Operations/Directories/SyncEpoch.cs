@@ -53,7 +53,9 @@ internal static class SyncEpoch
 
     /// <summary>Checks whether there has been an earlier epoch.</summary>
     public static bool IsRestored(OperationFacts facts) =>
-        facts.DeletionPause.Restores > 0 || CachedTermsOf(facts.Instance()).Length > 0;
+        facts.DeletionPause.Restores > 0
+        || BackupOrigins.Any(facts.Instance())
+        || CachedTermsOf(facts.Instance()).Length > 0;
 
     private static string CachedTermsOf(InstanceState state)
     {

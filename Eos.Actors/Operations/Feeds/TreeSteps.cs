@@ -18,23 +18,17 @@ internal sealed record StepDone(OpId Op, object? Value) : IFinal, INoSerializati
 internal sealed record MarkedPage(ImmutableArray<ChildEntry> Children, ImmutableArray<string> Links, string Next);
 
 /// <summary>
-/// The steps that the master's services perform in trees, addressed by directory id. They bypass workflows, versioning
-/// and the recycle bin. Each operation runs one step, which throws on failure.
+/// The steps that the master's services and restores from a backup perform in trees, addressed by directory id. They
+/// bypass workflows, versioning and the recycle bin. Each operation runs one step, which throws on failure.
 /// </summary>
 [Deletion(DeletionKind.Exempt, "Moves entries and adds delete markers, but removes no contents.")]
-internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, OperationFacts facts)
-    : Operation(head, Mirror, facts)
+internal sealed class TreeSteps(
+    Head head,
+    Func<TreeSteps, Task<object?>> step,
+    OperationFacts facts,
+    string app = TreeRules.MirrorApp
+) : Operation(head, new VirtualIdentity(Caller.Root with { App = app }, "root", "localhost", Proof.ClusterKey), facts)
 {
-    private static readonly VirtualIdentity Mirror = new(
-        Caller.Root with
-        {
-            App = TreeRules.MirrorApp,
-        },
-        "root",
-        "localhost",
-        Proof.ClusterKey
-    );
-
     public EntryDescriber Describer => DescriberOf(hasHistory: true);
 
     public UserBook Users => Facts.Users();

@@ -49,8 +49,14 @@ internal static class InstanceMeter
         Gauge("eos_service_on", "0: the service is switched off", report =>
             report.Services.Select(status => Measure(status.State == "off" ? 0 : 1, "service", status.Name))
         );
-        Gauge("eos_backup_time_seconds", "Unix time of the last successful backup; 0: never", report =>
+        Gauge("eos_backup_time_seconds", "Unix time of the last metadata backup; 0: never", report =>
             [new(report.Backups.Where(note => note.Folder.Length > 0).Select(note => note.Made).DefaultIfEmpty().Max())]
+        );
+        Gauge("eos_content_backup_time_seconds", "Unix time of the last backup of the contents; 0: never", report =>
+            [new(report.ContentBackup?.Made ?? 0)]
+        );
+        Gauge("eos_content_backup_overdue_seconds", "Unix time at which that backup is overdue; 0: never", report =>
+            [new(report.ContentBackup?.OverdueAt ?? 0)]
         );
         Gauge("eos_backups_failing", "Nodes whose last backup has failed", report =>
             [new(report.Backups.Count(note => note.Trouble.Length > 0))]

@@ -116,7 +116,8 @@ internal static class ConsoleRoutes
                 Warning = "Requests pause briefly while the leader changes.",
             },
             new(Post, "members/invite", "Add a node", "node token"),
-            new(Get, "backups", "List the last backup of each node", "backup ls"),
+            new(Get, "backups", "List the last metadata backup of each node", "backup ls"),
+            new(Get, "backups/contents", "Get the last backup of the contents", "backup status"),
             new(Post, "backups/make", "Back up now", "backup")
             {
                 Options = "--folder={backups?}",
@@ -185,7 +186,9 @@ internal static class ConsoleRoutes
             new(Get, "files/versions", "List previous versions of a file", "file versions", "{path}"),
             new(Post, "files/restore", "Restore the version", "file versions", "{path} {version}")
             {
-                Warning = "The file reverts to this version. Its current contents are kept as a new version.",
+                Warning =
+                    "The file reverts to this version. Its current contents are kept as a new version. It keeps its "
+                    + "owner, permissions and shares, so nobody gains or loses access.",
             },
             new(Get, "files/history", "List an entry's states in snapshots", "snapshot history", "{path}"),
             new(Post, "files/revert", "Restore from the snapshot", "snapshot restore", "{path} {snapshot}")
@@ -221,6 +224,10 @@ internal static class ConsoleRoutes
                 Warning = "The owner will no longer be able to restore it.",
             },
             new(Post, "bin/restore", "Restore", "recycle restore", "{key}") { Options = "-p --new-readers={readers?}" },
+            new(Get, "bin/restore/preview", "Get what a restore would do", "recycle restore", "{key}")
+            {
+                Options = "-p --replace --preview",
+            },
             new(Post, "bin/replace", "Restore, and replace what has the name", "recycle restore", "{key}")
             {
                 Options = "-p --replace --new-readers={readers?}",

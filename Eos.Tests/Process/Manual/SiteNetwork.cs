@@ -66,14 +66,15 @@ public sealed partial class SiteNetwork : IAsyncLifetime
     {
         foreach (Match user in Invitation().Matches(await FollowAsync(Guide.FirstDay, "Set up the instance")))
             Links[user.Groups[1].Value] = user.Groups[2].Value;
-        await RunAsync(
-            """
-            on host1 openssl x509 -in /var/lib/eos/authority.pem -out /mnt/ca.pem
-            three() { [ "$(admin fs ls -m | grep -c 'stat.active=online')" = 3 ]; }
-            soon three
-            for host in host1 host2 host3; do soon web https://$host:8445/minio/health/ready; done
-            """
-        );
+        await RunAsync("on host1 openssl x509 -in /var/lib/eos/authority.pem -out /mnt/ca.pem");
+        await AwaitNodesAsync();
+    }
+
+    /// <summary>Follows the guide without adding accounts. The laptop keeps the authority that it has.</summary>
+    public async Task SetUpNodesAsync()
+    {
+        await TypeAsync(Guide.Section(Guide.FirstDay, "Set up the instance").Where(line => !line.Contains(" add ")));
+        await AwaitNodesAsync();
     }
 
     public async Task DisposeAsync()
@@ -84,10 +85,12 @@ public sealed partial class SiteNetwork : IAsyncLifetime
     }
 
     /// <summary>Runs the administrator's commands under a heading, each on the machines named in its comment.</summary>
-    public async Task<string> FollowAsync(string page, string heading)
+    public Task<string> FollowAsync(string page, string heading) => TypeAsync(Guide.Section(page, heading));
+
+    private async Task<string> TypeAsync(IEnumerable<string> lines)
     {
         var printed = "";
-        foreach (var line in Guide.Section(page, heading))
+        foreach (var line in lines)
         foreach (
             var host in line.Contains("# on each")
                 ? ["host1", "host2", "host3"]
@@ -151,6 +154,15 @@ public sealed partial class SiteNetwork : IAsyncLifetime
 
         Task<string> NextLineAsync() => _shell.WaitForLine(_ => true, limit + TimeSpan.FromMinutes(1), script);
     }
+
+    private Task<string> AwaitNodesAsync() =>
+        RunAsync(
+            """
+            three() { [ "$(admin fs ls -m | grep -c 'stat.active=online')" = 3 ]; }
+            soon three
+            for host in host1 host2 host3; do soon web https://$host:8445/minio/health/ready; done
+            """
+        );
 
     private static bool CanMakeNamespaces() =>
         Child

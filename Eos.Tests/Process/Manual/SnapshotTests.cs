@@ -160,18 +160,4 @@ public sealed class SnapshotTests(SiteNetwork site) : IClassFixture<SiteNetwork>
             admin snapshot rm /eos/dev links
             """
         );
-
-    [SiteFact("restic")]
-    public async Task The_backup_guide_copies_a_snapshot_with_restic()
-    {
-        await site.FollowAsync(Guide.FirstDay, "Work as a user", "ann");
-        await site.RunAsync("echo secret >/etc/restic-password");
-        await site.FollowAsync(Guide.Backup, "Copy a snapshot with restic");
-        await site.RunAsync(
-            """
-            on host1 restic -r /srv/restic -p /etc/restic-password dump latest /mnt/nightly/home/ann/notes.txt >dumped
-            is 'notes of ann' "$(<dumped)"
-            """
-        );
-    }
 }

@@ -84,3 +84,19 @@ tests:
             exp_annotations:
               summary: The mirror /eos/bad could not copy 3 entries
               description: Run eos mirror status.
+
+  - name: an overdue backup of the contents
+    interval: 1m
+    input_series:
+      - { series: 'eos_content_backup_overdue_seconds{instance="a"}', values: 0x9 1200x19 9000x9 }
+    alert_rule_test:
+      - { alertname: EosContentBackupOverdue, eval_time: 5m }
+      - { alertname: EosContentBackupOverdue, eval_time: 19m }
+      - { alertname: EosContentBackupOverdue, eval_time: 31m }
+      - alertname: EosContentBackupOverdue
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: The backup of the contents is overdue by 5m 0s
+              description: Run eos backup status, and journalctl -u eos-backup on the node that makes it.

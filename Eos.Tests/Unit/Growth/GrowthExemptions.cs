@@ -7,7 +7,7 @@ internal static class GrowthExemptions
     private const string Changes = """
         access allow, ban, rm, set, stallhosts, unallow, unban
         backup
-        backup verify
+        backup adopt, forget, load, report, stage, verify, versions
         config export, load, replicas, reset
         console link, login, logout
         convert config, file
@@ -56,7 +56,7 @@ internal static class GrowthExemptions
 
     /// <summary>These commands report on nodes, disks, sessions or counters, and read no directory.</summary>
     private const string NodeReports = """
-        backup ls
+        backup ls, scope, status
         debug get
         encryption status
         fs status
@@ -90,16 +90,17 @@ internal static class GrowthExemptions
         network status
         ns behaviour, mutex
         permissions compare
-        preview handover, home, open, quota, revoke
+        preview handover, home, open, quota, restore, revoke
         route ls
         s3 trust
         share link
-        snapshot check, compare
+        snapshot check, compare, fits
         webhook ls
         """;
 
     /// <summary>These commands read one page of an index for each part, and need real disks to fill it.</summary>
     private const string IndexPages = """
+        backup accounts, list
         fs dumpmd, risk
         fsck strays
         health files
@@ -108,7 +109,7 @@ internal static class GrowthExemptions
 
     /// <summary>These pages show one of the reports above, or only repeat a measured command.</summary>
     private const string ReportPages = """
-        /backups /bans /busiest /disks /health /health/files /health/log /load/day /load/hour /mappings /members
+        /backups /backups/contents /bans /busiest /disks /health /health/files /health/log /load/day /load/hour /mappings /members
         /mirrors /s3/trust /services /services/status /session /session/clients /session/methods /spaces /upgrade
         /bin/empty/preview /bin/purged /credentials/revoke/preview
         """;
@@ -117,7 +118,7 @@ internal static class GrowthExemptions
     private const string EntryPages = """
         /files/archive /files/contents /files/info /files/object-versions /files/search /files/versions
         /bin/purge/preview /bins/purge/preview /quota/set/preview /teams/remove/preview /users/remove/preview
-        /files/revert/plan /shares/private
+        /bin/restore/preview /files/revert/plan /shares/private
         """;
 
     /// <summary>These services work disk by disk; <c>LargeViewTests</c> measures how they plan.</summary>

@@ -4,15 +4,20 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>The <c>backup</c> command, which creates, lists and verifies metadata backups.</summary>
+/// <summary>The <c>backup</c> command, for backups of the metadata and of the contents.</summary>
 internal static class BackupCommand
 {
     public static Command Build(Session session)
     {
         var command = new Command("backup", "Back up the metadata, verify the backup and delete the oldest backups.")
         {
-            Reports.Verb(session, "backup", "ls", "List the last successful backup and the last failure of each node."),
-            Job(session, new Command("verify", "Verify all of a node's backups in a directory."), "verify"),
+            Reports.Verb(session, "backup", "ls", "List the last metadata backup and the last failure of each node."),
+            Job(session, new Command("verify", "Verify all of a node's metadata backups in a directory."), "verify"),
+            BackupRunCommand.Build(session),
+            Reports.Verb(session, "backup", "status", "Show the last backup of the contents."),
+            Reports.Verb(session, "backup", "forget", "Stop expecting backups of the contents."),
+            BackupRestoreCommand.Build(session),
+            RestoreAccountsCommand.Build(session),
         };
         command.Add(
             new Option<int>("--keep")
