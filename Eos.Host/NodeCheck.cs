@@ -168,7 +168,7 @@ internal sealed class NodeCheck(HostOptions options, TextWriter output)
 
     private string CheckNewDisk(string disk, IReadOnlyList<string> all)
     {
-        DiskPaths.Check(disk, all);
+        DiskPaths.Check(disk, all, options.Data);
         var mount = MountOf(disk);
         if (mount == "/")
             Print("warning", "disk", $"{disk} is on the root filesystem; is its disk mounted?");

@@ -8,10 +8,17 @@ internal static class DiskPaths
 {
     public static string Normalize(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
 
-    /// <summary>Checks a path without changing it.</summary>
+    /// <summary>
+    /// Checks a path without changing it. The directory must exist, because one that is created below an unmounted
+    /// mount point would be on the root filesystem.
+    /// </summary>
     /// <param name="others">The node's other disks.</param>
+    /// <param name="data">
+    /// The data folder of a node that is starting, or null. A disk in it or beside it may be missing, because it
+    /// shares the storage that the data folder was given, as in a container with one volume.
+    /// </param>
     /// <exception cref="EosException">The path can't be used as a disk.</exception>
-    public static void Check(string path, IEnumerable<string> others)
+    public static void Check(string path, IEnumerable<string> others, string? data = null)
     {
         if (others.FirstOrDefault(other => IsBelow(path, other) || IsBelow(other, path)) is { } nested)
             throw new EosException(
@@ -19,13 +26,15 @@ internal static class DiskPaths
                 $"the disks {path} and {nested} are nested; one must not contain the other"
             );
         if (File.Exists(path))
-            throw new EosException(Errno.NotADirectory, $"the disk {path} is not a folder: specify its mount point");
+            throw new EosException(Errno.NotADirectory, $"the disk {path} is not a folder: specify a folder on it");
         RequireUnlocked(path);
-        var there = Directory.Exists(path) ? path : Path.GetDirectoryName(path)!;
+        var parent = Path.GetDirectoryName(path);
+        var mayBeCreated = data is not null && (parent == data || parent == Path.GetDirectoryName(data));
+        var there = mayBeCreated && !Directory.Exists(path) ? parent! : path;
         if (!Directory.Exists(there))
             throw new EosException(
                 Errno.NoEntry,
-                $"the folder {there} for the disk {path} does not exist: is it mounted?"
+                $"the folder {there} does not exist: mount the disk, and then create the folder on it"
             );
         CheckWritable(there);
         if (there != path || StoreCheck.LabelOf(path) is not null)

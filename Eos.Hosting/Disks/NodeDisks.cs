@@ -87,7 +87,9 @@ internal sealed class NodeDisks(
 
     /// <summary>Adds an empty disk, or a disk with this instance's label, as a filesystem.</summary>
     /// <exception cref="EosException">The disk is rejected, or the instance does not respond.</exception>
-    public async Task<FsId> AddAsync(string path, CancellationToken cancel)
+    public Task<FsId> AddAsync(string path, CancellationToken cancel) => AddAsync(path, isStarting: false, cancel);
+
+    private async Task<FsId> AddAsync(string path, bool isStarting, CancellationToken cancel)
     {
         await _changeLock.WaitAsync(cancel);
         try
@@ -102,7 +104,8 @@ internal sealed class NodeDisks(
                     Errno.Exists,
                     $"{path} has the label of filesystem {id}, which this node serves"
                 );
-            DiskPaths.Check(path, known.Select(disk => disk.Path).Append(Path.Combine(folder.Path, "fst")));
+            var others = known.Select(disk => disk.Path).Append(Path.Combine(folder.Path, "fst"));
+            DiskPaths.Check(path, others, isStarting ? folder.Path : null);
             if (label is null) // A disk that has files is added read-only, so that it can be drained.
                 RequireEncryption(path);
             StableStorage.CreateFolder(path);
@@ -141,7 +144,7 @@ internal sealed class NodeDisks(
     {
         try
         {
-            await AddAsync(path, cancel);
+            await AddAsync(path, isStarting: true, cancel);
         }
         catch (EosException e) when (e.Why is Errno.TryAgain or Errno.NoNetwork or Errno.TimedOut)
         {

@@ -81,7 +81,8 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
         foreach (var disk in disks)
             DiskPaths.Check(
                 disk,
-                disks.Concat(record.Disks.Where(d => !d.IsRemoved).Select(d => d.Path)).Append(FstFolder)
+                disks.Concat(record.Disks.Where(d => !d.IsRemoved).Select(d => d.Path)).Append(FstFolder),
+                folder.Path
             );
 
         if (joins)

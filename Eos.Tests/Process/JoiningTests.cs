@@ -23,6 +23,8 @@ public sealed class JoiningTests : IAsyncLifetime
         await _first.StartAsync();
         var token = (await SucceedsAsync(_first, "node", "token")).Trim();
         var forged = token[..^4] + (token.EndsWith("AAAA", StringComparison.Ordinal) ? "BBBB" : "AAAA");
+        Directory.CreateDirectory(_store.Of("/data1"));
+        Directory.CreateDirectory(_store.Of("/data2"));
         string[] join =
         [
             "server",

@@ -61,6 +61,7 @@ public sealed class EncryptedDiskTests : IAsyncLifetime
         await StartAsync("eos.fst.filesystems=0", $"eos.node.disks=[\"{disk}\"]");
         await PutAsync("/eos/dev/small", "packed");
         await PutAsync("/eos/dev/large", new string('x', 3 << 20));
+        Directory.CreateDirectory(mountPoint);
         await MustAsync($"fs add node1 {mountPoint}");
         await UntilAsync("fs ls -m 2", "stat.active=online");
         await _node.StopAsync();
@@ -108,7 +109,8 @@ public sealed class EncryptedDiskTests : IAsyncLifetime
 
         await RestartAsync([.. onDisk, $"eos.node.encrypted-paths=[\"{plain}\"]"]);
         await MustAsync("encryption require");
-        (await RunAsync($"fs add node1 {_disk.Of("other")}")).MustBe(Errno.NotPermitted, "is not encrypted");
+        var other = Directory.CreateDirectory(_disk.Of("other")).FullName;
+        (await RunAsync($"fs add node1 {other}")).MustBe(Errno.NotPermitted, "is not encrypted");
         (await RunAsync($"backup --folder {_disk.Of("backups")}")).MustBe(Errno.InputOutput, "is not encrypted");
         Assert.False(Path.Exists(_disk.Of("other")) || Path.Exists(_disk.Of("backups")));
         await MustAsync("config reset");

@@ -26,6 +26,7 @@ public sealed class EncryptedInstanceTests : IAsyncLifetime
         await MustAsync(_first, "backup --folder /backup");
         await MustAsync(_first, "encryption require");
 
+        Directory.CreateDirectory(_second.Of("/data1"));
         var join =
             $"server --init --host host2 --roles fst --disk /data1 --join {await MustAsync(_first, "node token")}";
         (await RunAsync(_second, join)).MustBe(Errno.NotPermitted, "var/lib/eos is not encrypted");

@@ -20,6 +20,7 @@ public sealed class ContainerStartTests : IAsyncLifetime
             first() { eos --socket /mnt/host1/socket "$@"; }
             shows() { first "${@:2}" | grep -E "$1"; }
 
+            mkdir -p host{1,2}/srv/disk
             echo "akka.remote.embedded.client-key = \"$(openssl rand -hex 32)\"" >keytab
             install -D -m 600 /dev/null host1/lib/eos/keytab
             EOS_KEYTAB_FILE=/mnt/keytab start host1 &
@@ -29,7 +30,7 @@ public sealed class ContainerStartTests : IAsyncLifetime
             (EOS_JOIN_SOCKET=/mnt/host1/socket start host2 --init)
             soon shows 'host2.*candidate' qdb ls
             sed -i 's/"token": "[^"]*"/"token": null/' host2/lib/eos/node.json
-            mkdir -p host2/srv/disk; echo reserved >host2/srv/disk/.eosfsuuid
+            echo reserved >host2/srv/disk/.eosfsuuid
             EOS_JOIN_SOCKET=/mnt/host1/socket start host2 &
             soon shows 'candidate +up-to-date' qdb ls
             soon shows 'uuid=reserved' fs ls -m
