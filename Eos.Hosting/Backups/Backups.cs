@@ -152,7 +152,14 @@ internal sealed class Backups(
             throw new EosException(Errno.Invalid, "--keep needs a folder: the data disks keep the last two backups");
         if (order.Verb == "verify")
             return () => Task.FromResult(Verify(diskWriter.ListLocal(), DiskBackups.FolderName));
-        return MakeOnDisksAsync;
+        return async () =>
+        {
+            var answer = await MakeOnDisksAsync();
+
+            // The node has no backup folder, so a failure there came from an earlier command, which this one replaces.
+            await UpdateStatusAsync(FolderRow, note => note with { Trouble = "" });
+            return answer;
+        };
     }
 
     private Instant NewestScheduled()
