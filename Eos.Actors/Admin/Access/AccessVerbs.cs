@@ -39,6 +39,8 @@ internal static class AccessVerbs
         };
         if (name is null)
             return InvalidArgument($"no such {kind}: '{typed}'");
+        if ((list, kind, isAdded) is ("ban", "user", true) && LastAdministrator.Protect(f, name) is { } lockout)
+            return lockout;
         var key = $"{list}:{kind}:{name}";
         return Change(
             now =>

@@ -24,13 +24,18 @@ internal static class UserVerbs
         ManagementVerb("user", "set", Set),
         ManagementVerb("user", "invite", f => WithUser(f, user => Invite(f, user))),
         ManagementVerb("user", "disable", f =>
-            AffectedKeys.OfDisabledUser(f, Update(f, user => user with { IsDisabled = true, AwaitsPromotion = false }))
+            LastAdministrator.Protect(f, f.Word(0))
+            ?? AffectedKeys.OfDisabledUser(
+                f,
+                Update(f, user => user with { IsDisabled = true, AwaitsPromotion = false })
+            )
         ),
         ManagementVerb("user", "enable", f =>
             Update(f, user => user with { IsDisabled = false, AwaitsPromotion = false })
         ),
         ManagementVerb("user", "rm", f =>
-            FormerAccount.RemoveUser(
+            LastAdministrator.Protect(f, f.Word(0))
+            ?? FormerAccount.RemoveUser(
                 f,
                 WithUser(f, user =>
                     CredentialVerbs.Read(f, user.Uid, all =>
