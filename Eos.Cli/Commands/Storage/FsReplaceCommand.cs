@@ -9,6 +9,10 @@ namespace Eos.Cli.Commands;
 internal static class FsReplaceCommand
 {
     private const int MaxPolls = 100;
+
+    /// <summary>How many polls a filesystem gets to notice that its disk was exchanged a moment ago.</summary>
+    private const int PollsToNotice = 15;
+
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     public static Command Build(Session session)
@@ -17,7 +21,7 @@ internal static class FsReplaceCommand
         var path = new Argument<string?>("path")
         {
             Arity = ArgumentArity.ZeroOrOne,
-            Description = "The mount point of the new disk on the same node (default: that of the old disk).",
+            Description = "An empty directory on the new disk, on the same node (default: that of the old disk).",
         };
         var command = new Command("replace", "Replace a filesystem's disk with an empty one and rebuild its files.")
         {
@@ -61,9 +65,38 @@ internal static class FsReplaceCommand
         );
     }
 
+    /// <exception cref="EosException">EBUSY if the filesystem still has its disk, and the disk works.</exception>
+    private static async Task RequireBrokenAsync(Session session, FsView old, CancellationToken cancel)
+    {
+        if (!Works(old))
+            return;
+
+        await session.Client.AdministerAsync("fs", "boot", [$"{old.Id}"], null, cancel);
+        using var timer = new PeriodicTimer(PollInterval);
+        for (var polls = 0; polls < PollsToNotice && await timer.WaitForNextTickAsync(cancel); polls++)
+        {
+            var now = await FindAsync(session, old.Id, cancel);
+            if (now.Report.Health.Error != Errno.None)
+                return;
+        }
+        throw new EosException(
+            Errno.Busy,
+            $"filesystem {old.Id} still has its disk, so nothing was replaced; give a directory on the new disk, "
+                + "or mount that disk in place of the old one"
+        );
+
+        static bool Works(FsView fs) =>
+            fs
+                is {
+                    Active: Activity.Online,
+                    Report.Health: { Boot: FstProtocol.BootStatus.Booted, Error: Errno.None }
+                };
+    }
+
     /// <summary>Labels the new disk, waits for it to boot, and re-enables the filesystem if it was retired.</summary>
     private static async Task RelabelAsync(Session session, FsView old, CancellationToken cancel)
     {
+        await RequireBrokenAsync(session, old, cancel);
         await session.Client.AdministerAsync("fs", "boot", [$"{old.Id}"], [new("replaced", "")], cancel);
         using var timer = new PeriodicTimer(PollInterval);
         var now = old;
