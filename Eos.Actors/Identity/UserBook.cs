@@ -12,6 +12,8 @@ public sealed class UserBook
     /// <summary>The offset that is added to a uid to get the private gid of a user without a group.</summary>
     private const uint PrivateGidOffset = 1 << 30;
 
+    private const string TeamSuffix = "(team)";
+
     public static readonly UserBook Empty = Parse("", "");
 
     private readonly ImmutableDictionary<string, (uint Uid, uint Gid)> _users;
@@ -121,7 +123,13 @@ public sealed class UserBook
         Accounts.User(uid) is { IsRemoved: true } former ? $"{former.Name}(removed)" : KeyOwner(uid);
 
     /// <summary>Returns the name of a user, or <c>NAME(team)</c> for the uid of a team's keys.</summary>
-    internal string KeyOwner(uint uid) => Accounts.TeamOfKeyUid(uid) is { } team ? $"{team.Name}(team)" : User(uid);
+    internal string KeyOwner(uint uid) => Accounts.TeamOfKeyUid(uid) is { } team ? team.Name + TeamSuffix : User(uid);
+
+    /// <summary>Returns the uid for a result of <see cref="KeyOwner"/>, or null if the name is unknown.</summary>
+    internal uint? UidOfKeyOwner(string name) =>
+        name.EndsWith(TeamSuffix, StringComparison.Ordinal)
+            ? Accounts.Team(name[..^TeamSuffix.Length])?.KeyUid
+            : Uid(name);
 
     /// <inheritdoc cref="User"/>
     public string Group(uint gid) =>

@@ -94,6 +94,7 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
             );
             if (limited is not Done)
                 return limited;
+            _lines.AddRange(QuotaUnits.Check(admin).Select(warning => $"warning: {warning}"));
             InvalidateCachedPath(path, path.Names.Length);
         }
         if (found is not null)

@@ -104,7 +104,7 @@ internal static class IoStatistics
     /// <summary>Returns the name for a uid or gid, unless <c>-n</c> requests numeric ids.</summary>
     public static string NameOf(AdminFacts f, string kind, string id) =>
         f.Has("n") || !uint.TryParse(id, CultureInfo.InvariantCulture, out var number) ? id
-        : kind == TrafficKey.User ? f.Users.User(number)
+        : kind == TrafficKey.User ? f.Users.KeyOwner(number)
         : kind == TrafficKey.Group ? f.Users.Group(number)
         : id;
 

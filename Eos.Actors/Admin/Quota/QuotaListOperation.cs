@@ -175,9 +175,9 @@ internal sealed class QuotaListOperation(AdminFacts admin, bool isPersonal, Oper
                 usage += default(Usage) with { Physical = excess, Logical = layout.LogicalOf(excess) };
                 var limit = node.Book.Limits.GetValueOrDefault(subject);
                 var row = Row(kind.Key, isProject ? "project" : NameOf(subject), path, usage, limit, layout);
-                yield return ShowsCharges
-                    ? row.Add("buckets", QuotaNode.Empty.UsageOf(subject, buckets).Physical).Add("excess", excess)
-                    : row;
+                if (ShowsCharges)
+                    row = row.Add("buckets", QuotaNode.Empty.UsageOf(subject, buckets).Physical).Add("excess", excess);
+                yield return ShowsCharges && isProject ? AddExemptions(row, node.Book, directory) : row;
                 if (isProject)
                     continue;
                 all = all + usage;
@@ -187,6 +187,17 @@ internal sealed class QuotaListOperation(AdminFacts admin, bool isPersonal, Oper
             if (count > 0 && !isPersonal && !IsPage && !admin.Has("u") && !admin.Has("g") && Caller.IsPrivileged)
                 yield return Row(kind.Key, "ALL", path, all, limits, layout);
         }
+    }
+
+    /// <summary>
+    /// Adds to the project's row the number of users and groups whose own limits take its place, and whether that
+    /// includes the user or team that the directory is for.
+    /// </summary>
+    private AdminRecord AddExemptions(AdminRecord row, QuotaNode node, string directory)
+    {
+        var isReplaced = Quota.HolderOf(directory) is { } holder && QuotaRules.IsExemptFromProject(node, holder.Owner);
+        return row.Add("exempt", (ulong)node.Limits.Keys.Count(subject => subject != QuotaSubject.Project))
+            .Add("replaced", isReplaced ? 1ul : 0);
     }
 
     private bool IsWanted(QuotaSubject subject)
@@ -202,7 +213,7 @@ internal sealed class QuotaListOperation(AdminFacts admin, bool isPersonal, Oper
 
     private string NameOf(QuotaSubject subject) =>
         admin.Has("n") ? subject.Id.ToString(System.Globalization.CultureInfo.InvariantCulture)
-        : subject.Kind == QuotaKind.User ? admin.Users.User(subject.Id)
+        : subject.Kind == QuotaKind.User ? admin.Users.KeyOwner(subject.Id)
         : admin.Users.Group(subject.Id);
 
     private static AdminRecord Row(

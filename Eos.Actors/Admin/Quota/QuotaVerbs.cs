@@ -172,7 +172,7 @@ internal static class QuotaVerbs
 
     internal static QuotaSubject? Subject(AdminFacts f) =>
         f.Has("u")
-            ? f.Users.Uid(f.Option("u")) is { } uid
+            ? f.Users.UidOfKeyOwner(f.Option("u")) is { } uid
                 ? new QuotaSubject(QuotaKind.User, uid)
                 : null
             : f.Users.Gid(f.Option("g")) is { } gid

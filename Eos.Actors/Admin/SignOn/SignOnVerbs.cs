@@ -54,6 +54,7 @@ internal static class SignOnVerbs
         return new AlterInParts(
             now => FollowBoundUsers(StorePolicy(f, groups, now), now),
             $"success: members of {TeamLinks.Describe(groups)} get an account at their first sign-on"
+                + string.Concat(QuotaUnits.Check(f).Select(warning => $"; {warning}"))
         );
 
         bool IsInvalidLimit(string option) => f.Has(option) && ByteCount.Parse(f.Option(option)) is not > 0;

@@ -135,6 +135,10 @@ public static class QuotaRules
         return subjects;
     }
 
+    /// <summary>Checks whether a limit of the user or the group takes the place of the project's.</summary>
+    internal static bool IsExemptFromProject(QuotaNode node, Api.Owner owner) =>
+        SubjectsOf(node, owner) is [_, ..] subjects && !subjects.Contains(QuotaSubject.Project);
+
     public static ShareSaid AskShare(DirectoryState s, AskShare q)
     {
         var share = default(Usage);

@@ -210,17 +210,14 @@ internal sealed class QuotaCensus
         var use = HistoryUse.OfBin(charged.WithHistory(limited));
         Mark(_oversized, holder, use.Excess > 0);
         Mark(_withoutQuota, holder, use.Held < bin.Physical);
-        Mark(_full, holder, charged.Limits.Keys.Any(IsReached));
+        Mark(_full, holder, QuotaRules.SubjectsOf(charged, holder.Owner).Exists(IsReached));
 
         bool IsReached(QuotaSubject subject)
         {
             var limit = charged.Limits[subject];
             var used = charged.UsageOf(subject, usage);
-            return subject.Includes(holder.Owner)
-                && (
-                    QuotaRules.IsNearlyReached(used.Physical + HistoryUse.ExcessOf(charged, subject), limit.Volume)
-                    || QuotaRules.IsNearlyReached(used.Files, limit.Inodes)
-                );
+            return QuotaRules.IsNearlyReached(used.Physical + HistoryUse.ExcessOf(charged, subject), limit.Volume)
+                || QuotaRules.IsNearlyReached(used.Files, limit.Inodes);
         }
     }
 
