@@ -65,7 +65,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Node {{ $labels.node }} is offline"
-          description: "Start the node. If it is permanently lost, run eos node forget."
+          description: "Start the node. If it is permanently lost, run eos node replace."
       - alert: EosNoMetrics
         expr: absent(eos_health)
         for: 5m
@@ -107,7 +107,10 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Space {{ $labels.space }} has {{ $value | humanizePercentage }} left"
-          description: "Add disks, or remove files."
+          description: >-
+            {{ range query "max by (kind) (eos_held_bytes)" | sortByLabel "kind" -}}
+            {{ .Labels.kind | title }} hold {{ .Value | humanize }}B. {{ end -}}
+            Add disks, or run eos df for the steps that free space.
       - alert: EosDrainStuck
         expr: max by (state) (eos_drains{state=~"stalling|expired|failed"}) > 0
         for: 10m

@@ -15,7 +15,16 @@ public static class LayoutWarning
         if (refusal is not null)
             return FormatWarning(refusal.Text);
         var request = PlacementRequest.For(choice.Space, choice.Layout, 0, 0) with { Group = choice.Group };
-        return Explain(request, candidates);
+        return ExplainForUploads(request, candidates);
+    }
+
+    /// <summary>Also warns if uploads with the layout would not survive the failure of a node.</summary>
+    internal static string ExplainForUploads(PlacementRequest request, IReadOnlyCollection<Candidate> candidates)
+    {
+        var warning = Explain(request, candidates);
+        return warning.Length == 0 && UploadOutlook.DependsOnOneNode(request, candidates)
+            ? UploadOutlook.DescribeRisk(request)
+            : warning;
     }
 
     /// <inheritdoc cref="Explain(LayoutQuestion, IReadOnlyCollection{Candidate})"/>

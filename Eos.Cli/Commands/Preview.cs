@@ -10,11 +10,22 @@ namespace Eos.Cli.Commands;
 /// <param name="verb">The verb of the gateway's <c>preview</c> command.</param>
 internal sealed class Preview(Session session, string verb, string description)
 {
+    private const string StopsUploads = "Only show whether uploads would stop.";
+
     private readonly Option<bool> _only = Symbols.Flag("--preview", description);
     private readonly Option<bool> _yes = Symbols.Flag("--yes", "Skip the preview and its question.");
 
     /// <summary>Whether a terminal also shows a harmless outcome.</summary>
     private bool IsAlwaysShown { get; init; }
+
+    /// <summary>Whether the command prints the same warning itself, so that only a question needs the preview.</summary>
+    private bool IsOnlyForQuestion { get; init; }
+
+    /// <summary>The arguments that precede those of the command.</summary>
+    private string[] Prefix { get; init; } = [];
+
+    /// <summary>Whether the last call of <see cref="ShowAsync"/> has printed warnings.</summary>
+    public bool HasWarned { get; private set; }
 
     private bool IsInteractive => session.Terminal.InputIsTerminal && !session.Options.Batch;
 
@@ -33,6 +44,15 @@ internal sealed class Preview(Session session, string verb, string description)
     public static Preview OfReplicas(Session session) =>
         new(session, "replicas", "Only show the quotas and disks that the new replicas would fill.");
 
+    /// <summary>Creates the preview of a command that configures filesystems, nodes, groups or spaces.</summary>
+    public static Preview OfStorage(Session session, string noun, string verb) =>
+        new(session, "storage", StopsUploads) { Prefix = [noun, verb] };
+
+    public static Preview OfRestart(Session session) => new(session, "restart", StopsUploads);
+
+    public static Preview OfLayout(Session session) =>
+        new(session, "layout", StopsUploads) { IsOnlyForQuestion = true };
+
     public void AddTo(Command command)
     {
         command.Options.Add(_only);
@@ -49,12 +69,13 @@ internal sealed class Preview(Session session, string verb, string description)
         CancellationToken cancel
     )
     {
+        HasWarned = false;
         if (parsed.GetValue(_only))
         {
             Reports.Print(session, form, await ReadAsync());
             return false;
         }
-        if (parsed.GetValue(_yes))
+        if (parsed.GetValue(_yes) || (IsOnlyForQuestion && !IsInteractive))
             return true;
 
         Report report;
@@ -69,6 +90,7 @@ internal sealed class Preview(Session session, string verb, string description)
         }
 
         var isHarmful = report.Records[0].ValueOf("harmful") == "1";
+        HasWarned = isHarmful;
         if (isHarmful || (IsAlwaysShown && IsInteractive))
             Reports.WriteLines(
                 session.Terminal.Error,
@@ -79,6 +101,6 @@ internal sealed class Preview(Session session, string verb, string description)
         return true;
 
         async Task<Report> ReadAsync() =>
-            await session.Client.AdministerAsync("preview", verb, arguments, options, cancel);
+            await session.Client.AdministerAsync("preview", verb, [.. Prefix, .. arguments], options, cancel);
     }
 }

@@ -131,11 +131,15 @@ internal static class Reports
                     await Task.Delay(TimeSpan.FromMilliseconds(200), cancel);
                     report = await session.Client.AdministerAsync(noun, verb, arguments, options, cancel);
                 }
+                if (preview is { HasWarned: true })
+                    report = report with { Lines = report.Lines.RemoveAll(IsWarning) };
                 Print(session, form, report with { Lines = report.Lines.RemoveAll(IsFailure) });
                 return PrintErrors(session, report) == 0 ? 0 : (int)Errno.InputOutput;
             }
         );
     }
+
+    private static bool IsWarning(string line) => line.StartsWith("warning: ", StringComparison.Ordinal);
 
     private static IEnumerable<string> ArgumentsOf(ParseResult parsed, Argument[] operands) =>
         operands.SelectMany(operand => parsed.GetResult(operand)?.Tokens.Select(token => token.Value) ?? []);

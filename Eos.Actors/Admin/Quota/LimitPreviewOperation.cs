@@ -49,6 +49,7 @@ internal sealed class LimitPreviewOperation(
         if (_error is not null)
             return;
 
+        _lines.AddRange(QuotaUnits.Check(admin));
         var wasEnforced = IsEnforced(node, place.Record);
         if (!wasEnforced && !admin.Has("enforce"))
             return;
@@ -59,6 +60,8 @@ internal sealed class LimitPreviewOperation(
         {
             Node = node.Book.WithLimit(subject, new(volume ?? old.Volume, inodes ?? old.Inodes)),
         };
+        if (!node.Book.Limits.ContainsKey(subject) && changed.Node.Limits.ContainsKey(subject))
+            DescribeExemption(subject, state);
         Compare(wasEnforced ? state : state with { Node = QuotaNode.Empty }, changed);
     }
 
@@ -78,6 +81,9 @@ internal sealed class LimitPreviewOperation(
     /// <summary>Adds the replicas that files would get. Full disks come first, since they concern everybody.</summary>
     public async Task AddReplicasAsync(int replicas)
     {
+        var request = new PlacementRequest(Facts.Settings.Usual.Space, replicas, 0, 0);
+        if (LayoutWarning.ExplainForUploads(request, Facts.Candidates) is { Length: > 0 } warning)
+            _lines.Add(warning);
         if (replicas == 1)
             return;
 
@@ -161,9 +167,19 @@ internal sealed class LimitPreviewOperation(
             }
             : null;
 
+    private void DescribeExemption(QuotaSubject subject, State state)
+    {
+        if (subject == QuotaSubject.Project || !state.Node.Limits.TryGetValue(QuotaSubject.Project, out var limit))
+            return;
+
+        var size = limit.Volume > 0 ? ByteCount.Format(limit.Volume) : $"{limit.Inodes} files";
+        _lines.Add($"the limit of {size} for {state.Name} would no longer apply to {NameOf(subject)}");
+    }
+
     private void Compare(State before, State after)
     {
-        foreach (var subject in after.Node.Limits.Keys)
+        var isExempt = after.Owner != default && QuotaRules.IsExemptFromProject(after.Node, after.Owner);
+        foreach (var subject in after.Node.Limits.Keys.Where(one => !isExempt || one != QuotaSubject.Project))
             if (after.DescribeFull(subject) is { } use && before.DescribeFull(subject) is null)
                 _lines.Add($"{NameOf(subject, after.Name)} would be full, and could store nothing more: {use}");
 
@@ -176,9 +192,10 @@ internal sealed class LimitPreviewOperation(
     }
 
     private string NameOf(QuotaSubject subject, string directory) =>
-        subject == QuotaSubject.Project ? directory
-        : subject.Kind == QuotaKind.User ? $"the quota of {admin.Users.User(subject.Id)} in {directory}"
-        : $"the quota of group {admin.Users.Group(subject.Id)} in {directory}";
+        subject == QuotaSubject.Project ? directory : $"the quota of {NameOf(subject)} in {directory}";
+
+    private string NameOf(QuotaSubject subject) =>
+        subject.Kind == QuotaKind.User ? admin.Users.KeyOwner(subject.Id) : $"group {admin.Users.Group(subject.Id)}";
 
     /// <summary>A quota node with all that counts against it.</summary>
     private sealed record State(string Name, Owner Owner, QuotaNode Node, ImmutableArray<OwnerUsage> Usage)

@@ -56,7 +56,7 @@ internal static class ReplicaVerbs
 
         var request = new PlacementRequest(f.Settings.Usual.Space, count, 0, 0);
         var candidates = Views.ViewRules.Candidates(f.View, f.Now, f.Settings.OfflineAfter);
-        if (LayoutWarning.Explain(request, candidates) is { Length: > 0 } warning)
+        if (LayoutWarning.ExplainForUploads(request, candidates) is { Length: > 0 } warning)
             lines.Add($"warning: {warning}");
         return Change(_ => new DefaultReplicas(count, IsInherited: false).AddTo(raising), lines);
     }

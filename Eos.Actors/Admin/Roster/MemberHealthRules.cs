@@ -11,7 +11,7 @@ internal static class MemberHealthRules
         if (roster.Offline.Select(info => UniqueName(roster, info)).ToList() is [var first, ..] away)
             yield return Warning(
                 $"{HealthRules.FormatSubject("node", away)} offline",
-                $"Start the node. If it is permanently lost, run 'eos node replace {first}' or 'eos node forget {first}'."
+                $"Start the node. If it is permanently lost, run 'eos node replace {first}'."
             );
         if (OfflineVoters(roster).Select(place => NameOf(roster, place)).ToList() is [_, ..] voters)
             yield return Warning(

@@ -24,7 +24,7 @@ internal static class RestartVerbs
         new("node", "forget", AdminRight.Root, f => ForNode(f, Forget)),
     ];
 
-    private static Consult ForNode(AdminFacts f, Func<AdminFacts, RosterState, NodeInfo, AdminVerdict> decide) =>
+    public static Consult ForNode(AdminFacts f, Func<AdminFacts, RosterState, NodeInfo, AdminVerdict> decide) =>
         new(roster =>
         {
             var arg = f.Word(0);

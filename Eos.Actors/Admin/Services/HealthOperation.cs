@@ -11,6 +11,8 @@ namespace Eos.Admin;
 /// <summary>Builds the <see cref="HealthReport"/> for <c>eos health</c>, the console and <c>/metrics</c>.</summary>
 internal sealed class HealthOperation(Head head, OperationFacts facts) : Operation(head, RecycleBin.Keeper, facts)
 {
+    private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(1);
+
     private readonly Head _head = head;
 
     /// <summary>Returns the unavailable filesystems, including those that only the master has recorded.</summary>
@@ -66,7 +68,27 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
         var quotas = await QuotaHealth.ReadAsync(Context, Facts);
         var notices = quotas.Concat(await ReplicaCountHealth.ReadAsync(Context, Facts));
         report = report with { Problems = [.. report.Problems.Concat(notices).OrderByDescending(one => one.Level)] };
-        return report with { Tolerance = await ReadToleranceAsync(report) };
+        report = report with { Tolerance = await ReadToleranceAsync(report) };
+        var risks = report.Tolerance.Nodes > 0 ? await SpaceHealth.ReadRisksAsync(Context, Facts) : [];
+        report = report with { Problems = report.Problems.AddRange(risks), AreUploadsAtRisk = risks.Count > 0 };
+        return SpaceHealth.IsLow(Facts) ? await AddHoldersAsync(report) : report;
+    }
+
+    /// <summary>Adds what holds the space to the advice of the worst problem that freeing it would solve.</summary>
+    private async Task<HealthReport> AddHoldersAsync(HealthReport report)
+    {
+        var holders = await SpaceHolders.MeasureAsync(Context, Facts, QueryTimeout);
+        report = report with { Holders = holders };
+        if (report.Problems.FirstOrDefault(problem => problem.LacksSpace) is not { } worst)
+            return report;
+
+        string[] advice = holders is null
+            ? [worst.Advice, "See what holds the space with 'eos df'."]
+            : [holders.Summary, worst.Advice, .. holders.Steps(Facts)];
+        return report with
+        {
+            Problems = report.Problems.Replace(worst, worst with { Advice = string.Join(' ', advice) }),
+        };
     }
 
     /// <summary>

@@ -29,6 +29,9 @@ internal sealed record HealthProblem(HealthLevel Level, string Section, string T
 {
     /// <summary>Whether the problem is expected for a short time after a node starts.</summary>
     public bool IsTransient { get; init; }
+
+    /// <summary>Whether freeing disk space would help, so that the advice should say what holds it.</summary>
+    public bool LacksSpace { get; init; }
 }
 
 /// <summary>The instance's problems, with advice for each. Never sent to another process.</summary>
@@ -85,6 +88,12 @@ internal sealed record HealthReport(
     /// <summary>The number of further failures that the instance survives with all files readable.</summary>
     public FaultTolerance Tolerance { get; init; }
 
+    /// <summary>Whether a node failure that leaves all files readable can still stop uploads.</summary>
+    public bool AreUploadsAtRisk { get; init; }
+
+    /// <summary>What holds the space, or null if space is ample or a directory does not respond.</summary>
+    public SpaceHolders? Holders { get; init; }
+
     /// <summary>The filesystems whose missing copies are still being counted. Empty if no services run.</summary>
     public IEnumerable<FsId> Unchecked =>
         (Services.IsEmpty || Places is null ? [] : Places.View.NeedingAttention)
@@ -94,7 +103,8 @@ internal sealed record HealthReport(
             .Except(Absent);
 
     public string ToleranceLine =>
-        $"redundancy: {More(Tolerance.Nodes, "node")} or {More(Tolerance.Disks, "disk")} may fail";
+        $"redundancy: {More(Tolerance.Nodes, "node")} or {More(Tolerance.Disks, "disk")} may fail"
+        + (AreUploadsAtRisk ? ", but the failure of a node can stop uploads" : "");
 
     public HealthLevel Level => Problems.IsEmpty ? HealthLevel.Ok : Problems.Max(problem => problem.Level);
 
@@ -133,7 +143,8 @@ internal sealed record HealthReport(
                 record.Add($"files.{DegradedFiles.StateName(state)}", (ulong)CountFiles(state))
             )
             .Add("tolerance.nodes", (ulong)Tolerance.Nodes)
-            .Add("tolerance.disks", (ulong)Tolerance.Disks);
+            .Add("tolerance.disks", (ulong)Tolerance.Disks)
+            .Add("uploads.atrisk", AreUploadsAtRisk ? 1ul : 0ul);
 
     public long CountFiles(FileState state) => Counts.GetValueOrDefault(DegradedFiles.StateName(state));
 
@@ -143,7 +154,9 @@ internal sealed record HealthReport(
 
     /// <summary>A full home or an unsafe setting leaves the instance's status OK, but is not OK itself.</summary>
     private static string LabelOf(HealthProblem problem) =>
-        problem is { Level: HealthLevel.Ok, Section: "quota" or "settings" } ? "NOTE" : NameOf(problem.Level);
+        problem is { Level: HealthLevel.Ok, Section: "quota" or "settings" or "placement" }
+            ? "NOTE"
+            : NameOf(problem.Level);
 
     private static string NameOf(HealthLevel level) => level.ToString().ToUpperInvariant();
 }

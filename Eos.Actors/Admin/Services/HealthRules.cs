@@ -175,7 +175,8 @@ internal static class HealthRules
             HealthLevel.Warning,
             "drain",
             $"{FormatSubject("filesystem", stuck)} not drained: {stuck.Key}",
-            "See 'eos service status drain', fix the cause, and set the status again."
+            "See 'eos service status drain', fix the cause, and set the status again. The disk accepts no new files "
+                + "until you cancel the drain with 'eos fs config ID configstatus=rw'."
         );
 
     private static IEnumerable<HealthProblem> GroupProblems(LocationEvaluator places)
@@ -192,10 +193,11 @@ internal static class HealthRules
                 HealthLevel.Warning,
                 "placement",
                 $"{FormatSubject("group", full)} nearly full",
-                "Add filesystems, or remove files."
-            );
-        if (!places.View.Filesystems.Keys.Any(fs => places.Of(fs).IsWritable))
-            yield return new(HealthLevel.Fail, "placement", "no filesystem accepts new files", "See 'eos fs ls'.");
+                "Add disks with 'eos fs add'."
+            )
+            {
+                LacksSpace = true,
+            };
     }
 
     private static string Files(long count) => count == 1 ? "1 file is" : $"{count} files are";

@@ -14,23 +14,27 @@ internal static class SpaceHealth
     /// <summary>The fraction of free space above the headroom below which a disk is nearly full.</summary>
     private const double NearlyFull = 0.05;
 
+    /// <summary>The used fraction of a group's capacity from which the alert for low space can fire.</summary>
+    private const double Low = 0.9;
+
     public static IEnumerable<HealthProblem> Problems(OperationFacts facts)
     {
         var places = facts.Places;
-        foreach (var (name, space) in places.View.Spaces.OrderBy(space => space.Key, StringComparer.Ordinal))
+        foreach (var name in UploadLayouts.Spaces(facts))
         {
-            var (choice, refusal) = ChoiceIn(name, facts);
+            var space = places.View.Spaces.GetValueOrDefault(name, SpaceMembers.None);
+            var (choice, refusal) = UploadLayouts.ChoiceIn(name, facts);
             if (refusal?.Why == Errno.NoSpace)
-                yield return new(
-                    HealthLevel.Fail,
-                    "placement",
-                    $"space {name} is full: it has reached its nominal size",
-                    $"Remove files, or raise the limit with 'eos space config {name} space.nominalsize=SIZE'."
-                );
+                yield return Full(HealthLevel.Fail, $"space {name} is full: it has reached its nominal size") with
+                {
+                    Advice = $"Raise the limit with 'eos space config {name} space.nominalsize=SIZE'.",
+                };
             else if (LacksFreeSpace(space, choice.Layout, places, 0))
-                yield return Full(HealthLevel.Fail, $"space {name} is full", facts);
+                yield return Full(HealthLevel.Fail, $"space {name} is full, so no file can be stored there");
+            else if (UploadLayouts.FindObstacle(name, facts) is { } obstacle)
+                yield return Stopped(name, obstacle, facts);
             else if (LacksFreeSpace(space, choice.Layout, places, NearlyFull))
-                yield return Full(HealthLevel.Warning, $"space {name} is nearly full", facts);
+                yield return Full(HealthLevel.Warning, $"space {name} is nearly full");
 
             var stuck = space.ByGroup.Values.SelectMany(group =>
                 FindIrreplaceable(group, space.Extent, choice.Layout, places)
@@ -45,6 +49,30 @@ internal static class SpaceHealth
                 );
         }
     }
+
+    /// <summary>Checks whether a space is low enough on free space to say what holds it.</summary>
+    public static bool IsLow(OperationFacts facts) =>
+        facts
+            .View()
+            .Spaces.Values.SelectMany(space => space.ByGroup.Values)
+            .Any(group => group.Capacity > 0 && group.Used >= Low * group.Capacity)
+        || Problems(facts).Any(problem => problem.LacksSpace);
+
+    /// <summary>Returns a note for each layout in use whose uploads would not survive a node's failure.</summary>
+    public static async Task<List<HealthProblem>> ReadRisksAsync(IOperationContext context, OperationFacts facts) =>
+        [
+            .. (await UploadLayouts.ReadAllAsync(context, facts))
+                .Where(request => UploadOutlook.DependsOnOneNode(request, facts.Candidates))
+                .Select(request => new HealthProblem(
+                    HealthLevel.Ok,
+                    "placement",
+                    UploadOutlook.DescribeRisk(request),
+                    request.Parities > 0
+                        ? "Add a node with a disk, or choose a layout with more parity stripes."
+                        : "Add a node with a disk."
+                ))
+                .Distinct(),
+        ];
 
     /// <summary>Counts the filesystems of each group that accept new files, using the keys of CERN's EOS.</summary>
     public static IEnumerable<GatewayProtocol.AdminRecord> Groups(LocationEvaluator places) =>
@@ -69,7 +97,7 @@ internal static class SpaceHealth
     public static FaultTolerance DefaultTolerance(OperationFacts facts)
     {
         var places = facts.Places;
-        var layout = ChoiceIn(facts.Settings.Usual.Space, facts).Choice.Layout;
+        var layout = UploadLayouts.ChoiceIn(facts.Settings.Usual.Space, facts).Choice.Layout;
         var disks = places.View.Filesystems.Keys.Select(places.Of).Where(fs => fs.Presence == Presence.Online);
         var nodes = disks
             .GroupBy(fs => fs.Node)
@@ -78,9 +106,6 @@ internal static class SpaceHealth
             .Select(copy => copy.Item.Node);
         return FaultTolerance.Of(layout, nodes.Take(layout.Stripes));
     }
-
-    private static (LayoutChoice Choice, Refusal? Refusal) ChoiceIn(string space, OperationFacts facts) =>
-        LayoutPolicy.FindSpace(facts.QuestionOf(new Dictionary<string, string> { ["sys.forced.space"] = space }));
 
     /// <summary>Checks whether a lack of free space, rather than offline disks, prevents placing new files.</summary>
     private static bool LacksFreeSpace(SpaceMembers space, LayoutId layout, LocationEvaluator places, double minFree)
@@ -125,11 +150,19 @@ internal static class SpaceHealth
             : [.. byFitness[false].Select(seat => seat.Fs).Where(fs => places.PresenceOf(fs) == Presence.Online)];
     }
 
-    private static HealthProblem Full(HealthLevel level, string text, OperationFacts facts)
-    {
-        var advice = "See 'eos fs ls'; add filesystems, or remove files.";
-        if (facts.Snapshots.Trees.Values.Any(tree => !tree.Snapshots.IsEmpty))
-            advice += " Snapshots keep removed files; see 'eos snapshot ls', and free them with 'eos snapshot rm'.";
-        return new(level, "placement", text, advice);
-    }
+    private static HealthProblem Full(HealthLevel level, string text) =>
+        new(level, "placement", text, "Add disks with 'eos fs add'.") { LacksSpace = true };
+
+    /// <summary>Only the main space must take files. Another one may be read-only on purpose.</summary>
+    private static HealthProblem Stopped(string space, Refusal obstacle, OperationFacts facts) =>
+        new(
+            space == UploadLayouts.MainSpace(facts) ? HealthLevel.Fail : HealthLevel.Ok,
+            "placement",
+            $"no file can be stored in space {space}, because {obstacle.Text}",
+            "See 'eos fs ls'. Bring offline disks back, add disks, or let a draining or read-only one accept files "
+                + "again with 'eos fs config ID configstatus=rw'."
+        )
+        {
+            IsTransient = facts.IsLearning,
+        };
 }

@@ -1,5 +1,6 @@
 using Eos.Admin;
 using Eos.Instance;
+using Eos.Kernel;
 using Eos.Operations;
 using Eos.Scheduling;
 
@@ -58,11 +59,21 @@ internal sealed class HealthService : IService
         };
     }
 
-    /// <summary>Counts fault tolerance as if all copies were good. Other sources count current damage.</summary>
+    /// <summary>
+    /// Counts the layouts, and the fault tolerance as if all copies were good. Other sources count current damage.
+    /// </summary>
     private static Job? CountPlacement(SourceItem item, ServiceContext facts, Tally tally)
     {
-        if (item.Entry?.File.Content is { NeedsNoPlace: false, IsIrregular: false } content)
-            tally.Add(FaultTolerance.OfCopies(content.Layout, content.Locations.Select(facts.Places.Of)).Key);
+        if (item.Entry?.File.Content is not { NeedsNoPlace: false, IsIrregular: false } content)
+            return null;
+
+        tally.Add(FaultTolerance.OfCopies(content.Layout, content.Locations.Select(facts.Places.Of)).Key);
+        if (
+            facts.Instance.Format >= Levels.SafeDefaultsFormat
+            && content.Locations is [var first, ..]
+            && facts.View.Filesystems.TryGetValue(first, out var fs)
+        )
+            tally.Add(UploadLayouts.KeyOf(fs.Report.Identity.Space, content.Layout));
         return null;
     }
 }

@@ -42,6 +42,7 @@ internal static class InstanceMeter
         Gauge("eos_space_capacity_bytes", "Total bytes on the disks of a space", PerSpace(sums => sums.Capacity));
         Gauge("eos_space_used_bytes", "Bytes in use on the disks of a space", PerSpace(sums => sums.Used));
         Gauge("eos_space_writable_bytes", "Free bytes on disks that accept writes", PerSpace(sums => sums.FreeRw));
+        Gauge("eos_held_bytes", "Size of the files, the recycle bins and the snapshots, while space is low", Holders);
         Gauge("eos_node_up", "1: the node is in the cluster", report =>
             report.Roster?.NodeInfos.Select(info => Measure(report.Roster.IsRunning(info) ? 1 : 0, "node", info.Name))
             ?? []
@@ -87,6 +88,16 @@ internal static class InstanceMeter
             Measure(broken.Count, "state", "broken"),
         ];
     }
+
+    private static IEnumerable<Measurement<double>> Holders(HealthReport report) =>
+        report.Holders is { } held
+            ?
+            [
+                Measure(held.Files, "kind", "files"),
+                Measure(held.Bins, "kind", "bins"),
+                Measure(held.Snapshots, "kind", "snapshots"),
+            ]
+            : [];
 
     private static IEnumerable<Measurement<double>> Suspects(HealthReport report)
     {

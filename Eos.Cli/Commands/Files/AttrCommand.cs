@@ -96,12 +96,18 @@ internal static class AttrCommand
         };
         var path = new Argument<string>("path");
         var command = new Command("set", "Set an attribute.") { recursive, onlyNew, pair, path };
+        var preview = Preview.OfLayout(session);
+        preview.AddTo(command);
         command.SetAction(
             async (parsed, cancel) =>
             {
                 var typed = parsed.GetValue(pair)!;
                 var target = session.Path(parsed.GetValue(path)!);
                 var attributes = ParsePairs(typed);
+                var layout = attributes.Where(attribute => Scheduling.LayoutPolicy.Places(attribute.Key));
+                if (!await preview.ShowAsync(parsed, session.Options.Form, [target], layout, cancel))
+                    return 0;
+
                 var fresh = parsed.GetValue(onlyNew);
                 var code = 0;
                 if (parsed.GetValue(recursive))

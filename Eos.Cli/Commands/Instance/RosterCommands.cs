@@ -78,7 +78,8 @@ internal static class RosterCommands
             Symbols.Flag(
                 "--force",
                 "Drain even if another node is drained or offline, or if files would become unreadable."
-            )
+            ),
+            Preview.OfRestart(session)
         );
 
     public static Command Resume(Session session) =>
@@ -109,7 +110,8 @@ internal static class RosterCommands
         string verb,
         string description,
         Argument<string>? node = null,
-        Option<bool>? force = null
+        Option<bool>? force = null,
+        Preview? preview = null
     )
     {
         var command = new Command(verb, description);
@@ -117,6 +119,7 @@ internal static class RosterCommands
             command.Add(node);
         if (force is not null)
             command.Add(force);
+        preview?.AddTo(command);
         var printing = Printing.OptionsOf(command);
         command.SetAction(
             async (parsed, cancel) =>
@@ -125,8 +128,11 @@ internal static class RosterCommands
                 var options = new Dictionary<string, string>();
                 if (force is not null && parsed.GetValue(force))
                     options["force"] = "";
-                var report = await PollAsync(session, (noun, verb), args, options, cancel);
-                Reports.Print(session, printing.Form(parsed, session), report);
+                var form = printing.Form(parsed, session);
+                if (preview is not null && !await preview.ShowAsync(parsed, form, args, options, cancel))
+                    return 0;
+
+                Reports.Print(session, form, await PollAsync(session, (noun, verb), args, options, cancel));
                 return 0;
             }
         );

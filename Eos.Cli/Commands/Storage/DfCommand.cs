@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Eos.Api;
 using Eos.Cli.Render;
+using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
@@ -25,7 +26,15 @@ internal static class DfCommand
         var path = new Argument<string?>("path") { Arity = ArgumentArity.ZeroOrOne, Description = "An existing path." };
         var human = Symbols.Flag("-H", "Print human-readable sizes in powers of 1000 (the default).");
         var bytes = Symbols.Flag("-b", "Print sizes in bytes.");
-        var command = new Command("df", "Show the capacity and usage of each space.") { path, human, bytes };
+        var command = new Command(
+            "df",
+            "Show the capacity and usage of each space. Administrators also see what holds the space."
+        )
+        {
+            path,
+            human,
+            bytes,
+        };
         Printing.SetAction(command, session, async (parsed, form, cancel) =>
         {
             if (parsed.GetValue(path) is { } typed)
@@ -39,6 +48,8 @@ internal static class DfCommand
                 Printing.Rows(session, form, rows.Select(s => Record(s, instance, mounted, tree.Directories + 1)));
                 return 0;
             }
+            var usage = await ReadUsageAsync(session, cancel);
+            var stopped = usage?.Records.Select(record => record.ValueOf("space")).ToList() ?? [];
             string Size(ulong size) =>
                 parsed.GetValue(bytes) ? size.ToString(CultureInfo.InvariantCulture) : HumanSize.Format((long)size);
             session.Out.Write(
@@ -51,7 +62,7 @@ internal static class DfCommand
                                 s.Name,
                                 Size(s.Sums.Capacity),
                                 Size(s.Sums.Used),
-                                Size(s.Sums.FreeRw),
+                                Size(stopped.Contains(s.Name) ? 0 : s.Sums.FreeRw),
                                 $"{FsStatusNames.Filled(s.Sums.Used, s.Sums.Capacity).ToString("0", CultureInfo.InvariantCulture)}%",
                                 s.Sums.Files.ToString(CultureInfo.InvariantCulture),
                                 mounted,
@@ -60,9 +71,23 @@ internal static class DfCommand
                     ]
                 )
             );
+            Reports.WriteLines(session.Terminal.Error, usage?.Lines ?? []);
             return 0;
         });
         return command;
+    }
+
+    /// <summary>Returns null if the caller is not an administrator, or the node runs an earlier release.</summary>
+    private static async Task<Report?> ReadUsageAsync(Session session, CancellationToken cancel)
+    {
+        try
+        {
+            return await session.Client.AdministerAsync("space", "usage", [], null, cancel);
+        }
+        catch (EosException error) when (error.Why != Errno.NoNetwork)
+        {
+            return null;
+        }
     }
 
     /// <summary>Returns the row for a space: the CERN EOS keys, followed by the space-specific keys.</summary>

@@ -36,7 +36,8 @@ internal static class FsCommand
                 "fs",
                 "config",
                 "Configure a filesystem.",
-                [FilesystemArgument, new Argument<string>("key=value")]
+                [FilesystemArgument, new Argument<string>("key=value")],
+                preview: Preview.OfStorage(session, "fs", "config")
             ),
             FsBulkCommands.Boot(session),
             FsReplaceCommand.Build(session),
@@ -46,7 +47,8 @@ internal static class FsCommand
                 "retire",
                 "Drain a filesystem and then remove it.",
                 [FilesystemArgument],
-                [Flag("--dead", "Do not read from the filesystem, even if it is online.")]
+                [Flag("--dead", "Do not read from the filesystem, even if it is online.")],
+                Preview.OfStorage(session, "fs", "retire")
             ),
             Reports.Verb(session, "fs", "rm", "Remove a filesystem whose status is `empty`.", [FilesystemArgument]),
             Reports.Verb(
@@ -62,7 +64,8 @@ internal static class FsCommand
                             "Move even if the filesystem holds files, or the target group is "
                             + "full or already includes the node.",
                     },
-                ]
+                ],
+                Preview.OfStorage(session, "fs", "mv")
             ),
             FsFilesCommands.Status(session),
             FsFilesCommands.Dump(session),

@@ -21,7 +21,8 @@ internal static class GeoschedCommand
                 "geosched",
                 "disabled",
                 "Exclude geotags from the placement of new replicas.",
-                [Arguments("`show`, or `add` or `rm` followed by GEOTAG plct GROUP. Use * to match all.")]
+                [Arguments("`show`, or `add` or `rm` followed by GEOTAG plct GROUP. Use * to match all.")],
+                preview: Preview.OfStorage(session, "geosched", "disabled")
             ),
         };
 

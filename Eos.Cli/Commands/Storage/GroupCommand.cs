@@ -31,7 +31,8 @@ internal static class GroupCommand
                 "group",
                 "set",
                 "Enable, disable or drain a group.",
-                [Name, new Argument<string>("on|off|drain")]
+                [Name, new Argument<string>("on|off|drain")],
+                preview: Preview.OfStorage(session, "group", "set")
             ),
             Reports.Verb(session, "group", "rm", "Remove a group that has no filesystems.", [Name]),
         };

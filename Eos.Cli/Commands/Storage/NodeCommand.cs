@@ -41,7 +41,14 @@ internal static class NodeCommand
         new("node", "Manage nodes.")
         {
             List(session),
-            Reports.Verb(session, "node", "set", "Enable or disable a node.", [Name, new Argument<string>("on|off")]),
+            Reports.Verb(
+                session,
+                "node",
+                "set",
+                "Enable or disable a node.",
+                [Name, new Argument<string>("on|off")],
+                preview: Preview.OfStorage(session, "node", "set")
+            ),
             RosterCommands.Drain(session),
             RosterCommands.Resume(session),
             RosterCommands.Forget(session),
@@ -65,7 +72,8 @@ internal static class NodeCommand
                 "node",
                 "config",
                 "Configure a node. Filesystem settings are applied to all of its filesystems.",
-                [Name, new Argument<string>("key=value")]
+                [Name, new Argument<string>("key=value")],
+                preview: Preview.OfStorage(session, "node", "config")
             ),
             Reports.Verb(session, "node", "status", "Show the detailed status of a node.", [Name]),
             Reports.Verb(

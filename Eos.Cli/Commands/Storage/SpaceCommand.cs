@@ -67,7 +67,8 @@ internal static class SpaceCommand
                 "space",
                 "set",
                 "Enable or disable a space, including its groups and nodes.",
-                [Name, new Argument<string>("on|off")]
+                [Name, new Argument<string>("on|off")],
+                preview: Preview.OfStorage(session, "space", "set")
             ),
             Reports.Verb(session, "space", "rm", "Remove a space that has no filesystems.", [Name]),
             Reports.Verb(
@@ -75,7 +76,8 @@ internal static class SpaceCommand
                 "space",
                 "config",
                 "Configure a space or all its filesystems.",
-                [new Argument<string[]>("arguments") { Arity = ArgumentArity.OneOrMore }]
+                [new Argument<string[]>("arguments") { Arity = ArgumentArity.OneOrMore }],
+                preview: Preview.OfStorage(session, "space", "config")
             ),
             Reports.Verb(
                 session,

@@ -100,3 +100,30 @@ tests:
             exp_annotations:
               summary: The backup of the contents is overdue by 5m 0s
               description: Run eos backup status, and journalctl -u eos-backup on the node that makes it.
+
+  - name: a space is low, and a node is offline
+    interval: 1m
+    input_series:
+      - { series: 'eos_space_writable_bytes{instance="a",space="default"}', values: 5x39 }
+      - { series: 'eos_space_capacity_bytes{instance="a",space="default"}', values: 100x39 }
+      - { series: 'eos_held_bytes{instance="a",kind="files"}', values: 2000000000x39 }
+      - { series: 'eos_held_bytes{instance="a",kind="bins"}', values: 5000000x39 }
+      - { series: 'eos_held_bytes{instance="a",kind="snapshots"}', values: 7000000000x39 }
+      - { series: 'eos_node_up{instance="a",node="host3"}', values: 0x39 }
+    alert_rule_test:
+      - alertname: EosSpaceLow
+        eval_time: 31m
+        exp_alerts:
+          - exp_labels: { severity: warning, space: default }
+            exp_annotations:
+              summary: Space default has 5% left
+              description: >-
+                Bins hold 5MB. Files hold 2GB. Snapshots hold 7GB.
+                Add disks, or run eos df for the steps that free space.
+      - alertname: EosNodeAway
+        eval_time: 31m
+        exp_alerts:
+          - exp_labels: { severity: warning, node: host3 }
+            exp_annotations:
+              summary: Node host3 is offline
+              description: Start the node. If it is permanently lost, run eos node replace.

@@ -70,6 +70,7 @@ internal static class GrowthExemptions
         key status
         node status
         ns compact status, stat, tracker
+        preview restart, storage
         qdb ls
         rtlog
         service ls, status
@@ -90,11 +91,12 @@ internal static class GrowthExemptions
         network status
         ns behaviour, mutex
         permissions compare
-        preview handover, home, open, quota, restore, revoke
+        preview handover, home, layout, open, quota, restore, revoke
         route ls
         s3 trust
         share link
         snapshot check, compare, fits
+        space usage
         webhook ls
         """;
 
@@ -111,7 +113,7 @@ internal static class GrowthExemptions
     private const string ReportPages = """
         /backups /backups/contents /bans /busiest /disks /health /health/files /health/log /load/day /load/hour /mappings /members
         /mirrors /s3/trust /services /services/status /session /session/clients /session/methods /spaces /upgrade
-        /bin/empty/preview /bin/purged /credentials/revoke/preview
+        /bin/empty/preview /bin/purged /credentials/revoke/preview /disks/drain/preview /upgrade/drain/preview /usage
         """;
 
     /// <summary>These pages read one entry or directory, or the tree that the caller names.</summary>

@@ -31,7 +31,10 @@ public sealed class LayoutWarningTests
         );
 
         _eos.AddFilesystem(2);
-        Assert.Equal("", Set("/eos/dev/d", ("sys.forced.space", "default"), ("sys.forced.nstripes", "2")).Warning);
+        Assert.Equal(
+            "uploads with 2 replicas to space default can stop if one node fails",
+            Set("/eos/dev/d", ("sys.forced.space", "default"), ("sys.forced.nstripes", "2")).Warning
+        );
         Assert.Contains(
             "3 nodes with a filesystem are needed, and space 'default' has 2 filesystems on 2 nodes",
             Set("/eos/dev/d", ("user.forced.nstripes", "3")).Warning

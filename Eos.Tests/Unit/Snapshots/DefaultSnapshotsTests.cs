@@ -69,17 +69,6 @@ public class DefaultSnapshotsTests
         static bool IsUnread(NamespaceInMemory eos) => Assert.Single(eos.View.Configuration.Trees.Values).IsUnread;
     }
 
-    [Fact]
-    public void A_full_space_names_the_snapshots_that_keep_removed_files()
-    {
-        PassHour();
-        var report = _eos.View.Filesystems[new FsId(1)].Report;
-        var full = report with { Usage = report.Usage with { Free = 0 }, Sequence = report.Sequence + 1 };
-        _eos.View = _eos.View.Apply(full, _eos.Now);
-
-        Assert.Contains(SpaceHealth.Problems(_eos.Facts), problem => problem.Advice.Contains("eos snapshot rm"));
-    }
-
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
