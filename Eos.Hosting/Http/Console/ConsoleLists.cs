@@ -49,17 +49,29 @@ internal static class ConsoleLists
         );
     }
 
+    /// <summary>A position is the number of records to skip in a page of the gateway, and that page's position.</summary>
     public static async Task FilesAtRiskAsync(ConsoleCall call)
     {
+        var limit = ConsolePaging.ParseLimit(call) is > 0 and < PageSize and var wanted ? (int)wanted : PageSize;
+        var position = call["after"] == "" ? "0:" : call["after"];
+        if (position.Split(':', 2) is not [var count, var start] || !Digits.TryParse(count, out int skipped))
+            throw new EosException(Errno.Invalid, $"'{position}' is not a position in the list of files");
+
         var records = new List<AdminRecord>();
-        string? after = "";
-        for (var pages = 0; after is not null && pages < MaxPagesAtRisk && records.Count < PageSize; pages++)
+        string? after = start;
+        for (var pages = 0; after is not null && pages < MaxPagesAtRisk; pages++)
         {
             var page = await call.Client.AdministerAsync("health", "files", [], [new("after", after)], call.Cancel);
-            records.AddRange(page.Records);
+            var taken = page.Records.Skip(skipped).Take(limit - records.Count).ToList();
+            records.AddRange(taken);
+            skipped += taken.Count;
+            if (skipped < page.Records.Length)
+                break;
+
             after = page.Lines.FirstOrDefault();
+            skipped = 0;
         }
-        await call.SendRecordsAsync(records.Take(PageSize).Select(ConsoleCall.JsonOf));
+        await call.SendRecordsAsync(records.Select(ConsoleCall.JsonOf), after is null ? null : $"{skipped}:{after}");
     }
 
     private static object RecordOf(FsView fs)

@@ -47,7 +47,7 @@ internal static class ConsolePaging
         await call.SendRecordsAsync(page.Records.Select(ConsoleCall.JsonOf), NextOf(page));
     }
 
-    private static uint ParseLimit(ConsoleCall call)
+    public static uint ParseLimit(ConsoleCall call)
     {
         if (call["limit"] == "")
             return call["after"] == "" ? 0 : uint.MaxValue;

@@ -12,7 +12,7 @@ internal static class ConsoleParameters
     {
         ["after"] = new("Start after", "The value of next in the previous page."),
         ["audience"] = new("Audience", "The value that the token's claim aud must contain."),
-        ["backups"] = new("Directory", "A path on the node. Required unless eos.backup.folder is set."),
+        ["backups"] = new("Directory", "A path on the node. Default: eos.backup.folder, or else the data disks."),
         ["bucket"] = new("Bucket", "The only bucket that the key may use."),
         ["bytes"] = new("Bytes", "Raw disk space including all replicas, such as 500G or 2T."),
         ["caller"] = new("Identity", "The certificate subject, principal name or key name."),
@@ -24,7 +24,7 @@ internal static class ConsoleParameters
         ["expires"] = new("Expires", "Seconds since 1970."),
         ["files"] = new("Files", "The maximum number of files."),
         ["flags"] = new("Permissions", "ACL flags: rx for read access, rwx for read and write access."),
-        ["folder"] = new("Directory", "The path, on the node, of an empty directory on the new disk."),
+        ["folder"] = new("Directory", "An existing, empty directory on the node, below the disk's mount point."),
         ["from"] = new("Start at", "Leaves out the names that come before this text."),
         ["fsid"] = new("Filesystem", "The filesystem id."),
         ["fullname"] = new("Full name", "It is shown next to the user name."),

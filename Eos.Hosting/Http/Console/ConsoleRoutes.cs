@@ -56,14 +56,20 @@ internal static class ConsoleRoutes
     private static ConsoleRoute[] Overview() =>
         [
             new(Get, "health", "List problems and recommended actions", "health"),
-            new(Get, "health/files", "List the first files with missing replicas", "health files")
+            new(Get, "health/files", "List one page of the files with missing replicas", "health files")
             {
+                ExtraParameters = "{limit?} {after?}",
                 Handler = ConsoleLists.FilesAtRiskAsync,
             },
             new(Get, "health/log", "List warnings from the last hour", "rtlog", "* 3600 warning"),
             new(Get, "load/hour", "Get throughput, requests, latency and errors for the last hour", "io history"),
             new(Get, "load/day", "Get load statistics for the last day", "io history") { Options = "--day" },
             new(Get, "spaces", "List spaces and their capacity", "space ls"),
+            new(Get, "usage", "Get what holds the space, and which spaces can store no file", "df")
+            {
+                RightOverride = AdminRight.Administrator,
+                Handler = call => call.AdministerAsync("space", "usage", ""),
+            },
         ];
 
     private static ConsoleRoute[] Disks() =>
@@ -78,6 +84,10 @@ internal static class ConsoleRoutes
             {
                 Warning =
                     "It accepts no new files, and all its files move to other disks in its group. They stay readable.",
+            },
+            new(Get, "disks/drain/preview", "Get what a drain would stop", "fs config", "{fsid} configstatus=drain")
+            {
+                Options = "--preview",
             },
             new(Post, "disks/use", "Enable the disk for writing", "fs config", "{fsid} configstatus=rw"),
             new(Post, "disks/replace", "Replace the disk", "fs replace", "{fsid} {folder?}")
@@ -120,7 +130,7 @@ internal static class ConsoleRoutes
             new(Get, "backups/contents", "Get the last backup of the contents", "backup status"),
             new(Post, "backups/make", "Back up now", "backup")
             {
-                Options = "--folder={backups?}",
+                Options = "--folder={backups?} --node={node?}",
                 Warning = "Once the new backup is verified, old backups beyond eos.backup.keep are deleted.",
             },
             new(Get, "upgrade", "List node versions", "upgrade status"),
@@ -128,6 +138,10 @@ internal static class ConsoleRoutes
             {
                 Warning =
                     "No clients are sent to the node until you resume it, so it can be restarted. Its files stay.",
+            },
+            new(Get, "upgrade/drain/preview", "Get what stopping the node would stop", "node drain", "{node}")
+            {
+                Options = "--preview",
             },
             new(Post, "upgrade/resume", "Resume the node", "node resume", "{node}"),
             new(Post, "upgrade/finish", "Finish the upgrade", "upgrade finish")

@@ -157,6 +157,7 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
 
         await tab.ClickAsync("Drain");
         await tab.SeesAsync("all its files move to other disks", "dialog");
+        await tab.SeesAsync("ploads", "dialog .cost");
         Assert.Equal($"eos fs config {fsid} configstatus=drain", await tab.SubmitAsync());
         await tab.SeesAsync("drained", "td .badge");
         Assert.DoesNotContain("/eos/dev/drained/", await eos.EosAsync("fs", "dumpmd", fsid, "--path"));

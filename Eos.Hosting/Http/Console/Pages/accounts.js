@@ -1,12 +1,14 @@
 // The users and teams that the instance stores, and credentials.
-import { hasAccount } from "./api.js";
+import { hasAccount, routeOf, session } from "./api.js";
 import { action } from "./actions.js";
 import { badge, h, hashOf, link, name, table } from "./dom.js";
+import { quotaField } from "./limits.js";
 import { pagedPanel, panel } from "./panels.js";
 import { signOnPanel, signOnState } from "./signon.js";
 
 const PAUSE_MS = 10_000;
 const INVITATION_CAPTION = "Send this link to the user. It works once, within seven days:";
+const OWN_ACCOUNT = "This is your own account. You are logged out, and cannot undo this yourself.";
 const LEVELS = { active: "ok", invited: "busy", disabled: "off", suspended: "off" };
 
 /** `user` is the one whose credentials are shown, if any. */
@@ -18,7 +20,10 @@ export function accounts(user) {
         title: "Users",
         route: "users",
         search: "User or team",
-        tools: action("Add a user", "users/add", { fields: userName, keep: INVITATION_CAPTION }),
+        tools: action("Add a user", "users/add", {
+            fields: { ...userName, quota: quotaField() },
+            keep: INVITATION_CAPTION,
+        }),
         draw: userTable,
         pause: PAUSE_MS,
     });
@@ -29,7 +34,7 @@ export function accounts(user) {
             title: "Teams",
             route: "teams",
             search: "Team or member",
-            tools: action("Add a team", "teams/add", { fields: teamName }),
+            tools: action("Add a team", "teams/add", { fields: { ...teamName, quota: quotaField() } }),
             draw: teamTable,
             pause: PAUSE_MS,
         }),
@@ -41,15 +46,19 @@ function userTable(users) {
     const rowActions = (user) => {
         const options = { about: user.name, given: { name: user.name } };
         const invite = action("Invite", "users/invite", { ...options, keep: INVITATION_CAPTION });
+        const ending = (route) =>
+            user.uid === session.caller.uid
+                ? { ...options, warning: `${OWN_ACCOUNT} ${routeOf(route)["x-eos-warning"]}` }
+                : options;
         return [
             invite && h("a.choice", { href: hashOf("people", { user: user.name }) }, "Credentials"),
             invite,
             action("Full name", "users/set", { ...options, fields: { fullname: { value: user["full-name"] } } }),
             user.state === "disabled"
                 ? action("Enable", "users/enable", options)
-                : action("Disable", "users/disable", options),
-            action("Remove", "users/remove", options),
-            action("Archive", "users/archive", options),
+                : action("Disable", "users/disable", ending("users/disable")),
+            action("Remove", "users/remove", ending("users/remove")),
+            action("Archive", "users/archive", ending("users/archive")),
         ];
     };
     return table(

@@ -1,6 +1,7 @@
 // Action dialogs are generated from a route's OpenAPI description and show the equivalent command.
 import { NEW_READERS, act, commandOf, may, previewOf, routeOf } from "./api.js";
 import { h, name, sentences, update } from "./dom.js";
+import { outcomeOf } from "./outcomes.js";
 import { refreshPanels } from "./panels.js";
 
 const NOTICE_MS = 6000;
@@ -68,6 +69,7 @@ export const action = (label, route, options = {}) =>
 /**
  * Opens a route's dialog. `about` names the target, and `given` holds values that the user is not asked for.
  * `fields` overrides inputs by parameter: `value` is the initial value, and `send` converts what was typed.
+ * `empty` is what a field sends if nothing is typed.
  * If `keep` is set, the response, or what `extract` finds in it, is shown for copying under that caption.
  * `done` is called on success, with the values and the response.
  * `outcome` is the notice for a command that prints nothing.
@@ -104,7 +106,7 @@ export function ask(route, { title, about, given = {}, fields = {}, warning, kee
             if (await (inputs.length > 0 ? showCost() : pendingCost)) throw new Error(`Choose "${title}" again to go on.`);
             const { message } = await askingAct()(route, values());
             if (keep) showToCopy(keep, extract?.(message) ?? message);
-            else notifyOutcome(message, `${title}: ${outcome}`);
+            else notifyOutcome(message, `${title}: ${outcome}`, outcomeOf(route, values(), about));
             done?.(values(), message);
             refreshPanels();
         },
@@ -112,12 +114,15 @@ export function ask(route, { title, about, given = {}, fields = {}, warning, kee
     dialog.oninput = () => update(command, commandOf(route, values()));
 }
 
-/** Shows the last line of a command's output. Its notes, which name the affected keys, get notices that stay longer. */
-function notifyOutcome(message, fallback) {
+/**
+ * Shows the route's own notice, or else the last line of the command's output. Warnings, and the notes that name the
+ * affected keys, get notices that stay longer.
+ */
+function notifyOutcome(message, fallback, notice) {
     const lines = message.split("\n");
-    const notes = lines.filter((line) => /^note: .* keys /.test(line));
-    for (const note of notes) notify(note.replace(/^note: /, ""), { label: "OK", run() {} });
-    notify(lines.findLast((line) => !notes.includes(line))?.replace(/^success: /, "") || fallback);
+    const notes = lines.filter((line) => /^(note: .* keys |warning: )/.test(line));
+    for (const note of notes) notify(note.replace(/^\w+: /, ""), { label: "OK", run() {} });
+    notify(notice ?? (lines.findLast((line) => !notes.includes(line))?.replace(/^success: /, "") || fallback));
 }
 
 /**
@@ -172,7 +177,8 @@ export function choose({ title, about, warning, choices }) {
     return new Promise((resolve) => dialog.addEventListener("close", () => resolve(dialog.returnValue || choices[0])));
 }
 
-function inputOf(key, { title, description, enum: choices, format, required, value, send = (typed) => typed }) {
+function inputOf(key, { empty = "", ...field }) {
+    const { title, description, enum: choices, format, required, value, send = (typed) => typed } = field;
     const type = format === "password" ? format : undefined;
     const input = choices
         ? h(
@@ -183,7 +189,7 @@ function inputOf(key, { title, description, enum: choices, format, required, val
         : h("input", { name: key, type, value, required, autocomplete: "off", spellcheck: "false" });
     const hint = description && h("small.quiet", description);
     const label = h("label", h("span", title, !required && h("span.quiet", " (optional)")), input, hint);
-    label.read = () => [key, input.value && send(input.value)];
+    label.read = () => [key, input.value ? send(input.value) : empty];
     return label;
 }
 

@@ -26,7 +26,8 @@ export function disks(query) {
         const nodesByAddress = new Map(session.nodes.map((node) => [node.data, node]));
         const all = records.map((disk) => {
             const node = nodesByAddress.get(disk.node);
-            return { ...disk, ...statusOf(disk, node?.state === "away"), node: node?.name ?? disk.node };
+            const status = statusOf(disk, node?.state === "away");
+            return { ...disk, ...status, id: disk.fsid, node: node?.name ?? disk.node };
         });
         const wanted = search.value.match(/^#(\d+)$/)?.[1];
         const found = all.filter((disk) =>
@@ -137,7 +138,7 @@ function actionsOf(disk) {
     const options = { about: `#${disk.fsid} on ${disk.node}: ${disk.path}`, given: { fsid: `${disk.fsid}` } };
     const isEmpty = disk.status === "empty";
     return [
-        !isEmpty && disk.level !== "busy" && action("Drain", "disks/drain", { ...options, outcome: "started" }),
+        !isEmpty && disk.level !== "busy" && action("Drain", "disks/drain", options),
         disk.status !== "rw" && action("Enable", "disks/use", options),
         action("Replace", "disks/replace", options),
         isEmpty && action("Remove", "disks/remove", options),

@@ -82,7 +82,9 @@ export function table(columns, rows, emptyText, maxRows = 200) {
         h(
             "tr",
             { "data-key": row.id ?? row["restore-key"] ?? row.path ?? row.name },
-            columns.map(([, cell, kind = ""]) => h(`td.${kind}`, [cell(row)])),
+            columns.map(([title, cell, kind = ""]) =>
+                h(`td.${kind}`, { "data-title": typeof title === "string" && title }, [cell(row)]),
+            ),
         );
     return [
         h("div.scroll", h("table", h("thead", head), h("tbody", rows.slice(0, maxRows).map(lineOf)))),

@@ -12,9 +12,10 @@ export function metadata() {
     const invite = action("Add a node", "members/invite", {
         keep: "This token lets one node join. On that node, run: eos server --data DIR --join TOKEN",
     });
+    const backUp = action("Back up now", "backups/make", { given: { node: "" } });
     return [
         panel({ title: "Members", route: "members", tools: invite, draw: members }),
-        panel({ title: "Backups", route: "backups", tools: action("Back up now", "backups/make"), draw: backups }),
+        panel({ title: "Backups", route: "backups", tools: backUp, draw: backups }),
         panel({ title: "Versions", route: "upgrade", draw: versions }),
     ];
 }
@@ -44,6 +45,8 @@ function members(all) {
     ];
 }
 
+const retry = ({ node, failure }) => failure && action("Try again", "backups/make", { about: node, given: { node } });
+
 const backups = (all) =>
     table(
         [
@@ -55,6 +58,7 @@ const backups = (all) =>
                 (backup) => (backup.failure ? [badge("fail", "failed"), name(backup.failure)] : badge("ok", "ok")),
                 "text",
             ],
+            ["", retry, "actions"],
         ],
         all,
         "The metadata has never been backed up.",

@@ -1,16 +1,18 @@
-import { session } from "./api.js";
+import { may, session } from "./api.js";
 import { badge, bar, bytes, count, duration, figure, h, hashOf, link, name, number, table, time } from "./dom.js";
 import { graphs } from "./graphs.js";
-import { panel } from "./panels.js";
+import { pagedPanel, panel, watch } from "./panels.js";
 
 const PAGE_OF_PROBLEM = { files: "services", deletion: "services", backup: "metadata", quota: "people" };
+const FILES_PER_PAGE = 10;
+const MAX_WARNINGS = 10;
 
 export function overview(query) {
     const span = query.get("span") === "day" ? "day" : "hour";
     const atRisk = h("div.contents");
     return [
         panel({ route: "health", draw: (records) => health(records, atRisk) }),
-        panel({ title: "Capacity", route: "spaces", draw: capacity, pause: 5000 }),
+        capacityPanel(),
         load(span),
         atRisk,
         panel({ title: "Warnings in the last hour", route: "health/log", draw: log, pause: 15_000 }),
@@ -20,7 +22,7 @@ export function overview(query) {
 function health([summary, ...findings], atRisk) {
     const offline = session.nodes.filter((node) => node.state === "away");
     const problems = findings.filter((finding) => finding.status !== "OK");
-    const listed = findings.filter((finding) => finding.status !== "OK" || finding.type === "quota");
+    const listed = findings.filter((finding) => finding.status !== "OK" || /^(quota|placement)$/.test(finding.type));
     const endangered = ["lost", "offline", "degraded", "crowded"].some((state) => summary[`files.${state}`] > 0);
     const level = summary.status.toLowerCase();
 
@@ -35,7 +37,15 @@ function health([summary, ...findings], atRisk) {
 
     // Listing these files scans an index, so request the list only when files are at risk.
     if (endangered && !atRisk.firstChild)
-        atRisk.append(panel({ title: "Files at risk", route: "health/files", draw: filesAtRisk, pause: 10_000 }));
+        atRisk.append(
+            pagedPanel({
+                title: "Files at risk",
+                route: "health/files",
+                limit: FILES_PER_PAGE,
+                draw: filesAtRisk,
+                pause: 10_000,
+            }),
+        );
     atRisk.hidden = !endangered;
 
     return [
@@ -48,7 +58,10 @@ function health([summary, ...findings], atRisk) {
                 `${session.nodes.length - offline.length} of ${session.nodes.length}`,
                 offline.length > 0 && "warning",
             ),
-            figure("Node failures tolerated", number(summary["tolerance.nodes"])),
+            figure("Node failures tolerated", [
+                number(summary["tolerance.nodes"]),
+                summary["uploads.atrisk"] > 0 && h("small", "for reading only"),
+            ]),
             figure("Disk failures tolerated", number(summary["tolerance.disks"])),
             fileCount("Files lost", "lost", "fail"),
             fileCount("Files offline", "offline", "fail"),
@@ -100,26 +113,52 @@ const filesAtRisk = (files) =>
             ["Last failed repair", (file) => file.failure ?? "", "minor"],
         ],
         files,
-        "No files are at risk.",
-        10,
+        "No further files are at risk.",
     );
 
-function capacity(spaces) {
+function capacityPanel() {
+    const pause = 5000;
+    let usage = [];
+    const section = panel({ title: "Capacity", route: "spaces", draw: (spaces) => capacity(spaces, usage), pause });
+    if (may("usage"))
+        watch({ route: "usage", pause }, (outcome) => {
+            usage = outcome.records ?? [];
+            section.redraw();
+        });
+    return section;
+}
+
+/** `usage` has a record for each space that can store no file, and one for what holds the space. */
+function capacity(spaces, usage) {
+    const held = usage.find((record) => "bins" in record);
+    const writable = (space) =>
+        usage.some((record) => record.space === space.name)
+            ? badge("fail", "nothing")
+            : bytes(space["sum.stat.statfs.freebytes?configstatus@rw"]);
     const used = (space) => space["sum.stat.statfs.usedbytes"];
     const size = (space) => space["sum.stat.statfs.capacity"];
-    return table(
+    const list = table(
         [
             ["Space", (space) => space.name],
-            ["Usage", (space) => bar(used(space), size(space)), "fill"],
+            ["Usage", (space) => bar(used(space), size(space)), "fill.minor"],
             ["Used", (space) => bytes(used(space)), "number"],
             ["Capacity", (space) => bytes(size(space)), "number"],
-            ["Writable", (space) => bytes(space["sum.stat.statfs.freebytes?configstatus@rw"]), "number"],
+            ["Writable", writable, "number"],
             ["Disks", (space) => number(space.nofs), "number.minor"],
             ["Replicas", (space) => number(space["sum.stat.usedfiles"]), "number.minor"],
         ],
         spaces,
         "No spaces are defined.",
     );
+    return [
+        list,
+        held &&
+            h(
+                "p.quiet",
+                `Files hold ${bytes(held.files)}, recycle bins ${bytes(held.bins)} and snapshots `,
+                `${bytes(held.snapshots)}, counting one copy of each file.`,
+            ),
+    ];
 }
 
 function load(span) {
@@ -140,26 +179,31 @@ function load(span) {
     });
 }
 
-/** Lines that differ only in their numbers are shown once. */
-/** Akka reports a lost connection with several lines about its own actors. */
-function plain(text) {
-    const peer = text.match(/akka(?:\.ssl)?\.tcp:\/\/[^@\s]+@((?:\[[^\]]+\]|[^\s:/]+):\d+)(?!.*akka(?:\.ssl)?\.tcp:)/)?.[1];
+const nodeName = (address) => session.nodes.find((node) => node.node === address)?.name ?? address;
+
+/** Akka reports a lost connection with several lines about its own actors, which also name the node that logs. */
+function plain({ text, node }) {
+    const addresses = text.matchAll(/akka(?:\.ssl)?\.tcp:\/\/[^@\s]+@((?:\[[^\]]+\]|[^\s:/]+):\d+)/g);
+    const peers = [...new Set([...addresses].map(([, address]) => address))].filter((address) => address !== node);
     const isAboutLink = /associat|unreachable|quarantin|gated|heartbeat|dead letter/i.test(text);
-    return peer && isAboutLink ? `The connection to the node at ${peer} was interrupted.` : text;
+    return peers.length > 0 && isAboutLink
+        ? `The connection to ${peers.map(nodeName).join(" and ")} was interrupted.`
+        : text.split("\n")[0].slice(0, 300);
 }
 
+/** Only equal lines of the same node are shown once, because a digit can name another disk or node. */
 function log(lines) {
-    const newest = lines.map((line) => ({ ...line, text: plain(line.text) })).sort((a, b) => b.time - a.time);
-    const kinds = [...Map.groupBy(newest, (line) => line.text.replace(/\d+/g, "")).values()];
+    const newest = lines.map((line) => ({ ...line, text: plain(line) })).sort((a, b) => b.time - a.time);
+    const kinds = [...Map.groupBy(newest, (line) => `${line.node} ${line.text}`).values()];
     return table(
         [
-            ["Last seen", ([line]) => time(line.time)],
-            ["Node", ([line]) => session.nodes.find((node) => node.node === line.node)?.name ?? line.node, "minor"],
+            ["Last seen", ([line]) => time(line.time), "date"],
+            ["Node", ([line]) => nodeName(line.node)],
             ["Count", (alike) => number(alike.length), "number.minor"],
-            ["Message", ([line]) => h("small", name(line.text.split("\n")[0].slice(0, 300))), "text"],
+            ["Message", ([line]) => h("small", name(line.text)), "text"],
         ],
         kinds,
         "None.",
-        6,
+        MAX_WARNINGS,
     );
 }

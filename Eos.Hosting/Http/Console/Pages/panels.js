@@ -103,11 +103,11 @@ export function panel({ title, route, values, tools, draw, fixed, denied, pause,
 
 /**
  * Returns a panel for a listing that grows with the site. It shows one page, and the node does the search.
- * `search` is the label of the search field. draw(records, text) renders the page that was found for a text.
+ * `search` is the label of the search field, if any. draw(records, text) renders the page that was found for a text.
  * @param {Record<string, any>} options
  */
-export function pagedPanel({ search, tools, draw, ...options }) {
-    const values = { text: "", after: "", limit: PAGE_SIZE };
+export function pagedPanel({ search, tools, draw, limit = PAGE_SIZE, ...options }) {
+    const values = { ...(search && { text: "" }), after: "", limit };
     let timer;
 
     function show(after) {
@@ -131,6 +131,6 @@ export function pagedPanel({ search, tools, draw, ...options }) {
                 next && button("Next page", () => show(next)),
             ),
     ];
-    const section = panel({ ...options, values, tools: [field, tools], draw: drawPage });
+    const section = panel({ ...options, values, tools: [search && field, tools], draw: drawPage });
     return section;
 }

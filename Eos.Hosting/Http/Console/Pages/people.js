@@ -3,6 +3,7 @@ import { accounts } from "./accounts.js";
 import { action } from "./actions.js";
 import { badge, bar, bytes, h, name, number, table } from "./dom.js";
 import { allKeys, trustRules } from "./keys.js";
+import { limitFields, sizeField } from "./limits.js";
 import { pagedPanel, panel } from "./panels.js";
 import { snapshots } from "./snapshots.js";
 
@@ -13,7 +14,7 @@ export function people(query) {
         title: "Quota",
         route: "quota/charged",
         search: "User, group or path",
-        tools: action("Set a quota", "quota/set"),
+        tools: action("Set a quota", "quota/set", { fields: { bytes: sizeField() } }),
         draw: quota,
         pause: PAUSE_MS,
     });
@@ -62,6 +63,11 @@ function quota(all) {
         part(row.buckets, "buckets"),
         part(row.excess, "snapshots and the bin"),
     ];
+    const usage = (row) => {
+        if (row.replaced) return [badge("off", "not in force"), h("small.quiet", "another limit takes its place")];
+        const state = fill(row) >= 1 ? badge("fail", "full") : row.maxbytes + row.maxfiles > 0 && bar(fill(row), 1);
+        return [state, row.exempt > 0 && h("small.quiet", "except for those with their own limit")];
+    };
     const rowActions = (row) => {
         const given = {
             path: row.space,
@@ -69,9 +75,8 @@ function quota(all) {
             group: row.gid === "project" ? "99" : `${row.gid ?? ""}`,
         };
         const about = `${ownerOf(row)} in ${row.space}`;
-        const fields = { bytes: { value: row.maxbytes || "" }, files: { value: row.maxfiles || "" } };
         return [
-            action("Change", "quota/set", { about, given, fields }),
+            action("Change", "quota/set", { about, given, fields: limitFields(row) }),
             row.maxbytes + row.maxfiles > 0 && action("Remove", "quota/remove", { about, given }),
         ];
     };
@@ -79,22 +84,21 @@ function quota(all) {
         [
             ["User or group", (row) => name(ownerOf(row))],
             ["Path", (row) => name(row.space), "text"],
-            [
-                "Usage",
-                (row) =>
-                    fill(row) >= 1 ? badge("fail", "full") : row.maxbytes + row.maxfiles > 0 && bar(fill(row), 1),
-            ],
+            ["Usage", usage],
             ["Bytes", volume, "number"],
             ["Files", (row) => of(row.usedfiles, row.maxfiles, number), "number"],
             ["", rowActions, "actions"],
         ],
-        all.filter((row) => (row.uid ?? row.gid) !== "ALL").sort((a, b) => fill(b) - fill(a)),
+        all
+            .filter((row) => (row.uid ?? row.gid) !== "ALL")
+            .map((row) => ({ ...row, id: `${ownerOf(row)} ${row.space}` }))
+            .sort((a, b) => fill(b) - fill(a)),
         "No quotas found.",
     );
 }
 
 function ownerOf(row) {
-    if ("uid" in row) return `user ${row.uid}`;
+    if ("uid" in row) return `user ${row.uid}`.replace(/^user (.*)\(team\)$/, "keys of team $1");
     if (row.gid !== "project") return `group ${row.gid}`;
     const [, kind, owner] = row.space.match(/^\/eos\/[^/]+\/(home|teams)\/([^/]+)\/?$/) ?? [];
     return { home: `home of ${owner}`, teams: `team ${owner}` }[kind] ?? "whole directory";
@@ -112,7 +116,7 @@ const mappings = (rules) =>
                 "actions",
             ],
         ],
-        rules,
+        rules.map((item) => ({ ...item, id: item.rule })),
         "There are no rules.",
     );
 

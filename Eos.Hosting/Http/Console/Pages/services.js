@@ -21,7 +21,7 @@ const KNOWN = {
     recycle: { purpose: "empties the recycle bin" },
 };
 
-const STATES = ["running", "paused", "idle", "off"];
+const ORDER = Object.keys(KNOWN);
 const LEVELS = { running: "busy", idle: "ok", off: "off" };
 
 export function services(query) {
@@ -49,6 +49,7 @@ const mirrors = (all) =>
         "No tree is mirrored.",
     );
 
+/** The order does not depend on the state, so that a row stays in place when its service is switched. */
 const list = (all) =>
     table(
         [
@@ -67,10 +68,12 @@ const list = (all) =>
             ["Time left", (row) => row.timeleft > 0 && duration(row.timeleft), "number"],
             ["Done", (row) => number(row.done), "number"],
             ["Failed", (row) => number(row.failed), "number"],
-            ["Last failure", (row) => h("small", name(row.lastfailure)), "text"],
+            ["Last failure", (row) => row.lastfailure && h("small", name(row.lastfailure)), "text"],
             ["", (row) => [switchOf(row), KNOWN[row.service]?.hasRate && rateLimitOf(row.service)], "actions"],
         ],
-        all.toSorted((a, b) => STATES.indexOf(a.state) - STATES.indexOf(b.state)),
+        all
+            .map((row) => ({ ...row, id: row.service }))
+            .sort((a, b) => ORDER.indexOf(a.service) - ORDER.indexOf(b.service)),
         "The master has not reported yet.",
     );
 

@@ -2,6 +2,7 @@
 import { action } from "./actions.js";
 import { session } from "./api.js";
 import { h, name, number, properties, quiet } from "./dom.js";
+import { quotaField } from "./limits.js";
 import { panel } from "./panels.js";
 
 const PAUSE_MS = 10_000;
@@ -33,7 +34,7 @@ export const signOnPanel = () => panel({ title: "Single sign-on", route: "sso", 
 
 /** @param {Record<string, any>[]} records */
 function status([sso]) {
-    const fields = { groups: { value: sso.groups }, days: { value: sso.days }, quota: { value: sso.quota } };
+    const fields = { groups: { value: sso.groups }, days: { value: sso.days }, quota: quotaField(sso.quota) };
     const admit = action("Admit groups", "sso/enable", { fields });
     if (sso.state === "off")
         return [quiet("Single sign-on creates no users, and suspends nobody."), h("div.buttons", admit)];
