@@ -18,7 +18,7 @@ internal sealed class Preview(Session session, string verb, string description)
     /// <summary>Whether a terminal also shows a harmless outcome.</summary>
     private bool IsAlwaysShown { get; init; }
 
-    /// <summary>Whether the command prints the same warning itself, so that only a question needs the preview.</summary>
+    /// <summary>Whether the command prints the warning itself, so that only a question needs the preview.</summary>
     private bool IsOnlyForQuestion { get; init; }
 
     /// <summary>The arguments that precede those of the command.</summary>

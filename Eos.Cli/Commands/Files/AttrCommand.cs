@@ -104,8 +104,7 @@ internal static class AttrCommand
                 var typed = parsed.GetValue(pair)!;
                 var target = session.Path(parsed.GetValue(path)!);
                 var attributes = ParsePairs(typed);
-                var layout = attributes.Where(attribute => Scheduling.LayoutPolicy.Places(attribute.Key));
-                if (!await preview.ShowAsync(parsed, session.Options.Form, [target], layout, cancel))
+                if (!await preview.ShowAsync(parsed, session.Options.Form, [target], attributes, cancel))
                     return 0;
 
                 var fresh = parsed.GetValue(onlyNew);

@@ -49,7 +49,7 @@ internal static class ConsoleLists
         );
     }
 
-    /// <summary>A position is the number of records to skip in a page of the gateway, and that page's position.</summary>
+    /// <summary>A position is the number of records to skip in a gateway's page, and that page's position.</summary>
     public static async Task FilesAtRiskAsync(ConsoleCall call)
     {
         var limit = ConsolePaging.ParseLimit(call) is > 0 and < PageSize and var wanted ? (int)wanted : PageSize;

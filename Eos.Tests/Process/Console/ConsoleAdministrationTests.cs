@@ -76,6 +76,7 @@ public sealed class ConsoleAdministrationTests : IAsyncLifetime
         Assert.Equal("100G", await _tab.TextOfAsync("dialog [name=bytes]"));
         Assert.Contains("-v 200G", await _tab.SubmitAsync(("bytes", "200")));
         await _tab.SeesAsync("now has a limit of 200GB and a limit of 1000000 files.", "#notices");
+        await _tab.SeesAsync("of 200\u00a0GB", Quotas);
 
         await _tab.ClickAsync("Change", "home of bob");
         await _tab.Page.EvaluateExpressionAsync("document.querySelector('dialog [name=files]').value = ''");

@@ -15,6 +15,7 @@ public sealed class MonitoringTests(ConsoleInstance eos) : IDisposable
     private static readonly string[] Absent =
     [
         "eos_certificate_expiry_seconds{port}",
+        "eos_held_bytes{kind}",
         "eos_mirror_failed{tree}",
         "eos_mirror_lag_seconds{tree}",
     ];
