@@ -207,7 +207,7 @@ public sealed class ConsoleAdministrationTests : IAsyncLifetime
         var df = await _root!.RunAsync(["df"]);
         Assert.Matches(@"default +\S+ +\S+ +0 ", df.Output);
         Assert.Matches("^No file can be stored in space default.*\nFiles hold 121 B", df.Error);
-        Assert.Equal("", (await _root.RunAsync(["-r", "ann", "ann", "df"])).Error);
+        Assert.Equal("", (await _root.RunAsync(["-r", "4711", "4711", "df"])).Error);
         Assert.Equal((int)Errno.NoSpace, (await _root.RunAsync(["cp", "-", $"{Team}/new"], "text")).Code);
 
         await _tab.GoAsync("disks");
