@@ -22,6 +22,7 @@ const KNOWN = {
 };
 
 const ORDER = Object.keys(KNOWN);
+const rankOf = ({ service }) => (service in KNOWN ? ORDER.indexOf(service) : ORDER.length);
 const LEVELS = { running: "busy", idle: "ok", off: "off" };
 
 export function services(query) {
@@ -71,9 +72,7 @@ const list = (all) =>
             ["Last failure", (row) => row.lastfailure && h("small", name(row.lastfailure)), "text"],
             ["", (row) => [switchOf(row), KNOWN[row.service]?.hasRate && rateLimitOf(row.service)], "actions"],
         ],
-        all
-            .map((row) => ({ ...row, id: row.service }))
-            .sort((a, b) => ORDER.indexOf(a.service) - ORDER.indexOf(b.service)),
+        all.map((row) => ({ ...row, id: row.service })).sort((a, b) => rankOf(a) - rankOf(b)),
         "The master has not reported yet.",
     );
 
