@@ -23,6 +23,9 @@ public sealed partial class GatewayActor
     private readonly LoginRenewals _renewals;
     private UserBook? _users;
 
+    private CredentialUseReporter Uses =>
+        field ??= new(_parts.Clock, CredentialUseWriter.For(_operationContext, _parts.Instance).WriteAsync);
+
     private void RegisterUserHandlers()
     {
         Receive<GatewaySignals.ReadUsers>(_ => UserFiles.ReadAsync().PipeTo(Self));
@@ -54,6 +57,9 @@ public sealed partial class GatewayActor
             && _renewals.RenewIfDue(request.Head.Claim.Token, _instance!, _parts.Clock.Now) is { } renewal
         )
             _parts.Instance.Tell(renewal);
+        var isRecorded = mapped.Refusal is null && _instance?.Format >= Levels.SafeDefaultsFormat;
+        if (isRecorded && UsedCredential.Of(mapped.Who, _operationContext.Users()) is { } used)
+            Uses.Add(used);
         return mapped;
     }
 

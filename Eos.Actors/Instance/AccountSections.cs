@@ -25,6 +25,9 @@ internal static class AccountSections
     public const string AccessKeyUse = InstanceState.AccountPrefix + "s3-use",
         AccessKeyViewers = InstanceState.AccountPrefix + "s3-seen";
 
+    /// <summary>The last use of each other stored credential, from format 10.</summary>
+    public const string CredentialUse = InstanceState.AccountPrefix + "use";
+
     /// <summary>The rules that map web identities to users and teams.</summary>
     public const string TrustRule = InstanceState.AccountPrefix + "s3-trust";
 
@@ -50,6 +53,7 @@ internal static class AccountSections
                 or AccessKey
                 or AccessKeyUse
                 or AccessKeyViewers
+                or CredentialUse
                 or TrustRule
                 or Unrestored;
 }

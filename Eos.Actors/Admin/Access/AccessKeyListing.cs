@@ -33,7 +33,8 @@ internal static class AccessKeyListing
             .Add("gid", $"{key.Gid}")
             .Add("made", $"{key.Made}")
             .Add("limits", $"{key.Scope}")
-            .Add("used", $"{key.LastUseIn(f.Instance)}")
+            .Add("used", $"{key.LastUseIn(f.Instance).Time}")
+            .Add("from", key.LastUseIn(f.Instance).Host)
             .Add("team", f.Users.Accounts.TeamOfKeyUid(key.Uid)?.Name ?? "")
             .Add("seen-by-former", FormerViewersOf(f, key));
 
@@ -53,10 +54,11 @@ internal static class AccessKeyListing
     private static string LineOf(AdminFacts f, StoredAccessKey key)
     {
         var (used, former) = (key.LastUseIn(f.Instance), FormerViewersOf(f, key));
+        var from = used.Host.Length > 0 ? $" from {used.Host}" : "";
         string[] parts =
         [
             $"{key.Scope}",
-            used > 0 ? $"last used {DateTimeOffset.FromUnixTimeSeconds(used):u}" : "",
+            used.Time > 0 ? $"last used {DateTimeOffset.FromUnixTimeSeconds(used.Time):u}{from}" : "",
             former.Length > 0 ? $"seen by former members: {former}" : "",
         ];
         var details = string.Join(", ", parts.Where(part => part.Length > 0));

@@ -76,7 +76,17 @@ internal static class ConsoleVerbs
 
         var session = new ConsoleSession(link.Uid, link.Gid, link.Ends, f.Option("digest"));
         var note = $"console: {f.Users.User(link.Uid)} has logged in from {f.Option("host")}";
-        return Change(now => Begin(now, link.Id, session, link.Lineage, f.Now) with { Note = note }, link.Id);
+        return Change(Revise, link.Id);
+
+        Revision Revise(InstanceState now) =>
+            CredentialRules.RecordLogin(
+                Begin(now, link.Id, session, link.Lineage, f.Now),
+                f,
+                CredentialOf(link.Id)
+            ) with
+            {
+                Note = note,
+            };
     }
 
     /// <summary>Returns the change that starts a session and removes the rows of expired sessions.</summary>
@@ -106,7 +116,7 @@ internal static class ConsoleVerbs
         pruned = ended
             .Select(CredentialOf)
             .Where(family => table.Families[family].All(ended.Contains))
-            .Aggregate(pruned, (revision, family) => revision.And(Lineage.OriginSection, family, null));
+            .Aggregate(pruned, CredentialRules.Forget);
         return CredentialRules.Record(
             pruned.And(ConsoleSession.Section, id, session.Write()),
             CredentialOf(id),

@@ -61,8 +61,13 @@ internal static class PasswordVerbs
 
     private static Revision Add(InstanceState now, string id, PasswordRow row, string origin)
     {
-        if (now[PasswordRow.Section, id] is not null)
-            return Revision.Refuse(Errno.Exists, $"a password with the id {id} already exists");
+        // A sync client's link names the id, so it can be granted again, also after a revocation.
+        if (now[Lineage.RevokedSection, CredentialIds.Password + id] is not null)
+            return Revision.Refuse(Errno.KeyExpired, "this password was revoked; start a new login in the client");
+        if (PasswordRow.Parse(now[PasswordRow.Section, id] ?? "") is { } there)
+            return there with { Made = row.Made } == row
+                ? Revision.None
+                : Revision.Refuse(Errno.Exists, $"a password with the id {id} already exists");
         return RowsOf(now, row.Uid).Count() >= MaxPerUser
             ? Revision.Refuse(Errno.QuotaExceeded, $"a user can have at most {MaxPerUser} passwords; remove one first")
             : CredentialRules.Record(
@@ -79,11 +84,12 @@ internal static class PasswordVerbs
         Rows(
             from one in f.Has("id") ? FindRow(f, f.Option("id")) : RowsOf(f.Instance, f.Who.IsRoot ? null : f.Who.Uid)
             let made = Instant.Epoch + TimeSpan.FromSeconds(one.Row.Made)
-            select AdminRecord
+            let record = AdminRecord
                 .Empty.Add("id", one.Id)
                 .Add("user", f.Users.User(one.Row.Uid))
                 .Add("made", InstanceRows.Date(made, "yyyy-MM-dd"))
                 .Add("label", one.Row.Label)
+            select CredentialVerbs.AddUse(record, CredentialUse.Of(CredentialIds.Password + one.Id, f.Instance))
         );
 
     private static IEnumerable<(string Id, PasswordRow Row)> FindRow(AdminFacts f, string id) =>

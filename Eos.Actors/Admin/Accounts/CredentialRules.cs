@@ -23,6 +23,19 @@ internal static class CredentialRules
     public static Revision Record(Revision revision, string id, string origin) =>
         origin.Length == 0 ? revision : revision.And(Lineage.OriginSection, id, origin);
 
+    /// <summary>Adds a login from the option <c>host</c> to a change, as the last use of credentials.</summary>
+    public static Revision RecordLogin(Revision revision, AdminFacts f, params IEnumerable<string> ids)
+    {
+        var use = CredentialUse.At(f.Now, f.Option("host"), f.Format).Write();
+        return f.Format >= Levels.SafeDefaultsFormat
+            ? ids.Aggregate(revision, (all, id) => all.And(AccountSections.CredentialUse, id, use))
+            : revision;
+    }
+
+    /// <summary>Removes the origin and the last use of a credential.</summary>
+    public static Revision Forget(Revision revision, string id) =>
+        revision.And(Lineage.OriginSection, id, null).And(AccountSections.CredentialUse, id, null);
+
     /// <summary>Removes a credential and all stored credentials that were derived from it.</summary>
     public static Revision Remove(Revision revision, InstanceState instance, string id, Instant now) =>
         CredentialTable
@@ -77,7 +90,7 @@ internal static class CredentialRules
     public static Revision Drop(Revision revision, InstanceState instance, string id, Instant now)
     {
         var colon = id.IndexOf(':') + 1;
-        revision = revision.And(Lineage.OriginSection, id, null);
+        revision = Forget(revision, id);
         return id[..colon] switch
         {
             CredentialIds.Password => revision.And(PasswordRow.Section, id[colon..], null),

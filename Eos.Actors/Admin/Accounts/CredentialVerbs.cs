@@ -22,12 +22,15 @@ internal static class CredentialVerbs
     {
         /// <summary>The lineage of a token. That of a stored credential is in the configuration.</summary>
         public string TokenLineage { get; init; } = "";
+
+        /// <summary>The last use, or null if <see cref="CredentialUse.Of"/> has it.</summary>
+        public CredentialUse? LastUse { get; init; }
     }
 
     public static readonly AdminVerb[] All =
     [
         new("user", "credentials", AdminRight.Everybody, f =>
-            ForUser(f, f.Word(0), (_, all) => Rows(all.Select(RecordOf)))
+            ForUser(f, f.Word(0), (_, all) => Rows(all.Select(one => RecordOf(one, f.Instance))))
         ),
         new("user", "revoke", AdminRight.Everybody, f => ForUser(f, f.Word(0), (uid, all) => Revoke(f, uid, all))),
         new("user", "logout", AdminRight.Everybody, LogOut),
@@ -46,12 +49,16 @@ internal static class CredentialVerbs
                     key.Made,
                     key.Scope.Expires,
                     $"{key.Scope with { Expires = 0 }}"
-                ),
+                )
+                {
+                    LastUse = key.LastUseIn(f.Instance),
+                },
                 .. from token in tokens.Select(IssuedToken.Parse)
                 where token.IsValid(f.TokenSigners(), f.Instance, f.Now)
                 select new Credential(token.Id, token.Created, token.Expires, token.Label)
                 {
                     TokenLineage = token.Lineage,
+                    LastUse = token.LastUse,
                 },
             ])
         );
@@ -220,12 +227,23 @@ internal static class CredentialVerbs
             : Refuse(Errno.NoEntry, $"there is no session or login '{PlainText.OneLine(id)}'");
     }
 
-    private static AdminRecord RecordOf(Credential one) =>
-        AdminRecord
+    /// <summary>Adds the time of a use in UTC, and its address.</summary>
+    public static AdminRecord AddUse(AdminRecord record, CredentialUse use) =>
+        record
+            .Add("used", use.Time == 0 ? "-" : $"{DateTimeOffset.FromUnixTimeSeconds(use.Time):yyyy-MM-dd'T'HH':'mm}Z")
+            .Add("from", use.Host.Length == 0 ? "-" : use.Host);
+
+    private static AdminRecord RecordOf(Credential one, InstanceState instance)
+    {
+        var record = AdminRecord
             .Empty.Add("id", one.Id)
             .Add("created", DateOf(one.Created))
             .Add("expires", DateOf(one.Expires))
             .Add("label", one.Label);
+        var lineage = instance[Lineage.OriginSection, one.Id] ?? one.TokenLineage;
+        return AddUse(record, one.LastUse ?? CredentialUse.Of(one.Id, instance))
+            .Add("origin", Lineage.FindParent(lineage, one.Id) ?? "-");
+    }
 
     private static string DateOf(long seconds) =>
         seconds == 0 ? "-" : InstanceRows.Date(Instant.Epoch + TimeSpan.FromSeconds(seconds), "yyyy-MM-dd");

@@ -45,6 +45,9 @@ internal sealed record IssuedToken(string Row, string Id, long Created, long Exp
     /// <summary>The resolved paths that the token covers, or an estimate if the record has only the label.</summary>
     public required TokenScope Scope { get; init; }
 
+    /// <summary>The last use, which follows the creation time in the record's first line from format 10.</summary>
+    public CredentialUse LastUse { get; init; } = CredentialUse.None;
+
     /// <summary>Returns the ids of the signers whose tokens are accepted, the current one first.</summary>
     public static ImmutableArray<string> SignersOf(OperationFacts facts)
     {
@@ -73,18 +76,24 @@ internal sealed record IssuedToken(string Row, string Id, long Created, long Exp
     public static IssuedToken Parse(KeyValuePair<string, string> row)
     {
         var fields = row.Value.Split('\n', 5);
+        var times = fields[0].Split(' ', 2);
         return new(
             row.Key,
             row.Key[(row.Key.LastIndexOf('/') + 1)..],
-            long.Parse(fields[0], CultureInfo.InvariantCulture),
+            long.Parse(times[0], CultureInfo.InvariantCulture),
             long.Parse(fields[1], CultureInfo.InvariantCulture),
             fields[2],
             fields[3]
         )
         {
             Scope = fields is [_, _, _, _, var scope] ? ParseScope(scope) : EstimateScope(fields[3]),
+            LastUse = CredentialUse.Parse(times.ElementAtOrDefault(1) ?? ""),
         };
     }
+
+    /// <summary>Returns the text of a record with another last use.</summary>
+    public static string WithUse(string record, CredentialUse use) =>
+        $"{record[..record.AsSpan().IndexOfAny(' ', '\n')]} {use.Write()}{record[record.IndexOf('\n')..]}";
 
     /// <summary>Returns a user's records, or null if the metadata store does not respond.</summary>
     /// <param name="idPrefix">The start of the ids to read, or empty for all.</param>

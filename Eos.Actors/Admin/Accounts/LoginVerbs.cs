@@ -83,7 +83,7 @@ internal static class LoginVerbs
                     return Revision.Refuse(lockedOut);
                 var changed = user with { PasswordHash = f.Option("hash"), Invitation = "" };
                 var revision = AccountTable.Store(
-                    Revision.None with
+                    CredentialRules.Forget(Revision.None, user.PasswordId()) with
                     {
                         Note = $"{user.Name} has chosen a password",
                     },
@@ -148,7 +148,8 @@ internal static class LoginVerbs
                 f.Now.Seconds + ConsoleSession.LifeSeconds,
                 f.Option("digest")
             );
-            return ConsoleVerbs.Begin(now, id, session, origin, f.Now) with { Note = $"console: {note}" };
+            var begun = ConsoleVerbs.Begin(now, id, session, origin, f.Now) with { Note = $"console: {note}" };
+            return CredentialRules.RecordLogin(begun, f, credential, ConsoleSession.CredentialOf(id));
         }
 
         var table = CredentialTable.Of(now);
@@ -171,6 +172,7 @@ internal static class LoginVerbs
             f.Now.Seconds + StoredLogin.LifeSeconds,
             label
         );
+        revision = CredentialRules.RecordLogin(revision, f, credential, CredentialIds.Login + id);
         return CredentialRules.Record(AccountTable.Store(revision, id, login), CredentialIds.Login + id, origin);
     }
 

@@ -21,6 +21,9 @@ internal static class CredentialIds
         Password = "password:",
         AccessKey = "s3:",
         Token = "token:";
+
+    /// <summary>The prefixes of the credentials with which others can be created.</summary>
+    public static readonly ImmutableArray<string> OfParents = [Account, SingleSignOn, Login, Console, Password];
 }
 
 /// <summary>
@@ -101,6 +104,11 @@ internal static class Lineage
         }
         return suspended;
     }
+
+    /// <summary>Returns the credential with which another was created, or null if its lineage names none.</summary>
+    public static string? FindParent(string lineage, string id) =>
+        Ids(lineage)
+            .LastOrDefault(other => other != id && CredentialIds.OfParents.Contains(other[..(other.IndexOf(':') + 1)]));
 
     /// <summary>Returns the users whose credentials are in a lineage.</summary>
     public static IEnumerable<uint> UsersIn(string lineage) => Ids(lineage).Select(UserOf).OfType<uint>();

@@ -8,9 +8,6 @@ namespace Eos.Identity;
 /// <param name="Uid">The uid of a user, or the <see cref="Team.KeyUid"/> of a team.</param>
 internal sealed record StoredAccessKey(string Id, uint Uid, uint Gid, long Made, string Secret)
 {
-    /// <summary>The min time between two recorded uses of a key, in seconds.</summary>
-    public const long UseIntervalSeconds = 3600;
-
     /// <summary>Stands for a space in a stored secret, because spaces separate the fields of a row.</summary>
     private const char StoredSpace = '\u001f';
 
@@ -47,9 +44,9 @@ internal sealed record StoredAccessKey(string Id, uint Uid, uint Gid, long Made,
             .And(AccountSections.AccessKeyUse, id, null)
             .And(AccountSections.AccessKeyViewers, id, null);
 
-    /// <summary>Returns the Unix time of the last recorded use, or 0 if there is none.</summary>
-    public long LastUseIn(InstanceState state) =>
-        Digits.Parse<long>(state[AccountSections.AccessKeyUse, Id] ?? "") is { } time && time >= Made ? time : 0;
+    /// <summary>Returns the last recorded use. That of an earlier key with the same id does not count.</summary>
+    public CredentialUse LastUseIn(InstanceState state) =>
+        CredentialUse.Of(CredentialIds.AccessKey + Id, state) is var use && use.Time >= Made ? use : CredentialUse.None;
 
     /// <summary>Returns the users who have seen the current secret of a team's key.</summary>
     public IEnumerable<uint> ViewersIn(InstanceState state) =>

@@ -162,7 +162,7 @@ internal sealed class S3Endpoint(
         }
 
         var signer = await Signer.CheckAsync(request, call.Now, id => _keys.FindAsync(http, id, request.Headers));
-        dependencies.KeyUses.Add(signer);
+        dependencies.KeyUses.Add(signer, http);
         if (
             request.Header("x-amz-expected-bucket-owner") is { } owner
             && bucket is not null

@@ -1,7 +1,7 @@
 // The users and teams that the instance stores, and credentials.
 import { hasAccount, routeOf, session } from "./api.js";
 import { action } from "./actions.js";
-import { badge, h, hashOf, link, name, table } from "./dom.js";
+import { badge, h, hashOf, link, name, table, time } from "./dom.js";
 import { quotaField } from "./limits.js";
 import { pagedPanel, panel } from "./panels.js";
 import { signOnPanel, signOnState } from "./signon.js";
@@ -104,6 +104,12 @@ function teamTable(teams) {
     );
 }
 
+/** Shows when and from which address a credential was last used. Without a time, no use is recorded. */
+export const lastUse = (seconds, address) =>
+    seconds > 0
+        ? [time(seconds), address && address !== "-" && h("small.quiet", "from ", name(address))]
+        : "not recorded";
+
 /** Lists the credentials of a user, or with "" those of the caller. */
 export function credentials(user) {
     function revoke({ id }) {
@@ -113,11 +119,17 @@ export function credentials(user) {
             action("Revoke", "credentials/revoke", options),
         ];
     }
+    function originOf({ origin = "-" }, all) {
+        const label = all.find(({ id }) => id === origin)?.label ?? "another login";
+        const parent = label === "browser" ? "another browser" : label;
+        return origin !== "-" && h("small.quiet", { title: origin }, "created with ", name(parent));
+    }
     const draw = (all) =>
         table(
             [
-                ["Credential", (one) => h("code", name(one.id)), "text"],
-                ["Label", (one) => name(one.label), "text"],
+                ["Credential", (one) => [h("code", name(one.id)), h("small.narrow", name(one.label))], "text"],
+                ["Label", (one) => [name(one.label), originOf(one, all)], "text.minor"],
+                ["Last use", (one) => lastUse(Date.parse(one.used) / 1000, one.from), "date"],
                 ["Created", (one) => one.created, "minor"],
                 ["Expires", (one) => one.expires, "minor"],
                 ["", revoke, "actions"],

@@ -60,7 +60,7 @@ internal sealed class StsActions(S3Call call, AccessKeys keys, WebIdentityVerifi
         var signature = SignatureV4.OfHeader(request, header, call.Now, "sts");
         var key = await keys.FindAsync(call.Http, signature.KeyId, request.Headers);
         signature.Check(request, key.GetSigningKey(signature));
-        call.Dependencies.KeyUses.Add(new(key, signature));
+        call.Dependencies.KeyUses.Add(new(key, signature), call.Http);
         return key;
     }
 

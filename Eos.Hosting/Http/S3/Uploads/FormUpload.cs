@@ -28,7 +28,7 @@ internal static class FormUpload
             throw S3Error.Argument("the form has no key");
         (fields["key"], fields["bucket"]) = (key, bucket.Name);
         var call = unsigned with { Signer = await CheckSignatureAsync(unsigned, fields, keys) };
-        call.Dependencies.KeyUses.Add(call.Signer);
+        call.Dependencies.KeyUses.Add(call.Signer, call.Http);
         var (least, max) = call.Signer is null
             ? (0, long.MaxValue)
             : FormPolicy.Check(fields["policy"], fields, call.Now);
