@@ -73,9 +73,11 @@ internal static class AccessKeyVerbs
             return Refuse(malformed);
 
         var key = new StoredAccessKey(id, owner.Uid, owner.Gid, f.Now.Seconds, f.Option("secret")) { Scope = scope };
-        return StoredAccessKey.Find(f.Instance, id) is { } there && there with { Made = key.Made } == key
-            ? Show(f, there)
-            : Change(now => Store(f, now, key), EnvironmentLines(key));
+        if (StoredAccessKey.Find(f.Instance, id) is { } there && there with { Made = key.Made } == key)
+            return Show(f, there);
+
+        var add = Change(now => Store(f, now, key), EnvironmentLines(key));
+        return scope.Bucket.Length > 0 ? Run(facts => new BucketKeyOperation(f, key, add, facts)) : add;
     }
 
     private static AdminVerdict? ValidateSecret(AdminFacts f)

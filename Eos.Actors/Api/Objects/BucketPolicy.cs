@@ -154,11 +154,10 @@ internal sealed record PolicyStatement(
 
     public bool Names(string action) => Actions.Matches(pattern => PolicyActions.IsMatch(pattern, action));
 
+    public bool Names(PolicyCaller caller) => Principals.Matches(name => MatchesPrincipal(name, caller));
+
     public bool Applies(PolicyCaller caller, string action, PolicyRequest request) =>
-        Names(action)
-        && Principals.Matches(name => MatchesPrincipal(name, caller))
-        && Covers(request)
-        && Conditions.All(test => test.IsMetBy(request));
+        Names(action) && Names(caller) && Covers(request) && Conditions.All(test => test.IsMetBy(request));
 
     /// <summary>Checks the resources only. For a tree, it is enough that they can match one of its keys.</summary>
     public bool Covers(PolicyRequest request)

@@ -49,6 +49,8 @@ internal sealed record KeyScope(string Bucket, string Prefix, bool IsReadOnly, l
             return (scope, new(Errno.Invalid, "a prefix requires a bucket"));
         if (bucket.Length + prefix.Length > MaxLength || (bucket + prefix).Any(char.IsControl))
             return (scope, new(Errno.Invalid, $"a bucket and prefix may have up to {MaxLength} printable characters"));
+        if (ExplainMismatch(bucket, prefix) is { } mismatch)
+            return (scope, new(Errno.Invalid, mismatch));
         if (scope is { IsReadOnly: true, IsWriteOnly: true })
             return (scope, new(Errno.Invalid, "--read-only and --write-only are mutually exclusive"));
         return (
@@ -117,5 +119,17 @@ internal sealed record KeyScope(string Bucket, string Prefix, bool IsReadOnly, l
             Expires > 0 ? $"until {DateTimeOffset.FromUnixTimeSeconds(Expires):u}" : "",
         ];
         return string.Join(", ", parts.Where(part => part.Length > 0));
+    }
+
+    /// <summary>Recognizes a URL, a path or a pattern, which is compared literally and would never match.</summary>
+    private static string? ExplainMismatch(string bucket, string prefix)
+    {
+        if (bucket.AsSpan().ContainsAny('/', '*'))
+            return $"'{bucket}' is not a bucket's name; give the name alone, without s3://, a folder or a wildcard";
+        if (prefix.StartsWith('/') || prefix.StartsWith("s3://", StringComparison.Ordinal))
+            return $"the prefix '{prefix}' would not match; give it as object names begin in the bucket, such as raw/";
+        return prefix.Contains('*')
+            ? $"the prefix '{prefix}' would not match, because * is not a wildcard there; raw/ covers all below raw"
+            : null;
     }
 }

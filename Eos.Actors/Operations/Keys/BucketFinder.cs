@@ -94,6 +94,18 @@ internal sealed class BucketFinder(OperationFacts facts, IOperationContext conte
         return new(isServed ? found as FoundDirectory : null, null);
     }
 
+    /// <summary>Reads a bucket by its name. Returns null without an error if S3 serves none under that name.</summary>
+    public async Task<Result<FoundDirectory?>> FindNamedAsync(string name)
+    {
+        if (EosPath.CheckName(name) is not null || !ObjectNames.IsPlain(name))
+            return new(null, null);
+
+        var ((_, found), end) = await LookUpInParentAsync(Top.Child(name));
+        if (end is not null)
+            return new(null, IsBadTarget(end) ? null : end);
+        return found.Entry is { } entry ? await OpenAsync(entry) : new(null, null);
+    }
+
     /// <summary>Returns a directory's path, or null if it has none.</summary>
     public Task<EosPath?> FindPathAsync(DirectoryId directory) => AscendAsync(directory, []);
 
