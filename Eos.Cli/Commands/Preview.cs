@@ -53,6 +53,9 @@ internal sealed class Preview(Session session, string verb, string description)
     public static Preview OfLayout(Session session) =>
         new(session, "layout", StopsUploads) { IsOnlyForQuestion = true };
 
+    public static Preview OfMove(Session session) =>
+        new(session, "move", "Only show whether the move leaves a team, ends shares or exceeds a quota.");
+
     public void AddTo(Command command)
     {
         command.Options.Add(_only);

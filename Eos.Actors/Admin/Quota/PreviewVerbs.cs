@@ -17,6 +17,8 @@ internal static class PreviewVerbs
         new("preview", "purge", AdminRight.Everybody, f => RecycleVerbs.Purge(f, isPreview: true)),
         new("preview", "restore", AdminRight.Everybody, RecycleVerbs.Restore),
         UserVerbs.ReadOnlyVerb("preview", "open", f => Run(facts => new PrivateEntriesOperation(f, facts))),
+        UserVerbs.ReadOnlyVerb("preview", "link", f => Run(facts => new LinkPreviewOperation(f, facts))),
+        UserVerbs.ReadOnlyVerb("preview", "move", f => Run(facts => new MovePreviewOperation(f, facts))),
         new("preview", "revoke", AdminRight.Everybody, CredentialVerbs.PreviewRevocation),
         new("preview", "allowance", AdminRight.Root, Allowance),
         new("preview", "quota", AdminRight.Everybody, f =>

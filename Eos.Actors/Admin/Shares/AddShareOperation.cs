@@ -62,7 +62,19 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
         if (!share.IsUpload)
             await opener.RunAsync(found.Path);
         var record = RecordOf(share, state);
-        return new Report(Op, [record], [.. Describe(record, share, found), .. NoteOf(opener, found.Path)]);
+        var warnings = share.Kind == ShareKind.Link && found is FoundDirectory ? await WarnOfUploadsAsync(share) : [];
+        return new Report(
+            Op,
+            [record],
+            [.. Describe(record, share, found), .. NoteOf(opener, found.Path), .. warnings]
+        );
+    }
+
+    private async Task<IEnumerable<string>> WarnOfUploadsAsync(Share link)
+    {
+        var request = Admin.Request with { Options = link.IsUpload ? NoOptions.Add("upload", "") : NoOptions };
+        var preview = await new LinkPreviewOperation(Admin with { Request = request }, Facts).RunAsync(Context);
+        return preview is Report report ? report.Lines.Select(line => $"warning: {line}") : [];
     }
 
     /// <summary>Returns the share that the options describe, without its entry.</summary>

@@ -82,6 +82,10 @@ internal abstract class ShareOperation(AdminFacts admin, OperationFacts facts)
             return Refuse(Errno.Invalid, "specify either --with NAME, for a user or team, or --link");
         if (admin.Has("link"))
             return (ShareKind.Link, 0u);
+
+        // Names of accounts have no capitals, but phones add one. A user of the system can have it.
+        if (users.Find(name) is null)
+            name = name.ToLowerInvariant();
         if (users.Accounts.Team(name) is { } team)
             return (ShareKind.Team, team.Gid);
         return users.Find(name) is { Uid: not VirtualIdentity.NobodyId and var uid }

@@ -132,5 +132,7 @@ internal static class Authorization
 
     /// <summary>A share counts only where the caller's own permissions are not enough.</summary>
     private static Verdict CheckPermission(in AccessRequest request) =>
-        PermissionRules.Check(request) is var own && own.IsAllowed ? own : ShareRules.Check(request) ?? own;
+        PermissionRules.Check(request) is var own && own.IsAllowed
+            ? own
+            : ShareRules.Check(request) ?? ShareRules.Explain(own, request);
 }

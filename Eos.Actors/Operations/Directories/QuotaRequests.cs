@@ -93,13 +93,17 @@ internal sealed class QuotaRequests(DirectorySession session)
         }
     }
 
-    /// <summary>Returns EDQUOT if files from the recycle bin, which keep their owners, exceed a limit.</summary>
-    public async Task<Refusal?> CheckRestoreAsync(KnownPlace place, ImmutableArray<OwnerUsage> load)
+    /// <summary>Returns EDQUOT if restored or moved files, which keep their owners, exceed a limit.</summary>
+    /// <param name="from">The directory that the files leave, or null if they come from the recycle bin.</param>
+    public async Task<Refusal?> CheckArrivalAsync(KnownPlace place, ImmutableArray<OwnerUsage> load, KnownPlace? from)
     {
         var space = ChooseLayout(place).Space;
         foreach (var (owner, usage) in load)
         foreach (var charge in await FindChargesAsync(place, space, owner))
         {
+            if (from is not null && (await FindChargesAsync(from, space, owner)).Exists(old => old.Node == charge.Node))
+                continue;
+
             var query = new QuotaProtocol.AskQuota(
                 charge.Node,
                 Facts.NewOp(),
@@ -111,7 +115,7 @@ internal sealed class QuotaRequests(DirectorySession session)
             {
                 AllowsUnlimited = charge.AllowsUnlimited || owner.Uid != session.Who.Uid,
                 Outside = charge.Buckets.AddRange(load.RemoveAll(row => row.Owner == owner)),
-                IsRestore = true,
+                IsRestore = from is null,
             };
             if (await session.AskAsync(query) is QuotaProtocol.QuotaSaid { Refusal.Length: > 0 } said)
                 return new Refusal(Errno.QuotaExceeded, said.Refusal);

@@ -19,7 +19,7 @@ internal sealed class RestoreQuota(Head head, VirtualIdentity who, OperationFact
             return null;
 
         var load = await MeasureAsync([.. entries], withVersions);
-        return await Quota.CheckRestoreAsync(place, load) is { } exceeded ? Refuse(exceeded, path) : null;
+        return await Quota.CheckArrivalAsync(place, load, from: null) is { } exceeded ? Refuse(exceeded, path) : null;
     }
 
     private static RecycleKey? VersionsOf(FileRecord file) =>

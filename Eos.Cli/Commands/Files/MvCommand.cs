@@ -34,12 +34,18 @@ internal static class MvCommand
         command.Add(to);
         var readers = NewReadersOption.Create();
         command.Add(readers);
+        var preview = overwrite ? Preview.OfMove(session) : null;
+        preview?.AddTo(command);
         command.SetAction(
             async (parsed, cancel) =>
             {
                 var old = session.Path(parsed.GetValue(from)!);
                 var target = session.Path(parsed.GetValue(to)!);
                 var policy = NewReadersOption.PolicyOf(parsed.GetValue(readers));
+                string[] arguments = [RemotePath.Parent(old), target, RemotePath.Name(old)];
+                if (preview is not null && !await preview.ShowAsync(parsed, Form.Human, arguments, [], cancel))
+                    return 0;
+
                 await session.Client.AskAsync<Done>(
                     head => new Rename(head, old, target, overwrite) { NewReaders = policy },
                     cancel

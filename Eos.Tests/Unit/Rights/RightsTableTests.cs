@@ -38,6 +38,8 @@ public sealed class RightsTableTests
         ["permissions compare"] = "a step of copies and moves; names readers only to those who can share",
         ["permissions explain"] = "for their own and their teams' entries; administrators for all",
         ["permissions who"] = "for entries that they can share; administrators for all",
+        ["preview link"] = "a step of the console's Share dialog; same as `permissions who`",
+        ["preview move"] = "a step of `mv`; for entries that they can move",
         ["preview open"] = "a step of the console's Share dialog; lists their own private entries",
         ["preview revoke"] = "a step of the console's Revoke; same as `user credentials`",
         ["preview restore"] = "a step of `recycle restore`, with its rules",

@@ -60,6 +60,15 @@ internal static class ShareRules
         return null;
     }
 
+    /// <summary>Gives the true reason to a recipient who may write a directory, but not its private file.</summary>
+    public static Verdict Explain(Verdict denied, in AccessRequest request) =>
+        request.Action.IsChange && UsesPrivateFile(request) && Check(request with { Entry = null }) is not null
+            ? denied with
+            {
+                Denial = denied.Denial! with { Text = "is private, so it is not part of the share" },
+            }
+            : denied;
+
     /// <summary>Keeps recipients from a file's versions, and lets the owner of a share remove them.</summary>
     public static VersionAccess ForVersions(VersionAccess own, in AccessRequest removal) =>
         removal.Caller.ShareIn(removal.Directory!.Id) is { IsExclusive: true }
