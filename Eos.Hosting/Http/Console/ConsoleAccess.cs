@@ -19,10 +19,12 @@ internal static class ConsoleAccess
     public static async Task DescribeRightsAsync(ConsoleCall call)
     {
         var (visibility, closable) = await SummarizeAsync(call, call["path"]);
+        var isReadable = await MayAsync(call.Client, call["path"], Rights.Read, call.Cancel);
         await call.SendRecordsAsync([
             new
             {
-                Readable = await MayAsync(call.Client, call["path"], Rights.Read, call.Cancel),
+                Readable = isReadable,
+                Fixed = !isReadable && !await MayRemoveAsync(call, call["path"]),
                 Writable = await MayAsync(call.Client, call["path"], Rights.Write, call.Cancel),
                 Acl = await AclOfAsync(call, call["path"]),
                 Visibility = visibility,
@@ -65,15 +67,19 @@ internal static class ConsoleAccess
             var path = NamespaceCall.Join(top, entry.Name);
             var acl = entry.Attributes.Extended ? WithoutTeamRule(await AclOfAsync(call, path)) : "";
             var (visibility, closable) = await SummarizeAsync(call, path);
+            var isReadable = await MayReadAsync(call.Client, path, entry, call.Cancel);
             return new Access(
                 entry.Name,
                 names.User(entry.Attributes.Owner.Uid),
-                await MayReadAsync(call.Client, path, entry, call.Cancel),
+                isReadable,
                 Open: mayDiffer && await MayAsync(stranger, path, RightsToRead(entry), call.Cancel),
                 acl == directory.Acl ? "" : acl,
                 visibility,
                 closable
-            );
+            )
+            {
+                Fixed = !isReadable && !await MayRemoveAsync(call, path),
+            };
         }
     }
 
@@ -92,6 +98,19 @@ internal static class ConsoleAccess
         catch (EosException denied) when (IsDenial(denied))
         {
             return false;
+        }
+    }
+
+    private static async Task<bool> MayRemoveAsync(ConsoleCall call, string path)
+    {
+        try
+        {
+            await call.Client.AskAsync<TreeDone>(head => new RemoveTree(head, path) { IsTrial = true }, call.Cancel);
+            return true;
+        }
+        catch (EosException error) when (!ConsoleLogins.RequiresNewLogin(error))
+        {
+            return !IsDenial(error);
         }
     }
 
@@ -150,5 +169,9 @@ internal static class ConsoleAccess
         string Acl,
         string Visibility,
         bool Closable
-    );
+    )
+    {
+        /// <summary>Whether the caller can neither read nor remove the entry, as a colleague's private one.</summary>
+        public bool Fixed { get; init; }
+    }
 }

@@ -20,15 +20,16 @@ internal static class ConsoleArchives
     public static Task DownloadAsync(ConsoleCall call)
     {
         var top = new NamespaceCall(call.Http, call.Client, call["path"], IsDav: true);
-        var selected = call["names"]
-            .Split('/', StringSplitOptions.RemoveEmptyEntries)
-            .Select(name => NamespaceCall.Join(top.Name, name))
-            .ToHashSet();
+        var selected = call["names"].Split('/', StringSplitOptions.RemoveEmptyEntries).ToHashSet();
+        var hashes = call["hashes"].Split('/', StringSplitOptions.RemoveEmptyEntries).ToHashSet();
         var prefix = NamespaceCall.Join(top.Name, "").Length;
         return SendAsync(top, call.Dependencies.Contents, async (path, entry) =>
-            (selected.Count == 0 || path.IndexOf('/', prefix) >= 0 || selected.Contains(path))
+            (path.IndexOf('/', prefix) >= 0 || IsSelected(entry.Name))
             && await ConsoleAccess.MayReadAsync(call.Client, path, entry, call.Cancel)
         );
+
+        bool IsSelected(string name) =>
+            selected.Count + hashes.Count == 0 || selected.Contains(name) || hashes.Contains(HashOf(name));
     }
 
     /// <param name="includes">Decides by its path whether an entry, with everything below it, is included.</param>
@@ -66,6 +67,14 @@ internal static class ConsoleArchives
         if (describeOmitted?.Invoke() is { } note)
             await AddNoteAsync(archive, note, [.. names.Values], call.Cancel);
         await archive.FinishAsync(call.Cancel);
+    }
+
+    /// <summary>Returns the FNV-1a hash of a name. The hashes of a whole page of entries fit into a URL.</summary>
+    private static string HashOf(string name)
+    {
+        const ulong basis = 0xcbf29ce484222325,
+            prime = 0x100000001b3;
+        return $"{Encoding.UTF8.GetBytes(name).Aggregate(basis, (hash, next) => unchecked((hash ^ next) * prime)):x}";
     }
 
     private static Task AddNoteAsync(ZipWriter archive, string text, HashSet<string> taken, CancellationToken cancel)

@@ -16,7 +16,8 @@ internal static class ConsoleBin
     private static async Task ListAsync(ConsoleCall call, string[] options)
     {
         var names = await call.Dependencies.Names.ReadAsync();
-        var report = await ConsolePaging.ReadAsync(call, [call["date"], $"{RecycleBin.MostListed}"], options);
+        var date = call["date"].Split(' ')[0].Replace('-', '/'); // The page shows dates as 2026-12-24 18:30.
+        var report = await ConsolePaging.ReadAsync(call, [date, $"{RecycleBin.MostListed}"], options);
 
         // A file's versions return and are purged with it.
         var found = report

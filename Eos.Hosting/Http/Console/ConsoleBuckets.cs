@@ -30,6 +30,7 @@ internal static class ConsoleBuckets
                         entry.Name,
                         Path = $"{top}/{entry.Name}",
                         Owner = bucket.IsOfTeam() ? users.Group(bucket.Owner.Gid) : users.User(bucket.Owner.Uid),
+                        Team = bucket.IsOfTeam(),
                         found.Tree.Files,
                         found.Tree.Bytes,
                         Versioning = ObjectAttributes.VersioningOf(bucket).ToString().ToLowerInvariant(),
@@ -47,6 +48,14 @@ internal static class ConsoleBuckets
     public static async Task AddAsync(ConsoleCall call)
     {
         var name = call["name"];
+        if (call["team"] != "")
+        {
+            var team = NoOptions.Add("team", call["team"]);
+            var report = await call.Client.AdministerAsync("s3", "bucket", ["add", name], team, call.Cancel);
+            await call.SendMessageAsync(string.Join('\n', report.Lines));
+            return;
+        }
+
         if (!BucketNames.IsValid(name))
             throw new EosException(Errno.Invalid, BucketNames.Rule);
         if (await NamespaceCall.UidAsync(call.Client, call.Cancel) == Identity.VirtualIdentity.NobodyId)
@@ -55,6 +64,23 @@ internal static class ConsoleBuckets
         if (!await Buckets.TryMakeAsync(root, call.Client, $"{BucketRootOf(call)}/{name}", call.Cancel))
             throw new EosException(Errno.Exists, $"the name {name} is taken");
         await call.SendMessageAsync($"success: created the bucket {name}");
+    }
+
+    public static async Task RemoveAsync(ConsoleCall call)
+    {
+        var root = CallerResolver.RootClient(call.Dependencies.Node(), ConsoleLogins.App);
+        var bucket = await Bucket.FindAsync(root, BucketRootOf(call), call["name"], call.Cancel)
+            ?? throw new EosException(Errno.NoEntry, "there is no such bucket");
+        await call.Client.AskAsync<Done>(head => new KeyProtocol.CheckOwner(head, bucket.At("")), call.Cancel);
+        switch (await Buckets.TryRemoveAsync(bucket, call.Client, root, call.Cancel))
+        {
+            case BucketRemoval.NotEmpty:
+                throw new EosException(Errno.NotEmpty, $"{Buckets.NotEmpty}; delete them first");
+            case BucketRemoval.IsLink:
+                throw new EosException(Errno.Invalid, $"the bucket is the link {bucket.Path}; delete that under Files");
+        }
+
+        await call.SendMessageAsync($"success: deleted the bucket {bucket.Name}");
     }
 
     private static async Task<bool> ServesPublicBucketsAsync(ConsoleCall call)

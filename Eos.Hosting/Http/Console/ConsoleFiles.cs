@@ -77,17 +77,42 @@ internal static class ConsoleFiles
         );
     }
 
-    /// <summary>Copies a file or tree on the node, because the command would need a local disk.</summary>
+    /// <summary>Responds with a line for each harm. It is a POST, because many names do not fit into a URL.</summary>
+    public static async Task PreviewMoveAsync(ConsoleCall call)
+    {
+        string[] arguments = [call["path"], call["to"], .. call["names"].Split('/')];
+        var report = await call.Client.AdministerAsync("preview", "move", arguments, cancel: call.Cancel);
+        await call.SendMessageAsync(string.Join('\n', report.Lines.Select(PlainText.OneLine)));
+    }
+
+    /// <summary>
+    /// Copies a file or tree on the node, because the command would need a local disk. Like a download, it leaves out
+    /// the private entries of others.
+    /// </summary>
     public static async Task CopyAsync(ConsoleCall call)
     {
+        const int maxNamed = 5;
         var to = NamespaceCall.TrimTrailingSlash(call["to"]);
+        var omitted = new List<string>();
         call.Http.Request.Headers[DavReaders.PolicyHeader] = call["readers"];
-        if (await DavTrees.CopyToNewAsync(TransferOf(call), to) is [var first, ..] failures)
+        if (await DavTrees.CopyToNewAsync(TransferOf(call), to, IncludesAsync) is [var first, ..] failures)
             throw new EosException(
                 first.Error.Why,
                 $"the copy {to} is incomplete: {failures.Count} failed, first {first.Path}: {first.Error.Message}"
             );
-        await call.SendMessageAsync($"success: copied '{call["path"]}' to '{to}'");
+
+        var rest = omitted.Count > maxNamed ? $" and {omitted.Count - maxNamed} more" : "";
+        var names = PlainText.OneLine(string.Join(", ", omitted.Take(maxNamed)));
+        var note = omitted.Count > 0 ? $"\nnote: the copy lacks what you cannot read: {names}{rest}" : "";
+        await call.SendMessageAsync($"success: copied '{call["path"]}' to '{to}'{note}");
+
+        async Task<bool> IncludesAsync(string path, Entry entry)
+        {
+            if (entry.Kind == EntryKind.Link || await ConsoleAccess.MayReadAsync(call.Client, path, entry, call.Cancel))
+                return true;
+            omitted.Add(entry.Name);
+            return false;
+        }
     }
 
     /// <summary>Creates a share link with the browser's origin, which is not available to the command.</summary>

@@ -116,6 +116,8 @@ internal static class ConsoleOpenApi
             schema["description"] = meaning.Description;
         if (parameter.Name is "password" or "replacement")
             schema["format"] = "password";
+        if (parameter.Name is "policy")
+            schema["format"] = "json";
         if (meaning.Choices.Length > 0)
             schema["enum"] = new JsonArray([.. meaning.Choices]);
         return schema;

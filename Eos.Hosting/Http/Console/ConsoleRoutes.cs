@@ -170,7 +170,7 @@ internal static class ConsoleRoutes
             new(Get, Archive, "Download a directory, or some of its entries, as a ZIP file", "cp", "{path} .")
             {
                 Options = "-r",
-                ExtraParameters = "{names?}",
+                ExtraParameters = "{names?} {hashes?}",
                 Handler = ConsoleArchives.DownloadAsync,
             },
             new(Put, Contents, "Upload a file", "cp", "FILE {path}") { Handler = ConsoleFiles.UploadAsync },
@@ -333,8 +333,15 @@ internal static class ConsoleRoutes
             new(Get, "buckets", "List your S3 buckets", "") { Handler = ConsoleBuckets.ListAsync },
             new(Post, "buckets/add", "Create a bucket", "")
             {
-                ExtraParameters = "{name}",
+                ExtraParameters = "{name} {team?}",
                 Handler = ConsoleBuckets.AddAsync,
+            },
+            new(Post, "buckets/remove", "Delete the bucket", "")
+            {
+                ExtraParameters = "{name}",
+                Warning =
+                    "It must be empty. Its settings and unfinished uploads are lost, and anybody can take its name.",
+                Handler = ConsoleBuckets.RemoveAsync,
             },
         ];
 

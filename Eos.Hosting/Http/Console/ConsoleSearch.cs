@@ -22,17 +22,21 @@ internal static class ConsoleSearch
     {
         var pattern = Regex.Escape(text);
         return text.AsSpan().ContainsAny('*', '?')
-            ? $"(?is)^{pattern.Replace(@"\*", ".*").Replace(@"\?", ".")}$"
+            ? $"(?is)^{pattern.Replace(@"\*", ".*").Replace(@"\?", @".\p{Mn}*")}$"
             : $"(?i){pattern}";
     }
 
     public static async Task RunAsync(ConsoleCall call)
     {
         var top = NamespaceCall.TrimTrailingSlash(call["path"]);
-        var query = new FindQuery { Name = PatternOf(call["text"]), SkipVersions = true };
+
+        // A node has no tables to normalize Unicode, so the client sends both spellings of accented letters.
+        string[] texts = [call["text"], call["decomposed"]];
+        var patterns = texts.Where(text => text != "").Distinct().Select(text => $"(?:{PatternOf(text)})");
+        var query = new FindQuery { Name = string.Join('|', patterns), SkipVersions = true };
         var showsAuxiliary = TemporaryNames.IsAuxiliary(call["text"]);
         var depth = top.TrimEnd('/').Split('/').Length;
-        var found = new List<object>();
+        var found = new List<Found>();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(call.Cancel);
         stop.CancelAfter(MaxDuration);
         var isComplete = true;
@@ -47,8 +51,12 @@ internal static class ConsoleSearch
             isComplete = false;
         }
 
+        var sorted = found
+            .Take(MaxResults)
+            .OrderBy(one => DirectoryOrder.NaturalKeyOf(one.Path.Split('/')[^1]), StringComparer.Ordinal)
+            .ThenBy(one => DirectoryOrder.NaturalKeyOf(one.Path), StringComparer.Ordinal);
         await call.Http.Response.WriteAsJsonAsync(
-            new { Records = found.Take(MaxResults), Complete = isComplete && found.Count <= MaxResults },
+            new { Records = sorted, Complete = isComplete && found.Count <= MaxResults },
             call.Cancel
         );
 
@@ -59,7 +67,7 @@ internal static class ConsoleSearch
                 let path = NamespaceCall.TrimTrailingSlash(row.Path)
                 where path != top && path.Split('/').All(name => EntryRoles.OfName(name).IsListed())
                 where showsAuxiliary || !path.Split('/').Skip(depth).Any(TemporaryNames.IsAuxiliary)
-                select new { Path = path, Type = row.Kind.ToString().ToLowerInvariant() }
+                select new Found(path, row.Kind.ToString().ToLowerInvariant())
             );
             isComplete &= part.Faults.All(fault =>
                 fault.Why is Errno.AccessDenied or Errno.NotPermitted or Errno.NoEntry
@@ -68,4 +76,6 @@ internal static class ConsoleSearch
                 await stop.CancelAsync();
         }
     }
+
+    private sealed record Found(string Path, string Type);
 }

@@ -10,7 +10,7 @@ internal static class ConsoleUserRoutes
         [
             new(Get, "files/search", "Find entries whose name contains a text or matches a pattern", "")
             {
-                ExtraParameters = "{path} {text}",
+                ExtraParameters = "{path} {text} {decomposed?}",
                 Handler = ConsoleSearch.RunAsync,
             },
             new(Get, "files/access", "List who can read a directory and one page of its entries", "")
@@ -44,6 +44,11 @@ internal static class ConsoleUserRoutes
             new(Post, "files/move", "Move or rename to a path that is not in use", "file rename", "{path} {to}")
             {
                 Options = "--new-readers={readers?}",
+            },
+            new(Post, "files/before-move", "Say whether a move leaves a team, ends shares or exceeds a quota", "")
+            {
+                ExtraParameters = "{path} {names} {to}",
+                Handler = ConsoleFiles.PreviewMoveAsync,
             },
             new(Post, "files/copy", "Copy to a path that is not in use", "cp", "{path} {to}")
             {
@@ -88,6 +93,17 @@ internal static class ConsoleUserRoutes
                 Options = "--link --expires={lifetime?} --upload={size?}",
                 ExtraParameters = "{password?}",
                 Handler = LinkLogins.CreateAsync,
+            },
+            new(Get, "shares/before-link", "Get whether a link would publish the files of an upload link", "")
+            {
+                ExtraParameters = "{path} {size?}",
+                Handler = call =>
+                    call.AdministerAsync(
+                        "preview",
+                        "link",
+                        call["path"],
+                        call["size"] == "" ? [] : [new("upload", "")]
+                    ),
             },
             new(Post, "shares/resume", "Give a restored entry its former share", "share resume", "{path} {share}"),
             new(Post, "shares/leave", "Leave a share that you have received", "share leave", "{share}"),

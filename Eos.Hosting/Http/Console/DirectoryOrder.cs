@@ -63,6 +63,10 @@ internal sealed record DirectoryOrder(string Column, bool IsDescending) : ICompa
         return key.ToString();
     }
 
+    /// <summary>Returns a name without case and accents.</summary>
+    public static string FoldedOf(string name) =>
+        string.Concat(name.Where(one => char.GetUnicodeCategory(one) != UnicodeCategory.NonSpacingMark).Select(Fold));
+
     public SortPosition PositionOf(Entry entry)
     {
         var value = Column switch

@@ -45,7 +45,12 @@ internal sealed record DirectoryPage(List<Entry> Entries, string? Next, int? Tot
             // A detailed listing loads every subdirectory, so an order by name loads only those on the page.
             var all = call.Client.ListAsync(path, detailed: !order.IsByName, call.Cancel);
             var page = await SelectAsync(all, order, cursor, call["from"]);
-            return order.IsByName ? page with { Entries = await DescribeAsync(call, path, page.Entries) } : page;
+            return order.IsByName
+                ? page with
+                {
+                    Entries = await DescribeAsync(call.Client, path, page.Entries, call.Cancel),
+                }
+                : page;
         }
         finally
         {
@@ -54,7 +59,7 @@ internal sealed record DirectoryPage(List<Entry> Entries, string? Next, int? Tot
     }
 
     /// <summary>Returns the first entries that follow a cursor in an order.</summary>
-    /// <param name="from">Leaves out the names that come before this text.</param>
+    /// <param name="from">Without a cursor, the text at whose first match the page starts, or empty.</param>
     public static async Task<DirectoryPage> SelectAsync(
         IAsyncEnumerable<Entry> all,
         DirectoryOrder order,
@@ -62,7 +67,8 @@ internal sealed record DirectoryPage(List<Entry> Entries, string? Next, int? Tot
         string from
     )
     {
-        var firstKey = DirectoryOrder.NaturalKeyOf(from);
+        var first = cursor is null && from != "" ? await FindFirstAsync(all, order, from) : null;
+        var firstKey = cursor is null && first is null ? DirectoryOrder.NaturalKeyOf(from) : "";
         var lastFirst = Comparer<SortPosition>.Create((x, y) => order.Compare(y, x));
         var selected = new PriorityQueue<Entry, SortPosition>(lastFirst);
         var total = 0;
@@ -72,6 +78,8 @@ internal sealed record DirectoryPage(List<Entry> Entries, string? Next, int? Tot
             total++;
             var position = order.PositionOf(entry);
             if (cursor is not null && order.Compare(position, cursor) <= 0)
+                continue;
+            if (first is not null && order.Compare(position, first) < 0)
                 continue;
             if (string.CompareOrdinal(position.NaturalKey, firstKey) < 0)
                 continue;
@@ -85,6 +93,22 @@ internal sealed record DirectoryPage(List<Entry> Entries, string? Next, int? Tot
 
         var page = selected.UnorderedItems.OrderBy(one => one.Priority, order).ToList();
         return new(page.ConvertAll(one => one.Element), hasMore ? page[^1].Priority.Cursor : null, total);
+    }
+
+    /// <summary>Numbers are sorted by value, so <c>run1200</c> can be many pages after <c>run12</c>.</summary>
+    /// <returns>Null if no name begins with the text.</returns>
+    private static async Task<SortPosition?> FindFirstAsync(
+        IAsyncEnumerable<Entry> all,
+        DirectoryOrder order,
+        string text
+    )
+    {
+        var start = DirectoryOrder.FoldedOf(text);
+        return await all.Where(entry =>
+                IsListed(entry) && DirectoryOrder.FoldedOf(entry.Name).StartsWith(start, StringComparison.Ordinal)
+            )
+            .Select(order.PositionOf)
+            .MinAsync(order);
     }
 
     private static bool IsListed(Entry entry) => EntryRoles.OfName(entry.Name).IsListed();
@@ -122,7 +146,12 @@ internal sealed record DirectoryPage(List<Entry> Entries, string? Next, int? Tot
     }
 
     /// <summary>Adds the current sizes, times and permissions of the subdirectories.</summary>
-    private static async Task<List<Entry>> DescribeAsync(ConsoleCall call, string path, List<Entry> entries)
+    public static async Task<List<Entry>> DescribeAsync(
+        EosClient client,
+        string path,
+        IEnumerable<Entry> entries,
+        CancellationToken cancel
+    )
     {
         var described = new List<Entry>();
         foreach (var batch in entries.Chunk(MaxParallelStats))
@@ -134,7 +163,7 @@ internal sealed record DirectoryPage(List<Entry> Entries, string? Next, int? Tot
             try
             {
                 return entry.Kind == EntryKind.Directory
-                    ? await call.Client.StatAsync(NamespaceCall.Join(path, entry.Name), call.Cancel)
+                    ? await client.StatAsync(NamespaceCall.Join(path, entry.Name), cancel)
                     : entry;
             }
             catch (EosException error) when (error.Why is Errno.NoEntry or Errno.AccessDenied or Errno.NotPermitted)

@@ -21,6 +21,8 @@ internal sealed class LinkEndpoint(ConsoleDependencies dependencies, HttpMeter m
 
     private const string OnlyUploads = "this link is only for uploads";
 
+    private static readonly DirectoryOrder ByName = new("name", IsDescending: false);
+
     public static bool Serves(string path) => NamespaceCall.IsWithin(path, Path);
 
     public async Task RunAsync(HttpContext http, string path)
@@ -185,17 +187,26 @@ internal sealed class LinkEndpoint(ConsoleDependencies dependencies, HttpMeter m
     }
 
     /// <summary>Responds with one page for a browser, and with a line for each name for other clients.</summary>
-    private static async Task ListAsync(NamespaceCall call, OpenedLink link, string[] names)
+    private async Task ListAsync(NamespaceCall call, OpenedLink link, string[] names)
     {
         if (LinkPage.IsAccepted(call.Request))
         {
             var after = call.Request.Query[LinkPage.AfterParameter].ToString();
-            var rest = call.Client.ListPagesAsync(call.Path, detailed: true, call.Cancel, after);
+            var sorted = await SortAsync(call, after);
+            var rest = sorted?.ToAsyncEnumerable()
+                ?? call.Client.ListPagesAsync(
+                    call.Path,
+                    detailed: false,
+                    call.Cancel,
+                    after.Contains('/') ? "" : after
+                );
             var entries = await SharedAmong(rest).Take(PageSize + 1).ToListAsync(call.Cancel);
 
             // The cursor is part of the page, so it must not be a private name.
-            var next = entries.Count > PageSize ? entries[PageSize - 1].Name : null;
-            await LinkPage.WriteDirectoryAsync(call.Http, link, names, entries.Take(PageSize), next);
+            var last = entries.Count > PageSize ? entries[PageSize - 1] : null;
+            var next = last is null || sorted is null ? last?.Name : ByName.PositionOf(last).Cursor;
+            var page = await DirectoryPage.DescribeAsync(call.Client, call.Path, entries.Take(PageSize), call.Cancel);
+            await LinkPage.WriteDirectoryAsync(call.Http, link, names, page, next);
             return;
         }
 
@@ -206,6 +217,29 @@ internal sealed class LinkEndpoint(ConsoleDependencies dependencies, HttpMeter m
         IAsyncEnumerable<Entry> SharedAmong(IAsyncEnumerable<Entry> all) =>
             all.Where(entry => entry.Kind != EntryKind.Link && EntryRoles.OfName(entry.Name).IsListed())
                 .Where(async (entry, _) => await IsSharedAsync(call, NamespaceCall.Join(call.Path, entry.Name), entry));
+    }
+
+    /// <summary>Returns the entries after a cursor as the console sorts them, or null if there are too many.</summary>
+    private async Task<List<Entry>?> SortAsync(NamespaceCall call, string after)
+    {
+        var cursor = SortPosition.Parse(after);
+        if (cursor is null && after != "")
+            return null;
+
+        await dependencies.Scans.WaitAsync(call.Cancel);
+        try
+        {
+            var all = await call
+                .Client.ListAsync(call.Path, cancel: call.Cancel)
+                .Take(DirectoryPage.MaxSorted + 1)
+                .ToListAsync(call.Cancel);
+            var rest = all.Where(entry => cursor is null || ByName.Compare(ByName.PositionOf(entry), cursor) > 0);
+            return all.Count > DirectoryPage.MaxSorted ? null : [.. rest.OrderBy(ByName.PositionOf, ByName)];
+        }
+        finally
+        {
+            dependencies.Scans.Release();
+        }
     }
 
     /// <summary>

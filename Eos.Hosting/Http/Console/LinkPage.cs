@@ -32,7 +32,7 @@ internal static class LinkPage
         th, td { padding: .45rem 0; text-align: left }
         td { border-top: 1px solid #8884 }
         tr > :not(:first-child) { padding-left: 1.2rem; text-align: right; white-space: nowrap }
-        @media (max-width: 30rem) { tr > :nth-child(3) { display: none } }
+        @media (max-width: 30rem) { tr > :not(:first-child) { padding-left: .6rem; font-size: .85rem } }
         """;
 
     private const string UploadScript = """
@@ -124,7 +124,7 @@ internal static class LinkPage
         );
 
     /// <param name="names">The path of the directory below the shared one.</param>
-    /// <param name="next">The name after which the next page starts, or null on the last page.</param>
+    /// <param name="next">The cursor of the next page, or null on the last page.</param>
     public static Task WriteDirectoryAsync(
         HttpContext http,
         OpenedLink link,
@@ -168,24 +168,30 @@ internal static class LinkPage
     }
 
     /// <summary>Responds with the upload page for a browser, and with a hint for other clients.</summary>
-    public static Task WriteUploadAsync(HttpContext http, OpenedLink link)
+    public static async Task WriteUploadAsync(HttpContext http, OpenedLink link)
     {
+        const string exposure = "The directory is public: others without an account can read what you send.";
         var terms = $"up to {SizeOf(link.UploadLimit)} until {DateOf(link.Expires)}";
+        var isPublic = await link.IsPublicAsync();
         if (!IsAccepted(http.Request))
         {
+            var hint = $"this link accepts {terms}: curl -T FILE LINK/\n{(isPublic ? $"{exposure}\n" : "")}";
             http.Response.ContentType = "text/plain; charset=utf-8";
-            return http.Response.WriteAsync($"this link accepts {terms}: curl -T FILE LINK/\n", http.RequestAborted);
+            await http.Response.WriteAsync(hint, http.RequestAborted);
+            return;
         }
 
         var body = $"""
             <h1>Send files to {Text(link.Owner)}</h1>
             <p class="quiet">{Text(link.Name)} accepts {terms}. This link cannot show, change or delete files.</p>
+            {(isPublic ? $"<p class=\"error\">{exposure}</p>" : "")}
             <input type="file" multiple aria-label="Files" data-url="{UrlOf(link, [])}" data-limit="{link.UploadLimit}">
             <p><br><label>Or choose a folder: <input type="file" webkitdirectory></label></p>
+            <p class="quiet">Empty folders are left out.</p>
             <table aria-live="polite"></table>
             <script>{UploadScript}</script>
             """;
-        return WriteAsync(http, link.Name, body);
+        await WriteAsync(http, link.Name, body);
     }
 
     public static Task WriteErrorAsync(HttpContext http, int status, string text)

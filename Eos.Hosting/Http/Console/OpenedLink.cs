@@ -52,6 +52,20 @@ internal sealed class OpenedLink(HttpContext http, ConsoleDependencies dependenc
         return (plan["path"]!, plan["token"]!, NumberOf(plan["left"]), NumberOf(plan["folders"]));
     }
 
+    /// <summary>Checks whether the shared directory can be read without an account.</summary>
+    public async Task<bool> IsPublicAsync()
+    {
+        var root = CallerResolver.RootClient(dependencies.Node(), App);
+        var report = await root.AdministerAsync(
+            "permissions",
+            "who",
+            [Path],
+            [new("summary", "")],
+            http.RequestAborted
+        );
+        return report.Lines is ["public"];
+    }
+
     public EosClient ClientFor(string token)
     {
         var host = CallerCredentials.HostOf(http.Connection.RemoteIpAddress!);

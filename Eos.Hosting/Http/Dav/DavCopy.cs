@@ -14,6 +14,9 @@ internal sealed class DavCopy(NamespaceCall call, bool isDeep)
 {
     public List<(string Path, EosException Error)> Failures { get; } = [];
 
+    /// <summary>Decides by its path whether a member is copied, or null to copy all.</summary>
+    public Func<string, Entry, Task<bool>>? Includes { get; init; }
+
     public async Task RunAsync(string from, Entry source, string to, Entry? target)
     {
         source = await call.Client.StatForCopyAsync(from, source, call.Cancel);
@@ -96,6 +99,8 @@ internal sealed class DavCopy(NamespaceCall call, bool isDeep)
         await foreach (var entry in isDeep ? ListAsync(from) : AsyncEnumerable.Empty<Entry>())
         {
             others.Remove(entry.Name, out var there);
+            if (Includes is not null && !await Includes(NamespaceCall.Join(from, entry.Name), entry))
+                continue;
             await TryAsync(NamespaceCall.Join(to, entry.Name), path =>
                 RunAsync(NamespaceCall.Join(from, entry.Name), entry, path, there)
             );

@@ -51,12 +51,19 @@ internal static class DavTrees
     }
 
     /// <summary>Copies to a path that is not in use, and returns the members that failed.</summary>
-    public static async Task<List<(string Path, EosException Error)>> CopyToNewAsync(NamespaceCall call, string to)
+    /// <param name="includes">Decides by its path whether a member, with everything below it, is copied.</param>
+    public static async Task<List<(string Path, EosException Error)>> CopyToNewAsync(
+        NamespaceCall call,
+        string to,
+        Func<string, Entry, Task<bool>> includes
+    )
     {
         call.Request.Headers["Overwrite"] = "F";
         var (source, _, _) = await PrepareAsync(call, to);
         await RequireReadableAsync(call, source);
-        return await CopyOverAsync(call, source, to, null, isDeep: true);
+        var copy = new DavCopy(call, isDeep: true) { Includes = includes };
+        await copy.RunAsync(call.Name, source, to, target: null);
+        return copy.Failures;
     }
 
     public static async Task MoveAsync(NamespaceCall call)

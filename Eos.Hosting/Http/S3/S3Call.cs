@@ -107,23 +107,22 @@ internal sealed record Bucket(string Name, string Path, DirectoryRecord Record)
     public KeyAddress At(string key) => new(Path, Record.Id, key);
 
     /// <summary>Looks up a bucket by name. Returns null if it does not exist.</summary>
-    public static async Task<Bucket?> FindAsync(S3Dependencies parts, string name, CancellationToken cancel)
+    public static Task<Bucket?> FindAsync(S3Dependencies parts, string name, CancellationToken cancel) =>
+        FindAsync(parts.RootClient, parts.Settings.Buckets, name, cancel);
+
+    /// <param name="top">The directory of the buckets.</param>
+    public static async Task<Bucket?> FindAsync(EosClient root, string top, string name, CancellationToken cancel)
     {
         if (EosPath.CheckName(name) is not null || !ObjectNames.IsPlain(name))
             return null;
-        var path = $"{parts.Settings.Buckets}/{name}";
+        var path = $"{top}/{name}";
         try
         {
-            var entry = await parts.RootClient.InfoAsync(path, cancel);
+            var entry = await root.InfoAsync(path, cancel);
             var found = entry switch
             {
                 DirectoryInformation directory => directory.Directory,
-                FileInformation { File: { IsLink: true } link } => await FollowAsync(
-                    parts.RootClient,
-                    path,
-                    link,
-                    cancel
-                ),
+                FileInformation { File: { IsLink: true } link } => await FollowAsync(root, path, link, cancel),
                 _ => null,
             };
             return found is null ? null : new(name, path, found) { Link = (entry as FileInformation)?.File.Link };

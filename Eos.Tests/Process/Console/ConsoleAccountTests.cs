@@ -35,7 +35,11 @@ public sealed class ConsoleAccountTests(ConsoleInstance eos)
         await user.GoAsync("#account");
         await user.SeesAsync("of-newcomer/, read-only", "[data-route=credentials]");
         await user.ClickAsync("Change your password");
-        await user.SubmitAsync(("password", "a first password"), ("replacement", "a second password"));
+        await user.SubmitAsync(
+            ("password", "a first password"),
+            ("replacement", "a second password"),
+            ("repeated", "a second password")
+        );
 
         await admin.ClickAsync("Disable", "newcomer");
         await admin.SubmitAsync();

@@ -56,6 +56,7 @@ public sealed class ConsoleReadingTests(GuideNode node) : IClassFixture<GuideNod
         ("Size, mm;Mass, g\n1,5;20,1\n", "Size, mm|Mass, g\n1,5|20,1"),
         ("Run 3;;\n;;\na;b;c\n1;2;3", "Run 3\na|b|c\n1|2|3"),
         ("# counts, v2\ngene\tnote\nabc\tlow, repeat\n", "# counts, v2\ngene|note\nabc|low, repeat"),
+        ("Run;Heat;;;Load;;\n1;2;3;4;5;6;7\n", "Run|Heat|||Load||\n1|2|3|4|5|6|7"),
         ("sep=,\na,b\n1,5\n", "a|b\n1|5"),
         ("id,tags\nA,x;y\nB,z;w\n", "id|tags\nA|x;y\nB|z;w"),
         ("a,b\n\"x \"\"y\"\"\nz\",5\" disk\n", "a|b\nx \"y\"\nz|5\" disk"),

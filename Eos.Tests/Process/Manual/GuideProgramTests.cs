@@ -170,8 +170,9 @@ public sealed class GuideProgramTests(GuideNode node) : IClassFixture<GuideNode>
         await using var ann = await node.OpenConsoleAsync();
         await ann.GoAsync("account");
         await ann.ClickAsync("Key with a policy");
-        await ann.SubmitAsync(("policy", await node.RunAsync("jq -cj . analysis.json")), ("team", "physics"));
-        Assert.Contains("AWS_SECRET_ACCESS_KEY", await ann.TextOfAsync("dialog textarea"));
+        await ann.Page.SelectAsync("dialog [name=team]", "physics");
+        await ann.SubmitAsync(("policy", await node.RunAsync("jq -cj . analysis.json")));
+        await ann.SeesAsync("AWS_SECRET_ACCESS_KEY", "dialog pre");
         await ann.ClickAsync("Close");
         await ann.ClickAsync("New secret", "camera");
         await ann.SubmitAsync();

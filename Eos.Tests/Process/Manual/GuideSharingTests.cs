@@ -196,7 +196,7 @@ public sealed class GuideSharingTests(GuideNode node) : IClassFixture<GuideNode>
         Assert.DoesNotContain(Home, await outsider.Page.GetContentAsync());
         Assert.Empty(await outsider.Page.QuerySelectorAllAsync("img, script:not([src='/console/link.js'])"));
 
-        var url = await outsider.Page.EvaluateExpressionAsync<string>("document.querySelector('td a').href");
+        var url = await outsider.Page.EvaluateExpressionAsync<string>("document.querySelector('a[data-size]').href");
         Assert.Equal(GuideNode.Notes, await node.RunAsync($"curl -fsS --cacert ~/.config/eos/ca.pem '{url}'"));
         var navigation = outsider.Page.WaitForNavigationAsync();
         await outsider.Page.ClickAsync("a[href$=figures]");

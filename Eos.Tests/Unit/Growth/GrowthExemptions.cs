@@ -91,7 +91,7 @@ internal static class GrowthExemptions
         network status
         ns behaviour, mutex
         permissions compare
-        preview handover, home, layout, open, quota, restore, revoke
+        preview handover, home, layout, link, move, open, quota, restore, revoke
         route ls
         s3 trust
         share link
@@ -111,7 +111,8 @@ internal static class GrowthExemptions
 
     /// <summary>These pages show one of the reports above, or only repeat a measured command.</summary>
     private const string ReportPages = """
-        /backups /backups/contents /bans /busiest /disks /health /health/files /health/log /load/day /load/hour /mappings /members
+        /backups /backups/contents
+        /bans /busiest /disks /health /health/files /health/log /load/day /load/hour /mappings /members
         /mirrors /s3/trust /services /services/status /session /session/clients /session/methods /spaces /upgrade
         /bin/empty/preview /bin/purged /credentials/revoke/preview /disks/drain/preview /upgrade/drain/preview /usage
         """;
@@ -120,7 +121,7 @@ internal static class GrowthExemptions
     private const string EntryPages = """
         /files/archive /files/contents /files/info /files/object-versions /files/search /files/versions
         /bin/purge/preview /bins/purge/preview /quota/set/preview /teams/remove/preview /users/remove/preview
-        /bin/restore/preview /files/revert/plan /shares/private
+        /bin/restore/preview /files/revert/plan /shares/private /shares/before-link
         """;
 
     /// <summary>These services work disk by disk; <c>LargeViewTests</c> measures how they plan.</summary>

@@ -85,6 +85,19 @@ public sealed class DirectoryPageTests
         Assert.Equal(["299", "300"], NamesOf(await ListAsync("sort=name", "from=299")));
     }
 
+    [Theory]
+    [InlineData("RUN12", "run1200")]
+    [InlineData("e\u0301c", "École")]
+    [InlineData("run3", "zoo")]
+    public async Task A_page_starts_at_the_first_name_that_begins_with_a_text(string text, string first)
+    {
+        _site.Lab.Mkdir(Ann, $"{Top}/zoo");
+        foreach (var name in (string[])["École", "run13", "run1200", "run1201"])
+            _site.Lab.Put(Ann, $"{Top}/{name}");
+
+        Assert.Equal(first, NamesOf(await ListAsync("sort=name", $"from={text}"))[0]);
+    }
+
     [Fact]
     public async Task A_directory_above_the_limit_is_listed_in_the_stored_order()
     {

@@ -1,6 +1,7 @@
 // Action dialogs are generated from a route's OpenAPI description and show the equivalent command.
 import { NEW_READERS, act, commandOf, may, previewOf, routeOf } from "./api.js";
 import { h, name, sentences, update } from "./dom.js";
+import { inConsoleTerms } from "./hints.js";
 import { outcomeOf } from "./outcomes.js";
 import { refreshPanels } from "./panels.js";
 
@@ -68,13 +69,16 @@ export const action = (label, route, options = {}) =>
 
 /**
  * Opens a route's dialog. `about` names the target, and `given` holds values that the user is not asked for.
- * `fields` overrides inputs by parameter: `value` is the initial value, and `send` converts what was typed.
+ * `fields` overrides inputs by parameter: `value` is the initial value, `options` returns pairs of a value and its
+ * text, `repeats` asks for a password twice, and `send` converts what was typed.
+ * `present` shows the response in its own way.
  * `empty` is what a field sends if nothing is typed.
  * If `keep` is set, the response, or what `extract` finds in it, is shown for copying under that caption.
  * `done` is called on success, with the values and the response.
  * `outcome` is the notice for a command that prints nothing.
  */
-export function ask(route, { title, about, given = {}, fields = {}, warning, keep, extract, done, outcome = "done" }) {
+export function ask(route, { title, about, given = {}, fields = {}, warning, done, ...output }) {
+    const { present, keep, extract, outcome = "done" } = output;
     const description = routeOf(route);
     const schema = schemaOf(route);
     const inputs = Object.entries(schema.properties)
@@ -105,7 +109,8 @@ export function ask(route, { title, about, given = {}, fields = {}, warning, kee
         run: async () => {
             if (await (inputs.length > 0 ? showCost() : pendingCost)) throw new Error(`Choose "${title}" again to go on.`);
             const { message } = await askingAct()(route, values());
-            if (keep) showToCopy(keep, extract?.(message) ?? message);
+            if (present) await present(message);
+            else if (keep) showToCopy(keep, extract?.(message) ?? message);
             else notifyOutcome(message, `${title}: ${outcome}`, outcomeOf(route, values(), about));
             done?.(values(), message);
             refreshPanels();
@@ -119,7 +124,7 @@ export function ask(route, { title, about, given = {}, fields = {}, warning, kee
  * affected keys, get notices that stay longer.
  */
 function notifyOutcome(message, fallback, notice) {
-    const lines = message.split("\n");
+    const lines = inConsoleTerms(message).split("\n");
     const notes = lines.filter((line) => /^(note: .* keys |warning: )/.test(line));
     for (const note of notes) notify(note.replace(/^\w+: /, ""), { label: "OK", run() {} });
     notify(notice ?? (lines.findLast((line) => !notes.includes(line))?.replace(/^success: /, "") || fallback));
@@ -147,7 +152,7 @@ export function confirm({ title, heading = title, about, warning, content, run, 
     );
     const dialog = open(title, form);
     dialog.addEventListener("close", () => submit.disabled || onEnd?.());
-    (form.querySelector("input, select") ?? (warning ? cancel : submit)).focus();
+    (form.querySelector("input, select, textarea") ?? (warning ? cancel : submit)).focus();
     return dialog;
 
     async function onsubmit(event) {
@@ -177,20 +182,31 @@ export function choose({ title, about, warning, choices }) {
     return new Promise((resolve) => dialog.addEventListener("close", () => resolve(dialog.returnValue || choices[0])));
 }
 
-function inputOf(key, { empty = "", ...field }) {
-    const { title, description, enum: choices, format, required, value, send = (typed) => typed } = field;
-    const type = format === "password" ? format : undefined;
-    const input = choices
-        ? h(
-              "select",
-              { name: key },
-              choices.map((choice) => h("option", { selected: choice === value }, choice)),
-          )
-        : h("input", { name: key, type, value, required, autocomplete: "off", spellcheck: "false" });
+function inputOf(key, field) {
+    const { title, description, required, options, empty = "", send = (typed) => typed } = field;
+    const input = controlOf(key, field);
     const hint = description && h("small.quiet", description);
-    const label = h("label", h("span", title, !required && h("span.quiet", " (optional)")), input, hint);
-    label.read = () => [key, input.value ? send(input.value) : empty];
-    return label;
+    const label = h("label", h("span", title, !required && !options && h("span.quiet", " (optional)")), input, hint);
+    const element = field.repeats ? h("div", label, repetitionOf(input)) : label;
+    element.read = () => [key, input.value ? send(input.value) : empty];
+    return element;
+}
+
+function controlOf(key, { enum: choices, options = () => choices?.map((one) => [one, one]), format, required, value }) {
+    const option = ([one, text]) => h("option", { value: one, selected: one === value }, text);
+    const pairs = options();
+    if (pairs) return h("select", { name: key }, pairs.map(option));
+    const attributes = { name: key, required, autocomplete: "off", spellcheck: "false" };
+    if (format === "json") return h("textarea", { ...attributes, rows: 12 }, value);
+    return h("input", { ...attributes, type: format === "password" ? format : undefined, value });
+}
+
+/** Returns the field that repeats a new password. The form cannot be sent while the two differ. */
+function repetitionOf(password) {
+    const repeated = h("input", { name: "repeated", type: "password", required: true, autocomplete: "new-password" });
+    const compare = () => repeated.setCustomValidity(repeated.value === password.value ? "" : "The passwords differ.");
+    for (const input of [password, repeated]) input.addEventListener("input", compare);
+    return h("label", "Repeat it", repeated);
 }
 
 /** Shows content in a dialog that has only a Close button. */

@@ -1,4 +1,5 @@
 // Client for the routes under api/, which openapi.json describes.
+import { inConsoleTerms } from "./hints.js";
 
 const RIGHTS = ["everybody", "administrator", "root"];
 const READ_TIMEOUT_MS = 20_000;
@@ -95,6 +96,6 @@ async function send(url, options) {
         throw new ApiError(0, `The node is not responding.${outcome}`);
     }
     const reason = Number(response.headers.get("X-Eos-Reason"));
-    if (!response.ok) throw new ApiError(response.status, body.error, reason, body.errno);
+    if (!response.ok) throw new ApiError(response.status, inConsoleTerms(body.error ?? ""), reason, body.errno);
     return body;
 }

@@ -151,7 +151,7 @@ function filterForm(filter) {
     const field = (key, placeholder, label) =>
         h("input", { type: "search", name: key, value: filter[key], placeholder, "aria-label": label });
     const text = field("text", "Name, or who deleted it", "Search the bin");
-    const date = field("date", "Year/month/day", "Deletion date");
+    const date = field("date", "YYYY-MM-DD", "Deletion date");
 
     /** @param {SubmitEvent} event */
     function onsubmit(event) {

@@ -1,6 +1,6 @@
 // The page on which a user gives a sync client access.
 import { act, session } from "./api.js";
-import { button, go, h, link, name, properties, time, update } from "./dom.js";
+import { button, go, h, link, name, properties, slowButton, time, update } from "./dom.js";
 
 /** @param {URLSearchParams} query */
 export function device(query) {
@@ -31,7 +31,7 @@ export function device(query) {
             h(
                 "div.buttons",
                 button("Cancel", () => go("files")),
-                h("button.primary", { type: "button", onclick: grant }, "Grant access"),
+                slowButton("Grant access", grant, "primary"),
             ),
         );
     }

@@ -60,6 +60,22 @@ export const link = (text, page, values) => h("a", { href: hashOf(page, values) 
 
 export const button = (label, onclick) => h("button", { type: "button", onclick }, label);
 
+/** Returns a button that ignores clicks until its asynchronous handler has ended, such as half of a double click. */
+export function slowButton(label, run, kind = "") {
+    async function onclick({ currentTarget }) {
+        if (busyButtons.has(currentTarget)) return;
+        busyButtons.add(currentTarget);
+        try {
+            await run();
+        } finally {
+            busyButtons.delete(currentTarget);
+        }
+    }
+    return h(`button.${kind}`, { type: "button", onclick }, label);
+}
+
+const busyButtons = new WeakSet();
+
 /** Wraps user-supplied text so that it keeps its whitespace and cannot change the direction of nearby text. */
 export const name = (text) => h("bdi", String(text));
 

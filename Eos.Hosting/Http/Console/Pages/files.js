@@ -12,6 +12,7 @@ import {
     number,
     properties,
     quiet,
+    slowButton,
     table,
     time,
     update,
@@ -21,7 +22,7 @@ import { menuButton } from "./menu.js";
 import { fileLink, openFile } from "./open.js";
 import { remove, renameForm, transfer } from "./organize.js";
 import { panel, watch } from "./panels.js";
-import { baseName, join, parentOf } from "./paths.js";
+import { baseName, isInSnapshot, join, parentOf } from "./paths.js";
 import { places, startPath, trail, withSidebar } from "./places.js";
 import { isImage } from "./preview.js";
 import { revertButtonInSnapshot } from "./restore.js";
@@ -72,6 +73,7 @@ export function files(query) {
         isDirectory: entry.type === "directory",
         visibility: view.access.get(entry.name)?.visibility,
         closable: view.access.get(entry.name)?.closable,
+        fixed: !isRoot() && view.access.get(entry.name)?.fixed,
     });
     const view = { itemOf, redraw, selected: selection(path, itemOf, redraw), access: new Map(), renamed: null };
     Object.assign(view, { isGrid, heading, isSorted: true });
@@ -204,6 +206,7 @@ function listing(entries, view, none) {
             isClosed ? h("span.quiet", text) : openable.includes(item) ? fileLink(item, neighborsOf(item)) : page,
             marksOf(sharesCovering(item.path, false), view.access.get(item.name)),
             item.target && h("small.quiet", "→ ", name(item.target)),
+            !view.isGrid && h("small.narrow.quiet", time(item.modified)),
         ];
     }
 
@@ -218,7 +221,7 @@ function listing(entries, view, none) {
         const offered = () =>
             actionsOf(item, {
                 readable: isReadable(item),
-                movable: view.rights.writable,
+                movable: view.rights.writable && !item.fixed,
                 rename: () => rename(item),
                 listed: openable.includes(item) ? neighborsOf(item) : undefined,
             });
@@ -259,8 +262,8 @@ function actionsOf(item, { readable, movable, rename, done, listed }) {
         share: readable && mayShare(item) && button("Share", () => shareDialog(item)),
         close: readable && mayShare(item) && item.closable !== false && makePrivateButton(path),
         rename: movable && button("Rename", rename),
-        move: movable && button("Move", () => transfer("Move", [item], done)),
-        copy: readable && hasAccount() && button("Copy", () => transfer("Copy", [item])),
+        move: movable && slowButton("Move", () => transfer("Move", [item], done)),
+        copy: readable && hasAccount() && slowButton("Copy", () => transfer("Copy", [item])),
         remove: movable && button("Delete", () => remove([item], done)),
     };
 }
@@ -285,6 +288,7 @@ export function entry(query) {
     const draw = ([info]) => {
         const isFile = "locations" in info;
         const item = { path, isDirectory: !isFile, size: info.size, user: info.user, type: info.target && "link" };
+        const movable = parent.writable && (isRoot() || !own.fixed);
         item.closable = own.closable;
         if (!history.firstChild) history.append(versionsPanel(path, isFile, own));
         const attributes = Object.entries(info.xattr ?? {}).filter(
@@ -293,7 +297,7 @@ export function entry(query) {
         return [
             h(
                 "div.tools",
-                Object.values(actionsOf(item, { readable: own.readable, movable: parent.writable, rename, done })),
+                Object.values(actionsOf(item, { readable: own.readable, movable, rename, done })),
                 isFile && own.readable && mayShare(item) && directLinkButton(path),
                 isFile && !info.target && own.writable && replaceButton(path),
             ),
@@ -338,7 +342,8 @@ const summary = (info, isFile) =>
 function permissions(path, info, isFile, { acl, visibility }) {
     const options = { about: path, given: { path } };
     const none = isFile ? "same as its directory" : "no rules";
-    const change = (isAllowed, route, fields) => isAllowed && [" ", action("Change", route, { ...options, fields })];
+    const change = (isAllowed, route, fields) =>
+        isAllowed && !isInSnapshot(path) && [" ", action("Change", route, { ...options, fields })];
     const mode = { value: octal(info.mode) };
     const marks = visibility === undefined ? [] : shareMarks(sharesCovering(path, true), visibility);
     const posix = info.xattr?.["sys.posix.acl"];

@@ -1,9 +1,11 @@
 // S3 access keys of users and teams, and the trust rules for web identities.
+import { lastUse } from "./accounts.js";
 import { action } from "./actions.js";
 import { session } from "./api.js";
-import { KEY_CAPTION } from "./buckets.js";
+import { ownerField } from "./buckets.js";
 import { badge, h, name, table } from "./dom.js";
 import { pagedPanel, panel } from "./panels.js";
+import { showKey } from "./settings.js";
 
 /** @typedef {Record<string, any>} Row */
 /** @typedef {[title: string, cell: (row: Row) => unknown, kind?: string]} Column */
@@ -15,7 +17,7 @@ export const allKeys = () =>
         title: "S3 access keys",
         route: "s3",
         search: "Key or user",
-        tools: [action("Create a key", "s3/add", { keep: KEY_CAPTION }), limitedKeys({})],
+        tools: [action("Create a key", "s3/add", keyOptions({})), limitedKeys({})],
         draw: keys,
         pause: PAUSE_MS,
     });
@@ -27,7 +29,7 @@ export const ownKeys = () =>
         route: "s3",
         values: { user: session.caller.user },
         tools: [
-            action("Key for a bucket or team", "s3/add", { given: { user: "" }, keep: KEY_CAPTION }),
+            action("Key for a bucket or team", "s3/add", keyOptions({ user: "" })),
             limitedKeys({ user: "" }),
         ],
         draw: (/** @type {Row[]} */ all) => keys(all.filter((key) => key.team || key.user === session.caller.user)),
@@ -44,18 +46,21 @@ export const trustRules = () =>
     });
 
 /** @param {Record<string, string>} given */
+const keyOptions = (given) => ({ given, fields: { team: ownerField() }, present: showKey });
+
+/** @param {Record<string, string>} given */
 const limitedKeys = (given) => [
-    action("Write-only key", "s3/add-write-only", { given, keep: KEY_CAPTION }),
-    action("Key with a policy", "s3/add-with-policy", { given, keep: KEY_CAPTION }),
+    action("Write-only key", "s3/add-write-only", keyOptions(given)),
+    action("Key with a policy", "s3/add-with-policy", keyOptions(given)),
 ];
 
 /** @param {Row} key */
 function keyActions({ id, limits }) {
     const options = { about: id, given: { id } };
     return [
-        action("Show", "s3/show", { ...options, keep: KEY_CAPTION }),
+        action("Show", "s3/show", { ...options, present: showKey }),
         Boolean(limits) && action("Policy", "s3/policy", { ...options, keep: "A request must be allowed by:" }),
-        action("New secret", "s3/rotate", { ...options, keep: KEY_CAPTION }),
+        action("New secret", "s3/rotate", { ...options, present: showKey }),
         action("Remove", "s3/remove", options),
     ];
 }
@@ -65,14 +70,17 @@ function ownerOf({ user, "seen-by-former": former }) {
     return [name(user), Boolean(former) && [" ", badge("warning", `seen by former members: ${former}`)]];
 }
 
+/** @param {Row} key */
+const limitsOf = (key) => key.limits || "no limits";
+
 /** @param {Row[]} all */
 function keys(all) {
     /** @type {Column[]} */
     const columns = [
-        ["Key", (key) => h("code", name(key.id)), "text"],
-        ["Owner", ownerOf, "text"],
-        ["Limits", (key) => name(key.limits || "none"), "text"],
-        ["Last use", (key) => (key.used > 0 ? new Date(key.used * 1000).toLocaleString() : "not recorded"), "minor"],
+        ["Key", (key) => [h("code", name(key.id)), h("small.narrow", ownerOf(key), ", ", name(limitsOf(key)))], "text"],
+        ["Owner", ownerOf, "text.minor"],
+        ["Limits", (key) => name(key.limits || "none"), "text.minor"],
+        ["Last use", (key) => lastUse(Number(key.used), key.from), "date"],
         ["", keyActions, "actions"],
     ];
     return table(columns, all, "There are no keys.");

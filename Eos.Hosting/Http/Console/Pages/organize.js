@@ -1,7 +1,7 @@
 // Moves, copies, renames and deletes entries. Nothing here replaces an entry that already exists.
-import { askingAct, confirm, notify } from "./actions.js";
-import { act, commandOf, read } from "./api.js";
-import { count, h, name, quiet, update } from "./dom.js";
+import { askingAct, choose, confirm, notify } from "./actions.js";
+import { act, commandOf, hasAccount, read } from "./api.js";
+import { count, h, name, quiet, sentences, update } from "./dom.js";
 import { refreshPanels } from "./panels.js";
 import { baseName, isSame, isWithin, join, parentOf } from "./paths.js";
 import { ownPlaces, sharedPlaces, startPath, stepsTo } from "./places.js";
@@ -128,19 +128,37 @@ export async function transfer(verb, items, done) {
         heading: [`${verb} `, name(titleOf(items))],
         content: [picker.element, items.length === 1 && h("label", "Name", newName)],
         run: async () => {
+            if (verb === "Move" && hasAccount()) await confirmMove(pending, picker.path());
             const send = askingAct();
+            const messages = [];
             for (const { path } of pending.slice()) {
                 const to = pathIn(picker.path(), items.length === 1 ? newName.value : baseName(path));
                 if (isSame(to, path)) throw new Error("Choose another directory or another name.");
-                await send(route, { path, to });
+                messages.push((await send(route, { path, to })).message);
                 pending.shift();
             }
             const place = stepsTo(picker.path()).at(-1)?.title ?? "/";
-            notify([verb === "Move" ? "Moved " : "Copied ", name(titleOf(items)), " to ", name(place)]);
+            const outcome = [verb === "Move" ? "Moved " : "Copied ", name(titleOf(items)), " to ", name(place)];
+            const notes = [...messages.join("\n").matchAll(/^note: (.*)/gm)].map(([, note]) => sentences(note));
+            if (notes.length > 0) notify([outcome, ". ", name(notes.join(" "))], { label: "OK", run() {} });
+            else notify(outcome);
             done?.();
         },
         onEnd: refreshPanels,
     });
+}
+
+/**
+ * Asks before a move takes entries from a team, ends shares or exceeds a quota. Throws if the user cancels.
+ * @param {Item[]} items Entries of one directory. @param {string} to Their new directory.
+ */
+async function confirmMove(items, to) {
+    const names = items.map((item) => baseName(item.path)).join("/");
+    const { message } = await act("files/before-move", { path: parentOf(items[0].path), names, to });
+    if (!message) return;
+    const warning = message.split("\n").map(sentences).join(" ");
+    const question = { title: "Before you move", about: titleOf(items), warning, choices: ["Cancel", "Move anyway"] };
+    if ((await choose(question)) === "Cancel") throw new Error("Cancelled. Nothing more was moved.");
 }
 
 /** @param {string} start @param {Item[]} excluded The entries that cannot be the destination. */

@@ -17,3 +17,6 @@ export const isWithin = (path, top) => join(path, "").startsWith(join(top, ""));
 
 /** @param {string} one @param {string} other */
 export const isSame = (one, other) => join(one, "") === join(other, "");
+
+/** @param {string} path */
+export const isInSnapshot = (path) => namesOf(path).includes(".snap");

@@ -1,6 +1,7 @@
 // The places of the current user: the home, the teams and the shares. The sidebar and the path trail show them.
 import { hasAccount, isRoot, read, session } from "./api.js";
 import { badge, bar, bytes, h, hashOf, link, name, number, sentences, sum, time, update } from "./dom.js";
+import { inConsoleTerms } from "./hints.js";
 import { newsSection, unseen } from "./news.js";
 import { refreshPanels, watch } from "./panels.js";
 import { baseName, isWithin, join, namesOf } from "./paths.js";
@@ -54,6 +55,8 @@ export const ownPlaces = () => [
     ...places.spaces.filter(({ kind }) => kind === "team").map((team) => ({ title: team.name, path: team.path })),
 ];
 
+export const teamNames = () => places.spaces.filter(({ kind }) => kind === "team").map((team) => team.name);
+
 /** @returns {Place[]} What others have shared with the user, or only the directories that the user can write to. */
 export const sharedPlaces = (needsWrite = false) =>
     places.shares
@@ -92,6 +95,13 @@ export function trail(path, linksLast = true) {
     return h("span.trail", parts.length > 0 ? parts : "/");
 }
 
+/** @param {() => void} onChange Called whenever the user's home and teams have been read again. */
+export const watchSpaces = (onChange) =>
+    watch({ route: "quota/left", pause: PAUSE_MS }, (outcome) => {
+        places.spaces = outcome.records ?? places.spaces;
+        onChange();
+    });
+
 /**
  * Puts the sidebar next to a page's sections.
  * @param {{ page?: string, path?: string, onShares?: () => void }} current The page or the path that is shown.
@@ -100,10 +110,7 @@ export function trail(path, linksLast = true) {
 export function withSidebar(current, ...sections) {
     if (!hasAccount()) return sections;
     const aside = h("aside", { "aria-label": "Places" }, sidebar(current));
-    watch({ route: "quota/left", pause: PAUSE_MS }, (outcome) => {
-        places.spaces = outcome.records ?? places.spaces;
-        update(aside, sidebar(current));
-    });
+    watchSpaces(() => update(aside, sidebar(current)));
     watch({ route: "shares", pause: SHARES_PAUSE_MS }, (outcome) => {
         places.shares = outcome.records ?? places.shares;
         current.onShares?.();
@@ -158,6 +165,6 @@ export function usage(space) {
         space.bin > 0 && h("small.quiet", `${bytes(space.bin)} in the recycle bin`),
         isOutOfFiles && h("small.problem", `The limit of ${number(space.maxfiles)} files is reached.`),
         space.bindue > 0 && h("small.problem", `The bin loses entries from ${time(space.binduetime)}.`),
-        !!space.advice && h("small.advice", sentences(space.advice)),
+        !!space.advice && h("small.advice", sentences(inConsoleTerms(space.advice))),
     );
 }

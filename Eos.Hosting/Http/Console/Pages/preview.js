@@ -41,6 +41,30 @@ export const isImage = (name) => IMAGE.test(extensionOf(name));
 /** @param {MouseEvent} event Any other click on a link opens a tab or saves the target. */
 export const isPlainClick = (event) => !(event.ctrlKey || event.metaKey || event.shiftKey || event.altKey);
 
+/**
+ * The page's address while the current history entry is one that a viewer has added, and otherwise null. Closing the
+ * viewer leaves that entry in place, because going back by a script could undo a navigation that follows at once.
+ * @type {string | null}
+ */
+let viewerAddress = history.state?.viewer ? location.href : null;
+
+/** Adds a history entry, so that Back closes the viewer instead of leaving the page. */
+function addHistoryEntry() {
+    if (!history.state?.viewer) history.pushState({ viewer: true }, "");
+    viewerAddress = location.href;
+}
+
+window.addEventListener("popstate", () => {
+    const hasLeftEntry = viewerAddress === location.href && !history.state?.viewer;
+    viewerAddress = history.state?.viewer ? location.href : null;
+    if (!hasLeftEntry) return;
+
+    const viewers = /** @type {HTMLDialogElement[]} */ (Array.from(document.querySelectorAll("dialog.viewer[open]")));
+    if (viewers.length === 0) history.back();
+    viewers.pop()?.close();
+    if (viewers.length > 0) addHistoryEntry();
+});
+
 /** @param {Previewed[]} files @param {number} index The file to show first. */
 export function preview(files, index) {
     const [title, body, links] = [h("h2"), h("div.preview", { tabindex: 0 }), h("span.links")];
@@ -88,6 +112,7 @@ export function preview(files, index) {
     }
 
     window.addEventListener("hashchange", close);
+    addHistoryEntry();
     document.body.append(dialog);
     step(0);
     dialog.showModal();

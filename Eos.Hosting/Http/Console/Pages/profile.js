@@ -1,20 +1,20 @@
 // The user's own account: password, storage, settings for programs, and credentials.
 import { credentials } from "./accounts.js";
-import { action, copyButton, notify, show } from "./actions.js";
-import { act, quote, read, session } from "./api.js";
-import { h, name, properties, quiet } from "./dom.js";
+import { action, notify } from "./actions.js";
+import { act, quote, session } from "./api.js";
+import { h, name, properties, quiet, slowButton, update } from "./dom.js";
 import { ownKeys } from "./keys.js";
 import { refreshPanels } from "./panels.js";
 import { tokens } from "./people.js";
-import { places, startPath, usage } from "./places.js";
+import { places, startPath, teamNames, usage, watchSpaces } from "./places.js";
+import { authorityOf, readAddresses, script, showKey } from "./settings.js";
 
-/** @typedef {{ node: string, webdav: string, s3: string, proxied: boolean }} Addresses */
+/** @typedef {import("./settings.js").Addresses} Addresses */
 
 export function profile() {
     const programs = h("div.contents");
-    read("session/clients").then(
-        ({ records: [addresses] }) =>
-            programs.append(...[mount(addresses), webdav(addresses), s3(addresses)].filter(Boolean)),
+    readAddresses().then(
+        (addresses) => programs.append(...[mount(addresses), webdav(addresses), s3(addresses)].filter(Boolean)),
         (error) => programs.append(h("section.wide", h("p.problem", { role: "alert" }, error.message))),
     );
     return [summary(), programs, credentials(""), ownKeys(), tokens()];
@@ -24,34 +24,22 @@ export function profile() {
 const section = (title, tools, ...content) =>
     h("section", { "aria-label": title }, h("div.head", h("h2", title), h("div.tools", [tools])), content);
 
-/** @param {unknown[]} lines The lines of a shell script. Those that are false are left out. */
-function script(...lines) {
-    const text = lines.filter(Boolean).join("\n");
-    return h("div.script", h("pre", text), copyButton(text));
-}
-
 function summary() {
-    const { user, home } = session.caller;
-    const teams = places.spaces.filter(({ kind }) => kind === "team").map((team) => team.name);
-    return section(
-        "Your account",
-        home &&
-            session.caller.login !== "sso" &&
-            action("Change your password", "session/password", { fields: { password: { title: "Current password" } } }),
+    const { user, home, login } = session.caller;
+    const fields = { password: { title: "Current password" }, replacement: { repeats: true } };
+    const draw = () => [
         properties([
             ["User", name(user)],
             home && ["Home", name(home)],
-            home && ["Teams", teams.length > 0 ? name(teams.join(", ")) : "none"],
+            home && ["Teams", name(teamNames().join(", ") || "none")],
         ]),
         h("div.figures", places.spaces.map(usage)),
-    );
+    ];
+    const body = h("div", draw());
+    watchSpaces(() => update(body, draw()));
+    const change = home && login !== "sso" && action("Change your password", "session/password", { fields });
+    return section("Your account", change, body);
 }
-
-/**
- * Returns the fingerprint of the instance's own certificate authority, unless a proxy shows another certificate.
- * @param {Addresses} addresses
- */
-const authorityOf = (addresses) => (addresses.proxied ? "" : (session.nodes[0]?.authority ?? ""));
 
 /** @param {Addresses} addresses */
 const authorityNote = (addresses) =>
@@ -105,17 +93,10 @@ function webdav(addresses) {
 /** @param {Addresses} addresses */
 function s3(addresses) {
     if (!addresses.s3) return null;
-    const settings = [
-        `export AWS_ENDPOINT_URL=${quote(addresses.s3)}`,
-        "export AWS_DEFAULT_REGION=us-east-1",
-        authorityOf(addresses) && "export AWS_CA_BUNDLE=~/.config/eos/ca.pem",
-    ];
 
-    async function onclick() {
+    async function create() {
         try {
-            const { message } = await act("s3/add");
-            const key = String(message).match(/AWS_\w+=\S+/g) ?? [];
-            show("Your S3 settings", script(...key.map((line) => `export ${line}`), ...settings));
+            await showKey((await act("s3/add")).message);
             refreshPanels();
         } catch (error) {
             notify(/** @type {Error} */ (error).message);
@@ -124,9 +105,10 @@ function s3(addresses) {
 
     return section(
         "S3",
-        h("button", { type: "button", onclick }, "Create an S3 key"),
-        quiet("A key reaches your buckets, but not your home or teams. Use path-style addressing."),
-        script(...settings),
+        slowButton("Create an S3 key", create),
+        quiet("A key reaches your and your teams' buckets, but not your home. Use path-style addressing."),
+        script(addresses.s3),
+        properties([["Region", "us-east-1"]]),
         authorityNote(addresses),
     );
 }

@@ -34,7 +34,7 @@ export function search(query) {
     const path = query.get("path") || startPath();
     const text = query.get("text") ?? "";
     const body = h("div", quiet("Searching…"));
-    read("files/search", { path, text }).then(
+    read("files/search", { path, text: text.normalize("NFC"), decomposed: text.normalize("NFD") }).then(
         ({ records, complete }) =>
             update(
                 body,

@@ -1,9 +1,10 @@
 // The Share dialog, and the marks on shared entries.
-import { action, confirm, copyButton, show } from "./actions.js";
+import { action, choose, confirm, copyButton, show } from "./actions.js";
 import { act, commandOf, hasAccount, isRoot, read, session } from "./api.js";
-import { badge, button, bytes, h, name, quiet, table, time, update } from "./dom.js";
+import { badge, button, bytes, h, name, quiet, sentences, table, time, update } from "./dom.js";
+import { inConsoleTerms } from "./hints.js";
 import { refreshPanels } from "./panels.js";
-import { baseName, isSame, isWithin, join } from "./paths.js";
+import { baseName, isInSnapshot, isSame, isWithin, join } from "./paths.js";
 import { places, sharedPlaces } from "./places.js";
 
 /**
@@ -73,7 +74,7 @@ const UPLOAD_LIMITS = Object.entries({ "100M": "100 MB", "1G": "1 GB", "10G": "1
 
 /** @param {{ path: string, user?: string, type?: string, visibility?: string }} item */
 export function mayShare({ path, user, type, visibility }) {
-    if (!hasAccount() || type === "link") return false;
+    if (!hasAccount() || type === "link" || isInSnapshot(path)) return false;
     if (visibility) return true; // The node reports it only to those who may share the entry.
     const isInTeam = places.spaces.some((space) => space.kind === "team" && isWithin(path, space.path));
     const isReceived = sharedPlaces().some((place) => isWithin(path, place.path));
@@ -116,7 +117,7 @@ export function shareMarks(shares, visibility) {
 export function makePrivateButton(path, onClosed) {
     /** @param {unknown} _ @param {string} message */
     function done(_, message) {
-        const remaining = [...message.matchAll(/^note: (.*\bstill (?:open|give).*)/gm)];
+        const remaining = [...inConsoleTerms(message).matchAll(/^note: (.*\bstill (?:open|give).*)/gm)];
         const notes = remaining.map(([, note]) => h("p.caution", "Note: ", name(note)));
         if (notes.length > 0) show(`Others may still have access to ${baseName(path)}`, notes);
         onClosed?.();
@@ -206,6 +207,7 @@ export function shareDialog({ path, isDirectory }) {
         update(command, commandOf(route, values), values.password && " --password");
         setBusy(true);
         try {
+            if (route === "shares/link" && isDirectory && !(await acceptsPublishing(path, values.size))) return false;
             const { message } = await act(route, values);
             update(
                 notes,
@@ -233,6 +235,16 @@ export function shareDialog({ path, isDirectory }) {
     const unlisted = h("small.quiet", "Administrators can read everything. Tokens cannot be listed here.");
     const dialog = show(`Share ${baseName(path)}`, forms, problem, notes, head, list, unlisted, command);
     refresh();
+}
+
+/**
+ * Asks before a link publishes the files that outsiders upload.
+ * @param {string} path @param {string} size The limit of a new upload link, or empty for a link that reads.
+ */
+async function acceptsPublishing(path, size) {
+    const [{ harmful, text }] = (await read("shares/before-link", { path, size })).records;
+    const question = { title: "Uploads would be public", about: path, warning: sentences(text) };
+    return !harmful || (await choose({ ...question, choices: ["Cancel", "Create the link anyway"] })) !== "Cancel";
 }
 
 /**
@@ -338,7 +350,7 @@ function linkForm(path, isDirectory, change) {
  * @param {() => void} open Lets the user open some of those entries.
  */
 const notesOf = (message, open) =>
-    [...message.matchAll(/^(?:note|warning): (.*)/gm)].map(([, note]) => {
+    [...inConsoleTerms(message).matchAll(/^(?:note|warning): (.*)/gm)].map(([, note]) => {
         const example = note.match(/^private entries such as (.*) stay closed;/)?.[1];
         if (!example) return h("p.caution", "Note: ", name(note));
         const text = ["Private entries such as ", name(baseName(example)), " stay closed. "];

@@ -101,5 +101,8 @@ function findHeader(rows, width) {
     // R leaves out the heading of the row names, and some programs end only the data rows with a separator.
     const above = rows[index - 1];
     const isShortHeader = above && width > 2 && filled(above).length === width - 1 && !hasNumber(above);
-    return isShortHeader && hasNumber(rows[index]) ? index - 1 : index;
+
+    // A heading that spans several columns is followed by empty cells. A title fills only one.
+    const isMerged = above?.cells.length >= width && filled(above).length > 1 && !isText(above) && !hasNumber(above);
+    return (isShortHeader || isMerged) && hasNumber(rows[index]) ? index - 1 : index;
 }

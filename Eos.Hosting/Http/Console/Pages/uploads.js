@@ -1,7 +1,7 @@
 // What the user picks or drops at once is a batch, with one progress bar. Batches run one after another, and continue
 // when the user switches to another page of the console.
 import { act, ApiError, quote, read, session, urlOf } from "./api.js";
-import { choose } from "./actions.js";
+import { choose, notify } from "./actions.js";
 import { badge, button, bytes, count, h, name, number, sum, update } from "./dom.js";
 import { refreshPanels } from "./panels.js";
 import { baseName, isSame, join, namesOf, parentOf } from "./paths.js";
@@ -43,10 +43,37 @@ function picker(label, kind, options, top, pathOf) {
         const items = [...target.files].map((file) => ({ path: pathOf(file), file }));
         target.value = "";
         enqueue(top, items);
+        if (options.webkitdirectory) notify("Empty folders are left out, unless you drop the folder on the list.");
     }
     const input = h("input", { type: "file", hidden: true, onchange, ...options });
-    const onclick = ({ currentTarget }) => currentTarget.nextSibling.click();
+    function onclick({ currentTarget }) {
+        if (options.webkitdirectory && window.showDirectoryPicker) return pickFolder(top);
+        currentTarget.nextSibling.click();
+    }
     return [h(`button.${kind}`, { type: "button", onclick }, label), input];
+}
+
+/** Unlike a file input, this picker reports empty folders too. Only some browsers have it. */
+async function pickFolder(top) {
+    const items = [];
+    try {
+        await collectHandle(await window.showDirectoryPicker(), top, items);
+    } catch (error) {
+        if (error.name !== "AbortError") notify(error.message);
+    }
+    enqueue(top, items);
+}
+
+/** Adds an entry of a picked folder to `items`. */
+async function collectHandle(handle, parent, items) {
+    const path = join(parent, handle.name);
+    try {
+        items.push({ path, file: handle.kind === "file" && (await handle.getFile()) });
+        if (handle.kind === "directory")
+            for await (const child of handle.values()) await collectHandle(child, path, items);
+    } catch (readError) {
+        items.push({ path, readError });
+    }
 }
 
 export const uploadButtons = (top) => [

@@ -67,7 +67,7 @@ internal sealed class BucketCache(S3Dependencies dependencies)
             ? bucket
             : null;
 
-    /// <inheritdoc cref="Bucket.FindAsync"/>
+    /// <inheritdoc cref="Bucket.FindAsync(S3Dependencies, string, CancellationToken)"/>
     public async Task<Bucket?> FindAsync(string name, CancellationToken cancel)
     {
         var bucket = await Bucket.FindAsync(dependencies, name, cancel);

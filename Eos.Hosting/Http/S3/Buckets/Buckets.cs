@@ -9,9 +9,21 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
+/// <summary>The outcome of deleting a bucket.</summary>
+internal enum BucketRemoval
+{
+    Removed,
+    NotEmpty,
+
+    /// <summary>The bucket is a link to a directory that was not created as a bucket.</summary>
+    IsLink,
+}
+
 /// <summary>Creates, lists and deletes buckets, which are the directories in <c>/eos/INSTANCE/s3</c>.</summary>
 internal static class Buckets
 {
+    public const string NotEmpty = "the bucket has objects, versions, or files that S3 does not show";
+
     private static readonly uint OwnerOnlyMode = Modes.Parse("700");
 
     private const int MaxListed = 10_000;
@@ -123,42 +135,52 @@ internal static class Buckets
         }
     }
 
-    /// <summary>Deletes a bucket with its incomplete uploads and empty directories, but never an object.</summary>
     public static async Task DeleteAsync(S3Call call)
     {
-        var (bucket, client) = (call.Bucket, call.Client);
         await call.RequireOwnerAsync();
-        var notEmpty = new S3Error(
-            409,
-            "BucketNotEmpty",
-            "the bucket has objects, versions, or files that S3 does not show"
-        );
-        if (
-            (
-                await client.ListKeysAsync(bucket.At(""), "", new KeyRange("", "", 1, WithVersions: true), call.Cancel)
-            ).Count > 0
-        )
-            throw notEmpty;
+        switch (await TryRemoveAsync(call.Bucket, call.Client, call.Dependencies.RootClient, call.Cancel))
+        {
+            case BucketRemoval.NotEmpty:
+                throw new S3Error(409, "BucketNotEmpty", NotEmpty);
+            case BucketRemoval.IsLink:
+                throw S3Error.Denied("the bucket is a link; remove it with 'eos rm'");
+        }
+
+        call.AnswerNoContent();
+    }
+
+    /// <summary>Deletes a bucket with its incomplete uploads and empty directories, but never an object.</summary>
+    /// <param name="owner">A client of a caller who is known to own the bucket.</param>
+    public static async Task<BucketRemoval> TryRemoveAsync(
+        Bucket bucket,
+        EosClient owner,
+        EosClient root,
+        CancellationToken cancel
+    )
+    {
+        var keys = await owner.ListKeysAsync(bucket.At(""), "", new KeyRange("", "", 1, WithVersions: true), cancel);
+        if (keys.Count > 0)
+            return BucketRemoval.NotEmpty;
         if (bucket.IsLink && !bucket.Record.IsOfTeam())
-            throw S3Error.Denied("the bucket is a link; remove it with 'eos rm'");
-        await foreach (var page in client.ListUploadsAsync(bucket.At(""), prefix: "", call.Cancel))
+            return BucketRemoval.IsLink;
+        await foreach (var page in owner.ListUploadsAsync(bucket.At(""), prefix: "", cancel))
         {
             foreach (var upload in page.Rows)
-                await client.DropUploadAsync(bucket.At(upload.Key) with { Upload = upload.Id }, call.Cancel);
+                await owner.DropUploadAsync(bucket.At(upload.Key) with { Upload = upload.Id }, cancel);
         }
 
         try
         {
-            await RemoveDirectoriesAsync(client, bucket.Link ?? bucket.Path, call.Cancel);
+            await RemoveDirectoriesAsync(owner, bucket.Link ?? bucket.Path, cancel);
         }
         catch (EosException kept) when (kept.Why is Errno.NotEmpty or Errno.Busy)
         {
-            throw notEmpty;
+            return BucketRemoval.NotEmpty;
         }
 
         if (bucket.IsLink)
-            await call.Dependencies.RootClient.RemoveAsync(bucket.Path, cancel: CancellationToken.None);
-        call.AnswerNoContent();
+            await root.RemoveAsync(bucket.Path, cancel: CancellationToken.None);
+        return BucketRemoval.Removed;
     }
 
     private static async Task RemoveDirectoriesAsync(EosClient client, string path, CancellationToken cancel)
