@@ -20,7 +20,7 @@ internal static class CredentialVerbs
     /// <summary>A listed credential. Times are in Unix seconds; 0 means unknown or never.</summary>
     internal sealed record Credential(string Id, long Created, long Expires, string Label)
     {
-        /// <summary>The lineage of a token. That of a stored credential is in the configuration.</summary>
+        /// <summary>For a token, the credentials from which it was derived; see <see cref="Lineage"/>.</summary>
         public string TokenLineage { get; init; } = "";
 
         /// <summary>The last use, or null if <see cref="CredentialUse.Of"/> has it.</summary>

@@ -44,6 +44,7 @@ internal static class AccountBackup
         AccountSections.Password,
         AccountSections.AccessKeyViewers,
         AccountSections.AccessKeyUse,
+        AccountSections.CredentialUse,
         AccountSections.AccessKey,
         AccountSections.LeftShare,
         AccountSections.Share,

@@ -66,10 +66,10 @@ internal sealed record ContentBackupNote(long Since, long Interval)
         if (Failure.Length > 0)
             text += $"; the last attempt failed: {Failure}";
 
-        var lacks = Lacking == 0 ? "It is complete." : $"It lacks {Lacking} files or directories, which its log names.";
+        var lacks = Lacking == 0 ? "It is complete." : $"Its log names what it lacks (entries: {Lacking}).";
         yield return now.Seconds > OverdueAt || Failure.Length > 0
-            ? new(HealthLevel.Warning, "backup", text, Advice)
-            : new(HealthLevel.Ok, "backup", text, lacks);
+            ? new(HealthLevel.Warning, "content-backup", text, Advice)
+            : new(HealthLevel.Ok, "content-backup", text, lacks);
     }
 
     public AdminRecord ToRecord(Instant now) =>

@@ -1,3 +1,4 @@
+using Eos.Api;
 using Eos.Fst;
 using Eos.Instance;
 using Eos.Kernel;
@@ -44,7 +45,7 @@ internal static class StoragePreviews
     {
         var harmful = harms.Distinct().ToList();
         string[] lines = [.. harmful.Union(notes).DefaultIfEmpty("no uploads would stop")];
-        return new Report(op, [PreviewVerbs.RecordOf(lines, harmful.Count > 0)], [.. lines]);
+        return new Report(op, [PreviewRecord.Of(lines, harmful.Count > 0)], [.. lines]);
     }
 
     private sealed class ChangeOperation(AdminFacts admin, Revision revision, OperationFacts facts)

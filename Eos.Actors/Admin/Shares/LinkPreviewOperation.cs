@@ -23,7 +23,7 @@ internal sealed class LinkPreviewOperation(AdminFacts admin, OperationFacts fact
 
         var warning = await (Admin.Has("upload") ? DescribeReadersAsync(probe) : DescribeUploadsAsync(probe));
         string[] lines = warning is null ? [] : [warning];
-        return new Report(Op, [PreviewVerbs.RecordOf(lines, isHarmful: warning is not null)], [.. lines]);
+        return new Report(Op, [PreviewRecord.Of(lines, isHarmful: warning is not null)], [.. lines]);
     }
 
     private async Task<string?> DescribeReadersAsync(AccessProbe probe)

@@ -23,7 +23,7 @@ internal sealed class MovePreviewOperation(AdminFacts admin, OperationFacts fact
             return end;
 
         var lines = from.Directory == to.Directory ? [] : await DescribeAsync(from, to);
-        return new Report(Op, [PreviewVerbs.RecordOf(lines, isHarmful: lines.Count > 0)], [.. lines]);
+        return new Report(Op, [PreviewRecord.Of(lines, isHarmful: lines.Count > 0)], [.. lines]);
     }
 
     private async Task<Result<KnownPlace>> FindDirectoryAsync(string text, bool orParent)

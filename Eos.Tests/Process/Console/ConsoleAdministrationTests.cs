@@ -130,7 +130,7 @@ public sealed class ConsoleAdministrationTests : IAsyncLifetime
 
     private async Task ClearTheWarningOfAFailedBackupAsync()
     {
-        const string warning = "the last backup on host2 failed";
+        const string warning = "the last metadata backup on host2 failed";
         var mistyped = $"{_site["host2"].Of("/etc/eos/eos.conf")}/backups";
         Assert.NotEqual(0, (await _root!.RunAsync(["backup", "--node", "host2", "--folder", mistyped])).Code);
         var health = await RootAsync("health");

@@ -7,7 +7,7 @@ public sealed class BackupRehearsalTests(SiteNetwork site) : IClassFixture<SiteN
 {
     private const string Prelude = ". /mnt/repository/Eos.Tests/Support/Site/backup-site.sh\n";
 
-    [SiteFact("restic", "minio", "aws", "boto3-python", "setfacl", "setfattr")]
+    [SiteFact("restic", "minio", "aws", "boto3-python", "chromium", "setfacl", "setfattr")]
     public async Task A_site_gets_its_files_versions_and_rights_back_from_foreign_storage()
     {
         await PopulateAsync();
@@ -45,7 +45,9 @@ public sealed class BackupRehearsalTests(SiteNetwork site) : IClassFixture<SiteN
         await RunAsync(
             """
             has "$ANN/scratch: is not in the backup, because it is excluded from snapshots" "$(<said)"
-            has 'the last backup of the contents is' "$(admin health)"; has 'It lacks 1 ' "$(admin health)"
+            has 'the last backup of the contents is' "$(admin health)"; has '(entries: 1)' "$(admin health)"
+            browse "open:$(admin console | grep -oP 'https://\S+' | head -1)" 'see:The last backup of the contents is' \
+              'open:https://host1:8443/console/#metadata' 'see:Entries left out'
             has 'overdue=0 lacking=1' "$(admin backup status -m)"
             ! admin snapshot ls | grep eos-backup; ! on host1 grep eos-backup /proc/mounts
 

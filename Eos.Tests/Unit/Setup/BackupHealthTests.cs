@@ -9,16 +9,16 @@ public sealed class BackupHealthTests
     private static readonly BackupNote Daily = new("host1", "/backup/host1-x", Day, "", Day);
 
     [Theory]
-    [InlineData(3, "Ok: the last good backup is 3 h old")]
-    [InlineData(47, "Ok: the last good backup is 47 h old")]
-    [InlineData(73, "Warning: the last good backup is 3 days old, and one is due every 24 h")]
+    [InlineData(3, "Ok: the last good metadata backup is 3 h old")]
+    [InlineData(47, "Ok: the last good metadata backup is 47 h old")]
+    [InlineData(73, "Warning: the last good metadata backup is 3 days old, and one is due every 24 h")]
     public void The_backup_age_is_reported_and_becomes_a_warning_after_two_intervals(int hours, string said) =>
         Assert.Equal([said], HealthLines(hours, Daily));
 
     [Fact]
     public void The_newest_backup_of_any_node_is_used_and_every_failure_is_reported() =>
         Assert.Equal(
-            ["Ok: the last good backup is 4 h old", "Warning: the last backup on host1 failed: no space"],
+            ["Ok: the last good metadata backup is 4 h old", "Warning: the last metadata backup on host1 failed: no space"],
             HealthLines(100, Daily with { Trouble = "no space" }, Daily with { Node = "host2", Made = 5 * Day })
         );
 
@@ -34,7 +34,7 @@ public sealed class BackupHealthTests
 
         Assert.Empty(HealthLines(47, automatic));
         Assert.Empty(HealthLines(73, automatic, automatic with { Made = 4 * Day }));
-        Assert.Equal([$"Warning: the newest backup is 3 days old, {Due}"], HealthLines(73, automatic));
+        Assert.Equal([$"Warning: the newest metadata backup is 3 days old, {Due}"], HealthLines(73, automatic));
         Assert.Equal([$"Warning: the metadata has no backup, {Due}"], HealthLines(2, automatic with { Folder = "" }));
     }
 

@@ -15,7 +15,8 @@ export function metadata() {
     const backUp = action("Back up now", "backups/make", { given: { node: "" } });
     return [
         panel({ title: "Members", route: "members", tools: invite, draw: members }),
-        panel({ title: "Backups", route: "backups", tools: backUp, draw: backups }),
+        panel({ title: "Backup of the contents", route: "backups/contents", draw: contentBackup }),
+        panel({ title: "Metadata backups", route: "backups", tools: backUp, draw: backups }),
         panel({ title: "Versions", route: "upgrade", draw: versions }),
     ];
 }
@@ -47,17 +48,27 @@ function members(all) {
 
 const retry = ({ node, failure }) => failure && action("Try again", "backups/make", { about: node, given: { node } });
 
+const contentBackup = (all) =>
+    table(
+        [
+            ["Last successful backup", (backup) => (backup.time ? `${duration(backup.age)} ago` : "never")],
+            ["Due every", (backup) => [duration(backup.interval), " ", backup.overdue > 0 && badge("warning", "overdue")]],
+            ["Entries left out", (backup) => number(backup.lacking), "number"],
+            ["Last attempt", lastAttempt, "text"],
+        ],
+        all,
+        "No backup of the files outside Eos has been reported. The metadata backups below have no file contents.",
+    );
+
+const lastAttempt = ({ failure }) => (failure ? [badge("fail", "failed"), name(failure)] : badge("ok", "ok"));
+
 const backups = (all) =>
     table(
         [
             ["Node", (backup) => backup.node],
             ["Last successful backup", (backup) => (backup.folder ? `${duration(backup.age)} ago` : "never")],
             ["Directory", (backup) => name(backup.folder), "text"],
-            [
-                "Last attempt",
-                (backup) => (backup.failure ? [badge("fail", "failed"), name(backup.failure)] : badge("ok", "ok")),
-                "text",
-            ],
+            ["Last attempt", lastAttempt, "text"],
             ["", retry, "actions"],
         ],
         all,

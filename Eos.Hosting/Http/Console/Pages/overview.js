@@ -3,7 +3,16 @@ import { badge, bar, bytes, count, duration, figure, h, hashOf, link, name, numb
 import { graphs } from "./graphs.js";
 import { pagedPanel, panel, watch } from "./panels.js";
 
-const PAGE_OF_PROBLEM = { files: "services", deletion: "services", backup: "metadata", quota: "people" };
+const PAGE_OF_PROBLEM = {
+    files: "services",
+    deletion: "services",
+    backup: "metadata",
+    "content-backup": "metadata",
+    quota: "people",
+};
+
+/** The findings that are listed although nothing is wrong. */
+const NOTED = ["quota", "placement", "content-backup"];
 const FILES_PER_PAGE = 10;
 const MAX_WARNINGS = 10;
 
@@ -22,7 +31,7 @@ export function overview(query) {
 function health([summary, ...findings], atRisk) {
     const offline = session.nodes.filter((node) => node.state === "away");
     const problems = findings.filter((finding) => finding.status !== "OK");
-    const listed = findings.filter((finding) => finding.status !== "OK" || /^(quota|placement)$/.test(finding.type));
+    const listed = findings.filter((finding) => finding.status !== "OK" || NOTED.includes(finding.type));
     const endangered = ["lost", "offline", "degraded", "crowded"].some((state) => summary[`files.${state}`] > 0);
     const level = summary.status.toLowerCase();
 
