@@ -59,6 +59,7 @@ public sealed class ConsoleRouteTests(ConsoleInstance eos)
         string ExampleOf(RouteParameter parameter) =>
             parameter.Name switch
             {
+                "after" => "",
                 "fsid" => fsid,
                 "path" or "folder" or "backups" => "/eos/dev",
                 "user" => ConsoleInstance.User,
