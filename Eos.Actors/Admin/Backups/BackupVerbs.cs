@@ -70,7 +70,7 @@ internal static class BackupVerbs
             return new BackupScope($"{top.Path}", top.Directory.Value, Facts.Roster()!.Store ?? "", trees);
         }
 
-        /// <summary>The arguments are the path that is restored, and the id of its nearest existing directory.</summary>
+        /// <summary>The arguments are the restored path, and the id of its nearest existing directory.</summary>
         public async Task<object> StageAsync()
         {
             var name = BackupNames.StagingPrefix + MirrorKeys.Digest(admin.Word(0));

@@ -53,8 +53,8 @@ internal sealed class MovePreviewOperation(AdminFacts admin, OperationFacts fact
             return lines;
         if (source is { Kind: BinKind.Team } team && source != target)
             lines.Add(
-                $"this takes {(entries is [var only] ? only.Path.Name : $"{entries.Count} entries")} away from the team "
-                    + $"{Admin.Users.Group(team.Id)}, and leaves nothing in its recycle bin"
+                $"this takes {(entries is [var only] ? only.Path.Name : $"{entries.Count} entries")} away from the "
+                    + $"team {Admin.Users.Group(team.Id)}, and leaves nothing in its recycle bin"
             );
         if (await FindEndingSharesAsync(entries, to) is [_, ..] ending)
             lines.Add($"this ends access by {Summarize(ending.Select(Describe))}");
@@ -150,7 +150,8 @@ internal sealed class MovePreviewOperation(AdminFacts admin, OperationFacts fact
         var room = await Quota.MeasureAsync(to, Who.IsRoot ? holder?.Owner : null);
         var left = room.Bytes is { } bytes ? $", which has {ByteCount.Format(bytes.Left)} left" : "";
         var total = BinMeter.Sum(load);
-        return $"moving {ByteCount.Format(total.Logical)} in {total.Files} {(total.Files == 1 ? "file" : "files")} exceeds "
+        var files = total.Files == 1 ? "1 file" : $"{total.Files} files";
+        return $"moving {ByteCount.Format(total.Logical)} in {files} exceeds "
             + $"the quota of {holder?.ToString() ?? $"{to.Path}"}{left}, so uploads there would stop";
     }
 }

@@ -6,7 +6,7 @@ using Eos.Kernel;
 namespace Eos.Api;
 
 /// <summary>An entry of a listed directory. A subdirectory has only its name, as it describes itself.</summary>
-/// <param name="Id">The id of a directory, or the inode of a file. Both stay the same from one backup to the next.</param>
+/// <param name="Id">The id of a directory, or the inode of a file. Both are the same in every backup.</param>
 /// <param name="Changed">The time of the last change, in nanoseconds since 1970.</param>
 internal sealed record BackupItem(BackupEntry Entry, ulong Id, long Changed)
 {
@@ -23,7 +23,7 @@ internal sealed record BackupQuery(ulong Directory)
     /// <summary>The epochs of the snapshots to read, by the marks of their trees. Other trees are read live.</summary>
     public Dictionary<ulong, ulong>? Snapshots { get; init; }
 
-    /// <summary>For a version directory, the epoch of the snapshot that shows its file, or 0 for all versions.</summary>
+    /// <summary>For a version directory, the epoch of the snapshot that shows its file, or 0 for all.</summary>
     public ulong VersionsUpTo { get; init; }
 
     /// <summary>For a version directory, the id of the contents that the snapshot shows as the file itself.</summary>

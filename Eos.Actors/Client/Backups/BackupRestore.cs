@@ -19,7 +19,7 @@ internal sealed class BackupRestore(
     CancellationToken cancel
 )
 {
-    /// <summary>A directory in the staging directory. It shows that the check has ended, and publishing has begun.</summary>
+    /// <summary>A directory in the staging directory. It shows that publishing has begun.</summary>
     private const string CheckedMark = "checked";
 
     /// <summary>Returns the directory for the backup program, after checking that the target can be restored.</summary>

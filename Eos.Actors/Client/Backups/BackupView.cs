@@ -77,7 +77,7 @@ internal sealed class BackupView(BackupReader reader, BackupScope scope, byte[] 
         : file.Item.Entry.Size == 0 ? Stream.Null
         : await reader.OpenAsync(file.Item, default);
 
-    /// <summary>Records an error that the program gets, so that the backup fails even if the program ignores it.</summary>
+    /// <summary>Records an error that the program gets, so that the backup fails even if it is ignored.</summary>
     public void RecordFailure(BackupNode? node, Exception failure) =>
         Failure ??= $"{node?.Path}: {ErrorText.Of(failure)}";
 

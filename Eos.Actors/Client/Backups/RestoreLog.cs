@@ -9,7 +9,7 @@ internal sealed class RestoreLog(Action<string> write)
 {
     private readonly Lock _gate = new();
 
-    /// <summary>For each file with hard links, null once its home has been restored, or else one of its paths.</summary>
+    /// <summary>For each file with hard links, null once its home is restored, or else one of its paths.</summary>
     private readonly ConcurrentDictionary<ulong, string?> _homeless = [];
 
     private long _restored,

@@ -3,7 +3,7 @@ using Eos.Kernel;
 
 namespace Eos.Namespace;
 
-/// <summary>Protects a version that a restore has made from the version limit, so that it can be undone. Pure.</summary>
+/// <summary>Exempts a version that a restore has made from the limit, so that it can be undone. Pure.</summary>
 internal static class VersionProtection
 {
     /// <summary>The value has the file's id, because a restored version passes its attributes on.</summary>

@@ -98,7 +98,7 @@ internal sealed class NewReaders(Head head, Caller user, OperationFacts facts, I
         return end ?? (readers is null ? null : Reject(original, readers));
     }
 
-    /// <summary>Names the new readers of an entry in the bin at its original path. Returns null if there are none.</summary>
+    /// <summary>Names the new readers of an entry in the bin at its original path, or returns null.</summary>
     /// <param name="trace">The record of the entry's deletion.</param>
     public async Task<Result<string?>> FindForRestoreAsync(EosPath recycled, EosPath original, string trace)
     {

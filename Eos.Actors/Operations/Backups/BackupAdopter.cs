@@ -82,7 +82,7 @@ internal sealed class BackupAdopter(TreeSteps steps, OperationFacts facts, IOper
         }
     }
 
-    /// <summary>Returns a file's version directory, which is created if necessary. It is not part of any tree.</summary>
+    /// <summary>Returns a file's version directory, which is created if necessary. It is in no tree.</summary>
     public async Task<DirectoryId> MakeVersionsAsync(DirectoryId parent, BackupEntry versions)
     {
         if (!HiddenNames.IsVersions(versions.Name))

@@ -337,11 +337,10 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
                 : null,
         };
         if (source is not null)
-            return await new RestoringUpload(request.Head, directory, name, Who, Facts, Context).PlanAsync(
-                plan,
-                source,
-                fate
-            );
+        {
+            var upload = new RestoringUpload(request.Head, directory, name, Who, Facts, Context);
+            return await upload.PlanAsync(plan, source, fate);
+        }
         if (removal.SyncedPath is { } path)
             return await new RecycleOverwrittenOperation(request.Head, path, name, Who, Facts).PlanAsync(
                 plan,

@@ -57,7 +57,7 @@ internal sealed class VersionMover(OperationFacts facts, IOperationContext conte
         );
     }
 
-    /// <summary>Gives a file that a restore has just replaced <see cref="VersionProtection"/>, if it is a version.</summary>
+    /// <summary>Protects a file that a restore has just replaced, if it has become a version.</summary>
     public async Task ProtectAsync(DirectoryId directory, FileEntry replaced)
     {
         if (Facts.Format < Levels.SafeDefaultsFormat)

@@ -174,6 +174,8 @@ public sealed class RecycleRestoreOperation(
         if (end is not null || await FindRecycledAsync(path) is not { } restored)
             return null;
 
+        await AdoptVersionsAsync(path, found.Directory, restored);
+
         // The restore of a tree's contents may have been interrupted.
         var isUnfinished =
             restored.Attributes.ContainsKey(RecycleNames.EmptiedKey)
@@ -187,6 +189,18 @@ public sealed class RecycleRestoreOperation(
         return found.Earlier is DirectoryProtocol.Done || isUnfinished
             ? await FinishAsync(path, found.Directory, restored, isAsked: true)
             : null;
+    }
+
+    /// <summary>Gives a file its versions if an interrupted replacement has left them under another name.</summary>
+    private async Task AdoptVersionsAsync(EosPath path, DirectoryId home, Recycled file)
+    {
+        var link = file.Attributes.GetValueOrDefault(RecycleNames.VersionKey, "");
+        if (RecycleKey.Parse(link) is not { } versionsKey || await FindPathAsync(versionsKey) is not { } left)
+            return;
+
+        var wanted = path.Parent.Child(HiddenNames.VersionsOf(path.Name));
+        if (left.Name != wanted.Name && left.Parent.Names.SequenceEqual(path.Parent.Names))
+            await Conflicts.MergeVersionsAsync(home, left, wanted);
     }
 
     /// <summary>Completes a restore by removing the bin's attributes from the entry.</summary>

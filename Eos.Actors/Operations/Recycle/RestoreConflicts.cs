@@ -32,7 +32,10 @@ internal sealed class RestoreConflicts(
             ? original
             : path;
 
-    /// <summary>If the requested entry returns under another name, maps the path of its versions or contents to it.</summary>
+    /// <summary>
+    /// Returns where a version or a child of the requested entry belongs. That differs from its original path if the
+    /// requested entry returns under another name.
+    /// </summary>
     public EosPath Follow(EosPath original) =>
         _renamed is { } renamed && original.Names.Length >= renamed.Path.Names.Length
             ? renamed.OriginalOf(original)

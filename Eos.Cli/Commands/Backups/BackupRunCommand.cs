@@ -110,7 +110,7 @@ internal sealed class BackupRunCommand(Session session, string folder, string[] 
         }
     }
 
-    /// <summary>Locks a file beside the mount point, so that a second run does not remove this one's snapshots.</summary>
+    /// <summary>Locks a file beside the mount point, so that no other run removes this one's snapshots.</summary>
     private FileStream TakeTurn()
     {
         Directory.CreateDirectory(Path.GetDirectoryName(folder)!);

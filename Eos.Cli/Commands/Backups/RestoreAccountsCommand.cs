@@ -57,7 +57,7 @@ internal static class RestoreAccountsCommand
         await session.Client.AdministerAsync("ns", "reserve-ids", [first, first], null, cancel);
     }
 
-    /// <summary>Waits until the running nodes have the key, because they refuse transfers that another has signed.</summary>
+    /// <summary>Waits until the running nodes have the key. They refuse transfers that another has signed.</summary>
     private static async Task AwaitSigningKeyAsync(Session session, string id, CancellationToken cancel)
     {
         using var timer = new PeriodicTimer(PollInterval);

@@ -12,7 +12,8 @@ public sealed class ConsoleEverydayTests(ThreeGuideNodes site)
     private const string Store = """
         async (directory, names, text) => {
           for (const name of names)
-            await fetch(`api/files/contents?${new URLSearchParams({ path: `${directory}/${name}` })}`, { method: 'PUT', body: text });
+            await fetch(`api/files/contents?${new URLSearchParams({ path: `${directory}/${name}` })}`,
+                    { method: 'PUT', body: text });
         }
         """;
 
@@ -137,7 +138,7 @@ public sealed class ConsoleEverydayTests(ThreeGuideNodes site)
         await ann.SeesAsync("200 selected");
 
         var archive = await ann.Page.EvaluateExpressionAsync<string>(
-            "fetch(document.querySelector('.selected a').href).then((answer) => answer.bytes()).then((zip) => zip.toBase64())"
+            "fetch(document.querySelector('.selected a').href).then((zip) => zip.bytes()).then((all) => all.toBase64())"
         );
         await using var zip = new System.IO.Compression.ZipArchive(new MemoryStream(Convert.FromBase64String(archive)));
         Assert.Equal(names[..200].Order(), zip.Entries.Select(entry => entry.FullName).Order());
@@ -209,7 +210,8 @@ public sealed class ConsoleEverydayTests(ThreeGuideNodes site)
     {
         const string pick = """
             async () => {
-              const folder = await (await navigator.storage.getDirectory()).getDirectoryHandle('picked', { create: true });
+              const folder = await (await navigator.storage.getDirectory())
+                    .getDirectoryHandle('picked', { create: true });
               await folder.getDirectoryHandle('empty', { create: true });
               await folder.getFileHandle('file', { create: true });
               window.showDirectoryPicker = async () => folder;

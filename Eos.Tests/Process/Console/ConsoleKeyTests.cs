@@ -56,7 +56,8 @@ public sealed class ConsoleKeyTests(ThreeGuideNodes site)
     public async Task Only_its_owner_deletes_a_bucket_and_an_administrator_s_key_for_it_is_the_owner_s()
     {
         const string post = """
-            async (route, body) => (await fetch(`api/${route}`, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body })).status
+            async (route, body) => (await fetch(`api/${route}`,
+                { method: 'POST', headers: { 'Content-Type': 'application/json' }, body })).status
             """;
         await using var ann = await Node.OpenConsoleAsync();
         Assert.Equal(200, await ann.Page.EvaluateFunctionAsync<int>(post, "buckets/add", """{"name":"of-ann"}"""));
@@ -87,7 +88,8 @@ public sealed class ConsoleKeyTests(ThreeGuideNodes site)
               {Curl} --interface 127.0.0.$number -u "ann:$secret" -X PROPFIND -H Depth:0 https://host1:8444{home}/
             done
             token=$(eos token --path {home}/ --tree --expires 1h)
-            {Curl} --interface 127.0.0.4 -H "Authorization: Bearer $token" -X PROPFIND -H Depth:0 https://host1:8444{home}/
+            {Curl} --interface 127.0.0.4 -H "Authorization: Bearer $token" \
+              -X PROPFIND -H Depth:0 https://host1:8444{home}/
             """
         );
         await using var ann = await Node.OpenAsync($"{site.SecondOrigin}/console/#account");

@@ -35,7 +35,8 @@ public sealed class BackupRehearsalTests(SiteNetwork site) : IClassFixture<SiteN
             soon curl -f http://box:9000/minio/health/ready
             describe >before
             has 'teams/physics/embargo'"'"': Permission denied' "$(files_of bob)"
-            is 'first second' "$(old_contents | xargs)"; is 4 "$(objects_of ann | grep -c "^get_object {'Key': 'table'")"
+            is 'first second' "$(old_contents | xargs)"
+            is 4 "$(objects_of ann | grep -c "^get_object {'Key': 'table'")"
             """
         );
 
@@ -56,7 +57,8 @@ public sealed class BackupRehearsalTests(SiteNetwork site) : IClassFixture<SiteN
 
             fails 'true has not read /run/eos-backup/eos/dev' admin backup run -- true
             fails 'false has exited with code 1' admin backup run --every 1s -- false
-            soon refused 'is due every 1 s; the last attempt failed: false has exited' sh -c 'on host1 eos health; false'
+            soon refused 'is due every 1 s; the last attempt failed: false has exited' \
+              sh -c 'on host1 eos health; false'
             has "$TOP/teams: is not in the backup, because find has skipped it" \
               "$(admin backup run -- find . -name teams -prune 2>&1)"
             admin backup run -- sh -c 'test -z "$(find . -perm /077 -o ! -user root)"'
@@ -113,7 +115,8 @@ public sealed class BackupRehearsalTests(SiteNetwork site) : IClassFixture<SiteN
             # The home of a hard link is not restored with it.
             admin rm -rF --no-confirmation $TEAM/open
             has "$TEAM/open/link: is now private" "$(restore $TEAM/open 2>&1)"
-            fails 'ermission denied' as bob cat m/teams/physics/open/link; is twin "$(as bob cat m/teams/physics/open/b)"
+            fails 'ermission denied' as bob cat m/teams/physics/open/link
+            is twin "$(as bob cat m/teams/physics/open/b)"
 
             # A share that is newer than the backup does not open what returns.
             admin rm -F $ANN/project/plan; as ann eos share add $ANN/project --with bob
@@ -128,7 +131,9 @@ public sealed class BackupRehearsalTests(SiteNetwork site) : IClassFixture<SiteN
             """
             unmount_all
             for host in host1 host2 host3; do kill -9 $(<$host/node); done
-            for host in host1 host2 host3; do soon sh -c "! on $host ss -ltn | grep -q :8443"; rm -r $host/{lib,srv}/*; done
+            for host in host1 host2 host3; do
+              soon sh -c "! on $host ss -ltn | grep -q :8443"; rm -r $host/{lib,srv}/*
+            done
             """
         );
         await site.FollowAsync(Guide.Backup, "Rebuild the instance from restic", Follow);

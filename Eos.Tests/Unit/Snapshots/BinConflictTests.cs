@@ -132,6 +132,31 @@ public sealed class BinConflictTests
         }
     }
 
+    [Fact]
+    public void The_retry_of_an_interrupted_replacement_gives_the_file_its_versions()
+    {
+        Eos.Must(head => new ChangeAttributes(head, Top, NoOptions.Add("sys.versioning", "5"), "", false));
+        Eos.ClearPathCache();
+        for (var (step, isDone) = (0, false); !isDone; step++)
+        {
+            var (path, versions) = ($"{Top}/{step}", $"{Top}/{HiddenNames.VersionsOf($"{step}")}");
+            Eos.Put(path, Ann, size: 1);
+            Eos.Put(path, Ann, size: 2);
+            var command = $"recycle restore {_lab.Remove(Ann, path)} --replace";
+            Eos.Put(path, Ann, size: 3);
+            var request = Request(Eos.Head(Ann), command);
+
+            isDone = Eos.DoUntil(request, step) is not null;
+            Eos.Heal();
+            Eos.AddFilesystem(1);
+            if (Eos.Do(request) is Refused { Why: Errno.Busy }) // The interrupted move has been aborted.
+                _lab.Run(Ann, command);
+
+            Assert.Equal(2ul, SizeOf(path));
+            Assert.True(Eos.Ls(versions).Any(name => SizeOf($"{versions}/{name}") == 1), $"after {step} messages");
+        }
+    }
+
     [Theory]
     [InlineData("a.tar.gz", false, 1, "a.tar (restored).gz")]
     [InlineData(".bashrc", false, 2, ".bashrc (restored 2)")]
