@@ -41,7 +41,7 @@ internal static class BackupRestoreCommand
                     cancel
                 );
                 var staging = await restore.StageAsync();
-                if (parsed.GetValue(program) is [_, ..] words)
+                if (parsed.GetValue(program) is [_, ..] arguments)
                 {
                     if (await restore.HasBegunAsync(staging))
                         throw Unfinished(
@@ -50,7 +50,7 @@ internal static class BackupRestoreCommand
                             "without the program",
                             staging
                         );
-                    if (await RunProgramAsync(session, words, staging, cancel) is { } failure)
+                    if (await RunProgramAsync(session, arguments, staging, cancel) is { } failure)
                         throw Unfinished(Errno.InputOutput, failure, "", staging);
                 }
 
@@ -94,7 +94,7 @@ internal static class BackupRestoreCommand
     /// <returns>The reason why the program has failed, or null if it has succeeded.</returns>
     private static async Task<string?> RunProgramAsync(
         Session session,
-        string[] words,
+        string[] arguments,
         BackupStaging staging,
         CancellationToken cancel
     )
@@ -104,7 +104,7 @@ internal static class BackupRestoreCommand
         try
         {
             await using (await mounts.MountAsync(folder.FullName, staging.Path))
-                return await BackupProgram.RunAsync(session, words, folder.FullName, cancel);
+                return await BackupProgram.RunAsync(session, arguments, folder.FullName, cancel);
         }
         finally
         {

@@ -102,7 +102,7 @@ public sealed class RestoreEdgeTests
         _lab.Mkdir(Ann, Doc);
         Eos.Put($"{Doc}/f", Ann, size: 1);
         Snapshot();
-        _lab.Run(Ann, $"recycle purge --key={_lab.Remove(Ann, Doc)}");
+        _lab.Run(Root, $"recycle purge --key={_lab.Remove(Ann, Doc)}");
         Eos.Put(Doc, Ann, size: 2);
 
         var output = await _restore.DefaultAsync(Ann, Lab, new() { Replaces = replaces, KeepsBoth = !replaces });
@@ -117,7 +117,7 @@ public sealed class RestoreEdgeTests
     {
         Eos.Put(Doc, Ann, size: 1);
         Snapshot();
-        _lab.Run(Ann, $"recycle purge --key={_lab.Remove(Ann, Doc)}");
+        _lab.Run(Root, $"recycle purge --key={_lab.Remove(Ann, Doc)}");
         _lab.Mkdir(Ann, Doc);
         Eos.Put($"{Doc}/f", Ann, size: 2);
 
@@ -131,9 +131,9 @@ public sealed class RestoreEdgeTests
     {
         Eos.Put($"{Lab}/other", Ann, size: 1);
         Change(Doc);
-        Eos.Put(Doc, Ann, size: 600_000_000);
-        Eos.Put($"{Lab}/other", Ann, size: 600_000_000);
-        _lab.Run(Root, "recycle config --size=1G");
+        Eos.Put(Doc, Ann, size: 60);
+        Eos.Put($"{Lab}/other", Ann, size: 60);
+        _lab.Run(Root, "recycle config --size=100");
         var before = _restore.Describe(Lab);
 
         Assert.Contains(

@@ -211,6 +211,7 @@ public class TreeSnapshotAccessTests
     [Fact]
     public void A_restore_never_widens_access()
     {
+        _lab.Run(Root, $"recycle config --add-bin={Open}");
         _lab.Put(Ann, $"{Open}/closed-since", "644");
         _lab.Mkdir(Ann, $"{Home}/d", "755");
         _lab.Put(Ann, $"{Home}/d/f", "644");
