@@ -61,7 +61,7 @@ public sealed class ConsoleConsentTests(GuideNode node) : IClassFixture<GuideNod
         await first.SeesAsync("Log in with password");
         var left = await node.RunAsync("eos user credentials");
         Assert.Contains($"s3:{key}", left);
-        Assert.DoesNotContain(session, left);
+        Assert.DoesNotMatch($@"(?m)^\W*{session}", left); // The key still names it as its origin.
         Assert.Empty(second.Faults);
     }
 }
