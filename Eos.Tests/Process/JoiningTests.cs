@@ -123,7 +123,9 @@ public sealed class JoiningTests : IAsyncLifetime
         await Eventually.True(() => TryBlock(folder), "the folder is a file");
         await UntilAsync(line, "health", text => text.Contains("WARNING: the last metadata backup on host1 failed"));
         File.Delete(folder);
-        await UntilAsync(line, "health", text => !text.Contains(" failed") && text.Contains("the last good metadata backup is"));
+        await UntilAsync(line, "health", text =>
+            !text.Contains(" failed") && text.Contains("the last good metadata backup is")
+        );
     }
 
     /// <summary>Tries to replace the directory with a file; the node may recreate it at any moment.</summary>

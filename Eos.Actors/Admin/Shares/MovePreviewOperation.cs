@@ -150,8 +150,8 @@ internal sealed class MovePreviewOperation(AdminFacts admin, OperationFacts fact
         var room = await Quota.MeasureAsync(to, Who.IsRoot ? holder?.Owner : null);
         var left = room.Bytes is { } bytes ? $", which has {ByteCount.Format(bytes.Left)} left" : "";
         var total = BinMeter.Sum(load);
-        var files = total.Files == 1 ? "1 file" : $"{total.Files} files";
-        return $"moving {ByteCount.Format(total.Logical)} in {files} exceeds "
+        var count = total.Files == 1 ? "1 file" : $"{total.Files} files";
+        return $"moving {ByteCount.Format(total.Logical)} in {count} exceeds "
             + $"the quota of {holder?.ToString() ?? $"{to.Path}"}{left}, so uploads there would stop";
     }
 }

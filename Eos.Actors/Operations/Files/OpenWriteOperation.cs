@@ -338,8 +338,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         };
         if (source is not null)
         {
-            var upload = new RestoringUpload(request.Head, directory, name, Who, Facts, Context);
-            return await upload.PlanAsync(plan, source, fate);
+            var restoring = new RestoringUpload(request.Head, directory, name, Who, Facts, Context);
+            return await restoring.PlanAsync(plan, source, fate);
         }
         if (removal.SyncedPath is { } path)
             return await new RecycleOverwrittenOperation(request.Head, path, name, Who, Facts).PlanAsync(

@@ -15,7 +15,12 @@ internal static class BackupProgram
         session.BackupMounts ?? throw new EosException(Errno.NotSupported, "this command requires 64-bit Linux");
 
     /// <returns>The reason why the program has failed, or null if it has succeeded.</returns>
-    public static async Task<string?> RunAsync(Session session, string[] command, string folder, CancellationToken cancel)
+    public static async Task<string?> RunAsync(
+        Session session,
+        string[] command,
+        string folder,
+        CancellationToken cancel
+    )
     {
         await session.Out.FlushAsync(cancel);
 

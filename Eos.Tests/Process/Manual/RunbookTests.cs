@@ -188,7 +188,10 @@ public sealed class RunbookTests : IAsyncLifetime
     private async Task RestoreABackupAsync()
     {
         await _site.FollowAsync(Guide.Backup, "Make a backup now");
-        Assert.Matches("OK: the last good metadata backup is ", await _site.FollowAsync(Guide.Backup, "Check the backups"));
+        Assert.Matches(
+            "OK: the last good metadata backup is ",
+            await _site.FollowAsync(Guide.Backup, "Check the backups")
+        );
         await _site.EosAsync($"cp {_user.Of("results")} /eos/dev/later");
         Assert.Contains(
             "nameless",

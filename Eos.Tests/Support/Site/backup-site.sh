@@ -38,8 +38,8 @@ populate_files() {
   admin quota set -g 99 -v 7G -p $TEAM
   as ann eos share add $ANN/project --with cem
   as ann eos share add $ANN/single --with bob
-  as ann eos share add $ANN/project --link | grep ^http >link
-  as ann eos token --path $ANN/ --tree --permission rx --expires 1d >token
+  as ann eos share add $ANN/project --link | grep ^http >link.url
+  as ann eos token --path $ANN/ --tree --permission rx --expires 1d >token.txt
 }
 
 populate_buckets() {
@@ -79,6 +79,6 @@ describe() {
   printf 'attr ls %s\n' $TOP $ANN $TEAM $TEAM/{embargo,open} $TOP/s3/runs | admin -b | grep -v sys.eos.btime
   admin quota ls -m | sed -n 's/.* space=\(\S*\) .* maxbytes=\([1-9]\S*\).*/\1 \2/p'
   dav bob $TEAM/open/a
-  web "$(<link)/plan"
-  web -L "https://host2:8443$ANN/single?authz=$(<token)"
+  web "$(<link.url)/plan"
+  web -L "https://host2:8443$ANN/single?authz=$(<token.txt)"
 }

@@ -19,7 +19,9 @@ public sealed class BackupHealthTests
     public void The_newest_backup_of_any_node_is_used_and_every_failure_is_reported() =>
         Assert.Equal(
             [
-"Ok: the last good metadata backup is 4 h old", "Warning: the last metadata backup on host1 failed: no space"],
+                "Ok: the last good metadata backup is 4 h old",
+                "Warning: the last metadata backup on host1 failed: no space",
+            ],
             HealthLines(100, Daily with { Trouble = "no space" }, Daily with { Node = "host2", Made = 5 * Day })
         );
 

@@ -48,7 +48,9 @@ public sealed class UndoProperties
                     var isAnnounced = isExact && Regex.IsMatch(output, @"^widen ", RegexOptions.Multiline);
                     var isOtherFile = output.Contains("backup-path=") || output.Contains($"{file.Path[..^2]} is kept");
                     // A copy beside the file returns to its own owner.
-                    var gained = file.Readers.Except(old.Readers).Where(uid => file.Path == old.Path || uid != file.Owner);
+                    var gained = file
+                        .Readers.Except(old.Readers)
+                        .Where(uid => file.Path == old.Path || uid != file.Owner);
                     Assert.True(
                         isAnnounced || isOtherFile || !gained.Any(),
                         $"{file} has the new readers {string.Join(", ", gained)} after:\n{output}"
