@@ -16,12 +16,12 @@ internal static class UploadLayouts
     public static string MainSpace(OperationFacts facts) =>
         LayoutPolicy.FindSpace(facts.QuestionOf(ImmutableDictionary<string, string>.Empty)).Choice.Space;
 
-    /// <summary>Returns the spaces that are meant to take files, sorted by name.</summary>
+    /// <summary>Returns the spaces that have disks, sorted by name, or else the main space.</summary>
     public static IEnumerable<string> Spaces(OperationFacts facts) =>
         facts
             .View()
             .Spaces.Keys.Where(name => name != FsPlaces.Spare)
-            .Union([MainSpace(facts)])
+            .DefaultIfEmpty(MainSpace(facts))
             .Order(StringComparer.Ordinal);
 
     /// <summary>Returns how a file is stored whose directory names only the space.</summary>
