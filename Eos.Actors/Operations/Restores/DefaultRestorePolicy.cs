@@ -47,7 +47,7 @@ internal sealed record DefaultRestorePolicy(Caller Caller, ExactProperties Prope
     }
 
     /// <summary>Names the permissions that differ.</summary>
-    public string DescribeAccess(EntryState past, EntryState live)
+    private string DescribeAccess(EntryState past, EntryState live)
     {
         var isOwnCopy = IsCopy && !Caller.IsRoot;
         past = past.With(isOwnCopy ? live.Owner : past.Owner, past.Mode, past.SetIds, live.Modified, past.Attributes);

@@ -65,6 +65,8 @@ internal sealed class NameConflictOperation(
             return (await DescribeAsync(target, old, wanted, replacesFile)).ToReport(Op);
 
         await LimitAsync(old, wanted, $"{path} has fewer readers");
+        if (!replacesFile && EndsShares(old, wanted))
+            _lines.Add($"warning: its shares and links do not return, because {path} has fewer readers");
         if (replacesFile || choice == NameConflict.KeepBoth)
             return ReportName((await FindCopyTargetAsync(path, old.IsDirectory)).Path.Name);
         await DisplaceAsync(target);
@@ -110,8 +112,14 @@ internal sealed class NameConflictOperation(
         var readers = new NewReaders(HeadOf(Call), Caller, Facts, Context);
         var shares = target.Live!.File!.Attributes.Where(one => one.Key == AttributeKeys.ShareId);
         var shared = wanted.WithAttributes(wanted.Attributes.SetItems(shares));
-        return preview with { Losses = (await readers.CompareRestoredAsync(path, null, shared, exists: true)).Losses };
+        var (_, losses) = await readers.CompareRestoredAsync(path, null, shared, exists: true);
+        return preview with { Losses = losses, ReplacesFile = true };
     }
+
+    private bool EndsShares(EntryState old, EntryState wanted) =>
+        old.File?.ShareId is { } id
+        && wanted.File?.ShareId is null
+        && ShareTable.Of(Facts.Instance()).OfEntry(new(IsFile: true, id)).Any();
 
     private Report ReportName(string name) => new(Op, [AdminRecord.Empty.Add("name", name)], [.. _lines]);
 

@@ -12,6 +12,9 @@ internal sealed record RestorePreview(string Action, string? Gains)
 {
     public bool Displaces { get; init; }
 
+    /// <summary>Whether the entry takes over the readers of a file, and does not bring back its own.</summary>
+    public bool ReplacesFile { get; init; }
+
     /// <summary>Whether the entry returns private, although it was not.</summary>
     public bool Closes { get; init; }
 
@@ -30,7 +33,9 @@ internal sealed record RestorePreview(string Action, string? Gains)
             Action,
             Closes ? "it comes back private" : "",
             Losses is "" ? "" : $"it is then no longer readable by {Losses}",
-            Gains is null || Closes ? "nobody gains access" : $"it can then also be read by {Gains}",
+            Gains is not null && !Closes ? $"it can then also be read by {Gains}"
+            : ReplacesFile ? "nobody gains access"
+            : "nobody gains access who did not have it before the deletion",
         ];
         var lines = sentences.Where(line => line is not "").Select(PlainText.OneLine).ToList();
         var isHarmful = Displaces || (Gains is not null && !Closes);

@@ -72,13 +72,14 @@ internal sealed class ReturningRights(AccessSite current, EosPath path, Caller c
             ?? throw CreateError("is open to others, but its earlier contents were private");
     }
 
-    /// <summary>Returns the record of a file that returns beside today's. Its own shares stay as they are.</summary>
+    /// <summary>Returns the record of a file that returns beside today's. It loses shares that would open it.</summary>
     /// <inheritdoc cref="ChooseForReplacement" path="/param"/>
     public FileRecord ChooseForCopy(AccessSite source, FileRecord preferred)
     {
         FileRecord[] candidates =
             preferred.Owner == Existing.Owner ? [preferred, WithCurrentPermissions(preferred)] : [preferred];
-        return candidates.FirstOrDefault(one => IsSafe(one.Unshared(), source)) ?? Close(preferred);
+        return candidates.SelectMany(one => new[] { one, one.Unshared() }).FirstOrDefault(one => IsSafe(one, source))
+            ?? Close(preferred.Unshared());
     }
 
     private FileRecord Close(FileRecord file) => Close(new EntryState(current.Directory, file)).File!;

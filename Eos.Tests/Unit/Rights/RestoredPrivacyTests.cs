@@ -66,8 +66,11 @@ public sealed class RestoredPrivacyTests
         Assert.Equal((true, isOpen), (_lab.Reads(Ann, Doc), _lab.Reads(Cem, Doc)));
         Assert.Equal(isOpen ? [] : [path], new[] { Sub, Doc }.Where(Differs));
 
-        bool Differs(string one) =>
-            _lab.Run(Ann, $"snapshot compare {one} {Top}/.snap/s{one[Top.Length..]} --access").Lines[0].Length > 0;
+        bool Differs(string one)
+        {
+            var plan = _lab.Run(Ann, $"snapshot compare {one} {Top}/.snap/s{one[Top.Length..]} --default=original");
+            return RestoreItem.Parse(plan.Records[0]).Warning.StartsWith("not restored");
+        }
     }
 
     [Theory]

@@ -45,6 +45,23 @@ public sealed class BinConflictTests
         Assert.All(Eos.Ls(Top), name => Assert.False(_lab.Reads(token, $"{Top}/{name}")));
     }
 
+    [Theory]
+    [InlineData("force", Doc)]
+    [InlineData("keep-both", Copy)]
+    public void The_share_of_a_deleted_file_does_not_open_it_beside_one_that_is_not_shared(string option, string path)
+    {
+        Eos.Put(Doc, Ann, size: 1);
+        _lab.Run(Ann, $"share add {Doc} --with=cem");
+        var key = _lab.Remove(Ann, Doc);
+        Eos.Now += TimeSpan.FromMinutes(1);
+        Eos.Put(Doc, Ann, size: 2);
+
+        var lines = _lab.Run(Ann, $"recycle restore {key} --{option}").Lines;
+
+        Assert.Contains(lines, line => line.Contains("its shares and links do not return"));
+        Assert.Equal((1ul, false), (SizeOf(path), _lab.Reads(Cem, path)));
+    }
+
     [Fact]
     public void Private_contents_that_replace_an_open_file_stay_private()
     {

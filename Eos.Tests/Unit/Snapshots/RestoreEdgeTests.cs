@@ -67,7 +67,10 @@ public sealed class RestoreEdgeTests
     {
         _lab.Put(Ann, Doc, "600");
         var key = _lab.Remove(Ann, Doc);
-        Assert.Equal([$"this adds {Doc}", "nobody gains access"], Preview(key, ""));
+        Assert.Equal(
+            [$"this adds {Doc}", "nobody gains access who did not have it before the deletion"],
+            Preview(key, "")
+        );
         _lab.Put(Ann, Doc, "660");
         var before = _restore.Describe("/eos/dev");
 
@@ -102,7 +105,7 @@ public sealed class RestoreEdgeTests
         _lab.Mkdir(Ann, Doc);
         Eos.Put($"{Doc}/f", Ann, size: 1);
         Snapshot();
-        _lab.Run(Root, $"recycle purge --key={_lab.Remove(Ann, Doc)}");
+        Eos.Do(head => new RemoveTree(head, Doc) { IsForced = true });
         Eos.Put(Doc, Ann, size: 2);
 
         var output = await _restore.DefaultAsync(Ann, Lab, new() { Replaces = replaces, KeepsBoth = !replaces });
@@ -117,7 +120,7 @@ public sealed class RestoreEdgeTests
     {
         Eos.Put(Doc, Ann, size: 1);
         Snapshot();
-        _lab.Run(Root, $"recycle purge --key={_lab.Remove(Ann, Doc)}");
+        Eos.Do(head => new RemoveTree(head, Doc) { IsForced = true });
         _lab.Mkdir(Ann, Doc);
         Eos.Put($"{Doc}/f", Ann, size: 2);
 

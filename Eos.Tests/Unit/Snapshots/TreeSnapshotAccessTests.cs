@@ -211,7 +211,8 @@ public class TreeSnapshotAccessTests
     [Fact]
     public void A_restore_never_widens_access()
     {
-        _lab.Run(Root, $"recycle config --add-bin={Open}");
+        Eos.Must(head => new ChangeAttributes(head, Open, NoOptions.Add("sys.versioning", "1"), "", false));
+        Eos.ClearPathCache();
         _lab.Put(Ann, $"{Open}/closed-since", "644");
         _lab.Mkdir(Ann, $"{Home}/d", "755");
         _lab.Put(Ann, $"{Home}/d/f", "644");
