@@ -117,7 +117,7 @@ internal sealed class BackupFileSystem(BackupView view)
     private async Task LookupAsync(FuseRequest request)
     {
         var name = request.ReadName();
-        if ((await view.ListAsync(_nodes[request.Node])).TryGetValue(name, out var node))
+        if (await view.LookUpAsync(_nodes[request.Node], name) is { } node)
             request.Respond(new FuseResponse().Entry(Add(_nodes, node), AttributesOf(node), CacheTime, CacheTime));
         else
             request.Fail(Errno.NoEntry);

@@ -66,7 +66,7 @@ internal sealed record ContentBackupNote(long Since, long Interval)
         if (Failure.Length > 0)
             text += $"; the last attempt failed: {Failure}";
 
-        var lacks = Lacking == 0 ? "It is complete." : $"Its log names what it lacks (entries: {Lacking}).";
+        var lacks = Lacking == 0 ? "Eos saw no entry left out." : $"Its log names what it lacks (entries: {Lacking}).";
         yield return now.Seconds > OverdueAt || Failure.Length > 0
             ? new(HealthLevel.Warning, "content-backup", text, Advice)
             : new(HealthLevel.Ok, "content-backup", text, lacks);

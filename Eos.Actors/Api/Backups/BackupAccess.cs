@@ -41,12 +41,22 @@ internal static class BackupAccess
                 .Prepend($"{entry.Owner.Uid} {entry.Owner.Gid} {entry.Mode & Modes.Permissions}")
         );
 
-    /// <summary>Returns the entry with permissions that admit only its owner.</summary>
+    /// <summary>
+    /// Returns the entry with permissions that admit only its owner. What administrators have denied stays denied when
+    /// the owner opens it.
+    /// </summary>
     public static BackupEntry Close(BackupEntry entry)
     {
         var attributes = (entry.Attributes ?? ImmutableSortedDictionary<string, string>.Empty).RemoveRange(
             RuleKeys.Concat(VersionKeys).Where(key => key != AttributeKeys.Permissions)
         );
+        var denials = SubjectRule
+            .Parse(entry.Attributes?.GetValueOrDefault(AttributeKeys.SysAcl) ?? "")
+            .Select(rule => rule.WithoutGrants())
+            .Where(rule => rule.Flags.Length > 0);
+        if (string.Join(',', denials) is [_, ..] denied)
+            attributes = attributes.Add(AttributeKeys.SysAcl, denied);
+
         return entry with
         {
             Mode = entry.Mode & ~Modes.GroupAndOthers,

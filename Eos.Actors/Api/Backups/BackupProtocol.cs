@@ -68,6 +68,10 @@ internal sealed record BackupMove(string Source, BackupEntry Entry)
     public string? Quota { get; init; }
 }
 
+/// <param name="Error">The reason why an entry has not been adopted, or null.</param>
+/// <param name="Shares">The ids of its former shares that its owner can resume.</param>
+internal sealed record BackupOutcome(string? Error, string[] Shares);
+
 /// <summary>Encodes the records of a backup, and the requests and responses of the <c>backup</c> verbs.</summary>
 internal static class BackupJson
 {

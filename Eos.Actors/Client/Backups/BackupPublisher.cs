@@ -10,7 +10,8 @@ namespace Eos.Client;
 internal sealed class BackupPublisher(BackupReader reader, BackupScope scope, RestoreLog log, CancellationToken cancel)
     : IDisposable
 {
-    private const int MaxBatchEntries = 64,
+    private const int MaxBatchEntries = 16,
+        MaxBatchesAtOnce = 8,
         MaxBatchSize = 200_000;
 
     private readonly SemaphoreSlim _walks = new(8);
@@ -72,7 +73,7 @@ internal sealed class BackupPublisher(BackupReader reader, BackupScope scope, Re
                     await StartWalkAsync(walks, () => PlaceChildAsync(staged, entry, item, to));
             }
 
-            await AdoptFilesAsync(staged, files, to);
+            await AdoptFilesAsync(staged, BackupVersions.KeepOrder(files), to);
         }
         finally
         {
@@ -195,13 +196,15 @@ internal sealed class BackupPublisher(BackupReader reader, BackupScope scope, Re
     private async Task AdoptAsync(string path, BackupDirectory directory, ulong from, ulong to, BackupMove move)
     {
         var adoption = new BackupAdoption(directory.Store, from, to, [move with { Quota = directory.Quota }]);
-        if (await SendAsync(adoption) is [{ } error])
+        var outcome = (await SendAsync(adoption))[0];
+        if (outcome.Error is { } error)
         {
             log.Fail(path, error);
             return;
         }
 
-        Succeed(path, directory, move.Entry, null);
+        log.Succeed(path, move.Entry, null);
+        log.OfferShares(path, move.Source.Length > 0 ? outcome.Shares : []);
         if (directory.Self.Lacking is { } reason)
             log.Note(path, $"is empty in the backup, because {reason}; 'eos snapshot exclude' excludes it again");
         if (directory.HasNotifications)
@@ -209,27 +212,22 @@ internal sealed class BackupPublisher(BackupReader reader, BackupScope scope, Re
     }
 
     /// <summary>Adopts files under the names of their records.</summary>
-    public async Task AdoptFilesAsync(StagedDirectory staged, List<BackupMove> files, ulong to)
+    public Task AdoptFilesAsync(StagedDirectory staged, List<BackupMove> files, ulong to)
     {
         var directory = staged.Manifest!.Directory;
-        foreach (var batch in BatchesOf(files))
+        var options = new ParallelOptions { MaxDegreeOfParallelism = MaxBatchesAtOnce, CancellationToken = cancel };
+        return Parallel.ForEachAsync(BatchesOf(files), options, async (batch, _) =>
         {
-            var errors = await SendAsync(new(directory.Store, staged.Id, to, batch));
-            foreach (var ((source, entry), error) in batch.Zip(errors))
+            var outcomes = await SendAsync(new(directory.Store, staged.Id, to, batch));
+            foreach (var ((source, entry), (error, shares)) in batch.Zip(outcomes))
             {
                 if (error is null)
-                    Succeed(staged.PathOf(entry), directory, entry, staged.Items.GetValueOrDefault(source)?.Entry);
+                    log.Succeed(staged.PathOf(entry), entry, staged.Items.GetValueOrDefault(source)?.Entry);
                 else
                     log.Fail(staged.PathOf(entry), error);
+                log.OfferShares(staged.PathOf(entry), shares);
             }
-        }
-    }
-
-    private void Succeed(string path, BackupDirectory directory, BackupEntry entry, BackupEntry? staged)
-    {
-        log.Succeed(path, entry, staged);
-        if (entry.Shares is { } ids && directory.Store == scope.Store)
-            log.Note(path, $"was shared; its owner can run 'eos share resume' with {string.Join(" or ", ids)}");
+        });
     }
 
     private static IEnumerable<List<BackupMove>> BatchesOf(List<BackupMove> files)
@@ -249,19 +247,18 @@ internal sealed class BackupPublisher(BackupReader reader, BackupScope scope, Re
             yield return batch;
     }
 
-    /// <returns>The error of each entry, or null where it has been adopted.</returns>
-    private async Task<string?[]> SendAsync(BackupAdoption adoption)
+    private async Task<BackupOutcome[]> SendAsync(BackupAdoption adoption)
     {
         var hasLinks = adoption.Entries.Exists(move => move.Entry.Link is not null);
         if (hasLinks)
             await _links.WaitAsync(cancel);
         try
         {
-            return await reader.AskAsync<string?[]>("adopt", [BackupJson.Write(adoption)], cancel);
+            return await reader.AskAsync<BackupOutcome[]>("adopt", [BackupJson.Write(adoption)], cancel);
         }
         catch (EosException refused) when (refused.Why == Errno.CrossDevice)
         {
-            return [.. adoption.Entries.Select(_ => refused.Message)];
+            return [.. adoption.Entries.Select(_ => new BackupOutcome(refused.Message, []))];
         }
         finally
         {

@@ -5,8 +5,7 @@ namespace Eos.Client;
 
 /// <summary>
 /// Restores one path from a backup: it provides a closed directory for the backup program, checks what that has put
-/// there, and publishes it. An entry keeps its permissions only where the directories above give the access that they
-/// gave in the backup. Anywhere else it becomes private.
+/// there, and publishes it. The entry becomes private, because it may have been closed after the backup.
 /// </summary>
 /// <param name="path">The path in the backup.</param>
 /// <param name="target">The path to restore it to.</param>
@@ -21,6 +20,12 @@ internal sealed class BackupRestore(
 {
     /// <summary>A directory in the staging directory. It shows that publishing has begun.</summary>
     private const string CheckedMark = "checked";
+
+    /// <summary>
+    /// Whether the entry gets the permissions of the backup. It does only if the directories above give no more access
+    /// than they gave then.
+    /// </summary>
+    public bool IsExact { get; init; }
 
     /// <summary>Returns the directory for the backup program, after checking that the target can be restored.</summary>
     public async Task<BackupStaging> StageAsync()
@@ -76,7 +81,7 @@ internal sealed class BackupRestore(
     {
         if (place.Existing is not null)
             throw InUse();
-        if (path == target && place.Above.IsWithin(parent.Manifest!.Directory.Through))
+        if (IsExact && place.Above.IsWithin(parent.Manifest!.Directory.Through))
         {
             await publisher.PlaceAsync(parent, entries, place.Parent);
             return;
@@ -84,9 +89,13 @@ internal sealed class BackupRestore(
 
         var current = entries.Find(entry => EntryRoles.OfName(entry.Name).IsCurrent() && entry.Lacking is null)
             ?? throw new EosException(Errno.NoEntry, $"{path}: the backup has no current contents of it");
-        NoteClosed(entries.Count > 1 ? "is private and has no versions" : "is private");
         var closed = BackupAccess.Close(current) with { Name = place.Name, Link = null };
         await publisher.AdoptFilesAsync(parent, [new(current.StoredName, closed)], place.Parent);
+
+        // A file's versions have its permissions, but each S3 version has its own.
+        var versions = path == target && log.Failed == 0 ? entries.FindAll(entry => entry.IsDirectory) : [];
+        await publisher.PlaceAsync(parent, versions, place.Parent);
+        NoteClosed(current, entries.Count > 1 + versions.Count ? "is private and has no versions" : "is private");
     }
 
     private async Task PublishDirectoryAsync(
@@ -98,17 +107,20 @@ internal sealed class BackupRestore(
     )
     {
         var directory = staged.Manifest!.Directory;
-        var isAsBefore = path == target && place.Above.IsWithin(directory.Above);
+        var isAsBefore = IsExact && place.Above.IsWithin(directory.Above);
         if (place.Existing is { } existing)
         {
             if (!isAsBefore)
-                throw InUse();
+                throw new EosException(
+                    Errno.Exists,
+                    $"{target}: exists, and the permissions above it have changed; choose a free name with --to"
+                );
             await publisher.MergeAsync(staged, existing.Id);
             return;
         }
 
         if (!isAsBefore)
-            NoteClosed("is private");
+            NoteClosed(directory.Self, "is private");
         var self = isAsBefore ? directory.Self : BackupAccess.Close(directory.Self);
         await publisher.PlaceDirectoryAsync(
             parent,
@@ -122,12 +134,15 @@ internal sealed class BackupRestore(
         );
     }
 
-    private void NoteClosed(string state) =>
+    private void NoteClosed(BackupEntry entry, string state)
+    {
+        log.OfferShares(target, entry.Shares ?? []);
         log.Note(
             target,
-            $"{state}, because its path or the permissions above it differ from the backup; "
+            $"{state}{(IsExact ? ", because the permissions above it differ from the backup" : "")}; "
                 + "its owner can open it with 'eos share open'"
         );
+    }
 
     private EosException InUse() => new(Errno.Exists, $"{target}: the name is in use; choose a free one with --to");
 
@@ -168,7 +183,7 @@ internal sealed class BackupRestore(
         foreach (var name in NamesBelowTop(target))
         {
             if (place.Existing is not { Entry.IsDirectory: true, Id: var id })
-                throw new EosException(Errno.NoEntry, $"{walked}: no such directory; restore that, or pass --to");
+                throw new EosException(Errno.NoEntry, $"{walked}: no such directory; restore or create it first");
 
             var page = await reader.ReadPageAsync(new(id) { Name = name }, cancel);
             var above = place.Above.With(page.Directory.Self with { Name = place.Name });
@@ -176,7 +191,17 @@ internal sealed class BackupRestore(
         }
 
         var isFree = place.Existing is null && !await HasHistoryAsync(place);
-        return isFree || (place.Existing is { Entry.IsDirectory: true } && path == target) ? place : throw InUse();
+        if (isFree)
+            return place;
+        if (place.Existing is not { Entry.IsDirectory: true } || path != target)
+            throw InUse();
+        return IsExact
+            ? place
+            : throw new EosException(
+                Errno.Exists,
+                $"{target}: exists; choose a free name with --to, or pass --exact to add what it lacks with the "
+                    + "permissions of the backup"
+            );
     }
 
     /// <summary>Checks whether a free name has versions, as a deleted S3 key does.</summary>

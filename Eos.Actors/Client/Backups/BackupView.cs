@@ -36,8 +36,11 @@ internal sealed class BackupView(BackupReader reader, BackupScope scope, byte[] 
         GeneratedBit = 1UL << 63;
 
     private readonly OrderedDictionary<ulong, Task<OrderedDictionary<string, BackupNode>>> _listings = [];
-    private readonly Dictionary<ulong, BackupNode> _unlisted = [];
+
+    /// <summary>The directories that the program has not listed, and the files that it has not looked up.</summary>
+    private readonly Dictionary<(ulong Directory, string Name), BackupNode> _skipped = [];
     private readonly HashSet<ulong> _listed = [];
+    private bool _hasSeenAccounts;
 
     /// <summary>The first error that the program has got, or null.</summary>
     public string? Failure { get; private set; }
@@ -45,8 +48,14 @@ internal sealed class BackupView(BackupReader reader, BackupScope scope, byte[] 
     /// <summary>Whether the program has listed the instance's top directory.</summary>
     public bool WasRead => _listed.Contains(scope.Top);
 
-    /// <summary>The paths of the directories that the program has seen, but not entered.</summary>
-    public IEnumerable<string> Skipped => _unlisted.Values.Select(node => node.Path).Order(StringComparer.Ordinal);
+    /// <summary>The paths of the entries that the program has listed, but left out.</summary>
+    public IEnumerable<string> Skipped => _skipped.Values.Select(node => node.Path).Order(StringComparer.Ordinal);
+
+    /// <summary>The path of a file that the program has left out although a restore needs it, or null.</summary>
+    public string? SkippedRecord =>
+        _hasSeenAccounts
+            ? _skipped.Values.FirstOrDefault(node => node.Generated is not null)?.Path
+            : BackupNames.Accounts;
 
     public BackupNode Root =>
         field ??= Fixed(null, "", root =>
@@ -70,6 +79,17 @@ internal sealed class BackupView(BackupReader reader, BackupScope scope, byte[] 
         }
 
         return await listing;
+    }
+
+    /// <summary>Returns an entry, or null. A program looks up each file that it keeps, changed or not.</summary>
+    public async Task<BackupNode?> LookUpAsync(BackupNode directory, string name)
+    {
+        if (!(await ListAsync(directory)).TryGetValue(name, out var node))
+            return null;
+        _hasSeenAccounts |= directory.Parent is null && name == BackupNames.Accounts;
+        if (!node.Item.Entry.IsDirectory)
+            _skipped.Remove((directory.Item.Id, name));
+        return node;
     }
 
     public async Task<Stream> OpenAsync(BackupNode file) =>
@@ -123,25 +143,24 @@ internal sealed class BackupView(BackupReader reader, BackupScope scope, byte[] 
         {
             Above = above,
         });
-        if (_listed.Add(id))
-            RecordFirstListing(directory, listing.Directory.Self, nodes);
-
         var changed = listing.Items.Select(item => item.Changed).Append(listing.Directory.Self.Modified).Max();
         var manifest = Generate(directory, BackupNames.Manifest, BackupManifest.Write(listing), changed);
+        if (_listed.Add(id))
+            RecordFirstListing(directory, listing.Directory.Self, [manifest, .. nodes]);
         return ByName([manifest, .. nodes.Where(node => node.Item.Entry.IsStored)]);
     }
 
     private void RecordFirstListing(BackupNode directory, BackupEntry self, List<BackupNode> nodes)
     {
-        _unlisted.Remove(directory.Item.Id);
+        _skipped.Remove((directory.Parent!.Item.Id, directory.Name));
         if (self.Lacking is { } excluded)
             lacks(directory.Path, excluded);
         foreach (var node in nodes)
         {
             if (node.Item.Entry.Lacking is { } reason)
                 lacks($"{directory.Path}/{node.Item.Entry.Name}", reason);
-            else if (node.Item.Entry.IsDirectory && !_listed.Contains(node.Item.Id))
-                _unlisted[node.Item.Id] = node;
+            else if (node.Item.Entry.IsDirectory ? !_listed.Contains(node.Item.Id) : node.Item.Entry.IsStored)
+                _skipped[(directory.Item.Id, node.Name)] = node;
         }
     }
 

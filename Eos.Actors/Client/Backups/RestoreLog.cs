@@ -29,6 +29,12 @@ internal sealed class RestoreLog(Action<string> write)
 
     public void Note(string path, string text) => Write($"note: {path}: {text}");
 
+    public void OfferShares(string path, string[] ids)
+    {
+        if (ids.Length > 0)
+            Note(path, $"was shared; its owner can run 'eos share resume' with {string.Join(" or ", ids)}");
+    }
+
     /// <param name="staged">The file as it was restored, if it has one.</param>
     public void Succeed(string path, BackupEntry entry, BackupEntry? staged)
     {

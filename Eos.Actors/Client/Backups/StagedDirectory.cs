@@ -25,6 +25,7 @@ internal sealed record StagedDirectory(
         var items = listing.Items.ToDictionary(item => item.Entry.Name);
         if (
             !items.TryGetValue(BackupNames.Manifest, out var file)
+            || file.Entry.Type != Modes.FileType
             || !BackupAccess.IsStaged(file.Entry.Owner, file.Entry.Mode)
         )
             return new(path, id, listing.Directory.Self, items, null);

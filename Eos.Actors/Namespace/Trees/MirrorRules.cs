@@ -15,7 +15,9 @@ internal static class MirrorRules
         if (original.LinkedBy.Length > 0 && HardLinkRules.FindLink(s, c.Name) is { } link)
         {
             var attributes = link.Attributes.SetItem(HardLinkRules.CreatorKey, original.LinkedBy);
-            return Decision.Accept(new FileMade(stamp, c.Name, link with { Attributes = attributes }), c.Done());
+            var owner = (c.Call.Caller.App == TreeRules.RestoreApp ? original.Properties.Owner : null) ?? link.Owner;
+            link = link with { Attributes = attributes, Owner = owner };
+            return Decision.Accept(new FileMade(stamp, c.Name, link), c.Done());
         }
 
         if (c.Name.Length == 0)

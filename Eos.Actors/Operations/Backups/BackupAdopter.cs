@@ -46,8 +46,7 @@ internal sealed class BackupAdopter(TreeSteps steps, OperationFacts facts, IOper
             : throw new EosException(Errno.Exists, $"{path}: exists, and is not a private directory of root");
     }
 
-    /// <returns>The error of each entry, or null where it has been adopted.</returns>
-    public async Task<string?[]> AdoptAsync(BackupAdoption adoption)
+    public async Task<List<BackupOutcome>> AdoptAsync(BackupAdoption adoption)
     {
         var highestId = FindHighestId(adoption.Store);
         var (from, to) = (new DirectoryId(adoption.From), new DirectoryId(adoption.To));
@@ -55,31 +54,27 @@ internal sealed class BackupAdopter(TreeSteps steps, OperationFacts facts, IOper
         if (target.Tree != default && source.Tree != target.Tree)
             throw new EosException(Errno.CrossDevice, "is in another tree; restore it by itself");
 
-        // The names of one file take turns.
-        var errors = new string?[adoption.Entries.Count];
-        var files = adoption
-            .Entries.Index()
-            .GroupBy(one => (one.Item.Entry.Link?.File, one.Item.Entry.Link is null ? one.Index : 0));
-        await Task.WhenAll(files.Select(AdoptNamesAsync));
-        return errors;
-
-        async Task AdoptNamesAsync(IEnumerable<(int Index, BackupMove Move)> names)
+        var outcomes = new List<BackupOutcome>();
+        foreach (var move in adoption.Entries)
         {
-            foreach (var (index, move) in names)
+            var resumable = (move.Entry.Shares ?? [])
+                .Where(id =>
+                    ShareTable.Of(Facts.Instance()).Find(id) is { } share && share.Entry != SharedEntry.Unrestored
+                )
+                .ToArray();
+            try
             {
-                try
-                {
-                    ValidateOwner(move.Entry.Owner, highestId);
-                    await (
-                        move.Entry.IsDirectory ? AdoptDirectoryAsync(from, to, move) : AdoptFileAsync(from, to, move)
-                    );
-                }
-                catch (EosException failure) when (failure.Why != Errno.TryAgain)
-                {
-                    errors[index] = failure.Message;
-                }
+                ValidateOwner(move.Entry.Owner, highestId);
+                await (move.Entry.IsDirectory ? AdoptDirectoryAsync(from, to, move) : AdoptFileAsync(from, to, move));
+                outcomes.Add(new(null, resumable));
+            }
+            catch (EosException failure) when (failure.Why != Errno.TryAgain)
+            {
+                outcomes.Add(new(failure.Message, []));
             }
         }
+
+        return outcomes;
     }
 
     /// <summary>Returns a file's version directory, which is created if necessary. It is in no tree.</summary>
@@ -130,7 +125,7 @@ internal sealed class BackupAdopter(TreeSteps steps, OperationFacts facts, IOper
             throw new EosException(Errno.NoEntry, "was not restored");
         if (entry.Link is { } link && placed is not null)
         {
-            await SetCreatorAsync(at, link);
+            await SetCreatorAsync(at, link, entry.Owner);
 
             // The permissions of a file's home apply to it, so it stays closed until a name there has been restored.
             if (link.IsHome)
@@ -146,9 +141,9 @@ internal sealed class BackupAdopter(TreeSteps steps, OperationFacts facts, IOper
     }
 
     /// <summary>A link that root has created would open a file in a closed directory.</summary>
-    private async Task SetCreatorAsync(TreeName at, BackupLink link)
+    private async Task SetCreatorAsync(TreeName at, BackupLink link, Owner owner)
     {
-        var original = OriginalOf(new(at.Name, Modes.FileType)) with
+        var original = OriginalOf(new(at.Name, Modes.FileType) { Owner = owner }) with
         {
             LinkedBy = link.Creator ?? $"{Claim.Nobody.Uid}:{Claim.Nobody.Gid}",
         };

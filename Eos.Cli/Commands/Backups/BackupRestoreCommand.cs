@@ -12,17 +12,22 @@ internal static class BackupRestoreCommand
     {
         var path = new Argument<string>("path") { Description = "The file or directory in the backup." };
         var program = BackupProgram.Argument(ArgumentArity.ZeroOrMore);
-        var to = Symbols.Value("--to", "A free path to restore to. The entry is private there.", "path");
+        var to = Symbols.Value("--to", "A free path to restore to.", "path");
+        var exact = Symbols.Flag(
+            "--exact",
+            "Restore the permissions of the backup, even if access has been revoked since. Default: private."
+        );
         var partial = Symbols.Flag("--partial", "Publish the files although some are missing or damaged.");
         var command = new Command(
             "restore",
-            "Run a backup program in a closed directory, and publish what it restores there with its permissions and "
-                + "versions. Nothing is replaced. Without a program, continue an interrupted restore."
+            "Run a backup program in a closed directory, and publish what it restores there with its versions. "
+                + "Nothing is replaced. Without a program, continue an interrupted restore."
         )
         {
             path,
             program,
             to,
+            exact,
             partial,
         };
         command.SetAction(
@@ -30,6 +35,9 @@ internal static class BackupRestoreCommand
             {
                 var source = session.Path(parsed.GetRequiredValue(path)).TrimEnd('/');
                 var target = parsed.GetValue(to) is { } given ? session.Path(given).TrimEnd('/') : source;
+                if (parsed.GetValue(exact) && target != source)
+                    throw new EosException(Errno.Invalid, "--exact cannot be combined with --to");
+
                 var reader = new BackupReader(session.Client);
                 var log = new RestoreLog(line => session.Terminal.Error.WriteLine(PlainText.OneLine(line)));
                 var restore = new BackupRestore(
@@ -39,7 +47,10 @@ internal static class BackupRestoreCommand
                     target,
                     log,
                     cancel
-                );
+                )
+                {
+                    IsExact = parsed.GetValue(exact),
+                };
                 var staging = await restore.StageAsync();
                 if (parsed.GetValue(program) is [_, ..] arguments)
                 {
@@ -87,7 +98,7 @@ internal static class BackupRestoreCommand
     private static EosException Unfinished(Errno why, string text, string advice, BackupStaging staging) =>
         new(
             why,
-            $"{text}. Repeat the command{(advice.Length > 0 ? $" {advice}" : "")}. "
+            $"{text}. To go on, repeat the command{(advice.Length > 0 ? $" {advice}" : "")}. "
                 + $"To give up, run 'eos rm -rF {staging.Path}'"
         );
 

@@ -99,7 +99,12 @@ internal sealed class BackupRunCommand(Session session, string folder, string[] 
 
             failure = view.Failure
                 ?? failure
-                ?? (view.WasRead ? null : $"{program[0]} has not read {folder}{scope.Path}");
+                ?? (view.WasRead ? null : $"{program[0]} has not read {folder}{scope.Path}")
+                ?? (
+                    view.SkippedRecord is { } record
+                        ? $"{program[0]} has skipped {record}, which a restore needs"
+                        : null
+                );
             foreach (var path in failure is null ? view.Skipped : [])
                 NameLacking(path, $"{program[0]} has skipped it");
             return failure;

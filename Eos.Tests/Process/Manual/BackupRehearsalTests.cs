@@ -60,7 +60,10 @@ public sealed class BackupRehearsalTests(SiteNetwork site) : IClassFixture<SiteN
             soon refused 'is due every 1 s; the last attempt failed: false has exited' \
               sh -c 'on host1 eos health; false'
             has "$TOP/teams: is not in the backup, because find has skipped it" \
-              "$(admin backup run -- find . -name teams -prune 2>&1)"
+              "$(admin backup run -- find . -name teams -prune -o -perm /077 2>&1)"
+            has "$ANN/single: is not in the backup" "$(admin backup run -- find . -name single -o -perm /077 2>&1)"
+            fails '.eos-backup, which a restore needs' admin backup run -- find . -name .eos-backup -o -perm /077
+            fails 'has skipped accounts.jsonl' admin backup run -- find eos -perm /077
             admin backup run -- sh -c 'test -z "$(find . -perm /077 -o ! -user root)"'
             fails 'required privileges' as ann eos backup run --at view -- true
             back_up
@@ -73,9 +76,9 @@ public sealed class BackupRehearsalTests(SiteNetwork site) : IClassFixture<SiteN
         await RunAsync(
             """
             admin quota rmnode -p $TEAM --really-want; admin rm -rF --no-confirmation $TEAM
-            fails 'must also restore' with_restic eos backup restore $TEAM -- \
+            fails 'must also restore' with_restic eos backup restore $TEAM --exact -- \
               restic restore latest --target . --include $TEAM/open
-            fails 'was restored with 0 of its 31457280 bytes' with_restic eos backup restore $TEAM -- \
+            fails 'was restored with 0 of its 31457280 bytes' with_restic eos backup restore $TEAM --exact -- \
               sh -c "restic restore latest --target . --include $TEAM; : >.$TEAM/open/large"
             fails 'No such file' admin ls $TEAM
             fails 'ermission denied' as ann sh -c 'ls m/.eos-restore.*'
@@ -89,9 +92,9 @@ public sealed class BackupRehearsalTests(SiteNetwork site) : IClassFixture<SiteN
 
             # A single file returns with its versions, and a directory that exists gets what it lacks.
             admin rm -F $ANN/notes.txt $TEAM/embargo/result
-            with_restic eos backup restore $ANN/notes.txt -- \
+            with_restic eos backup restore $ANN/notes.txt --exact -- \
               restic restore latest --target . --include "$ANN/notes.txt*" --include $ANN/.eos-backup
-            restore $TEAM
+            fails 'pass --exact' restore $TEAM; restore $TEAM --exact
             describe | diff before -
             is '' "$(admin ls -a $TOP | grep eos-restore || true)"
             """
@@ -104,23 +107,32 @@ public sealed class BackupRehearsalTests(SiteNetwork site) : IClassFixture<SiteN
             fails 'the name is in use' restore $TEAM/open/a
             restore $TEAM/embargo --to $TEAM/copy; fails 'ermission denied' as bob cat m/teams/physics/copy/result
 
+            # A file may have been closed after the backup, so it returns private by default, with its versions.
+            as ann eos share close "$TEAM/open/два слова"; admin rm -F "$TEAM/open/два слова" $ANN/notes.txt
+            with_restic eos backup restore "$TEAM/open/два слова" -- \
+              restic restore latest --target . --include $TEAM/open
+            fails 'denied' as bob eos cat "$TEAM/open/два слова"
+            with_restic eos backup restore $ANN/notes.txt -- restic restore latest --target . --include $ANN
+            is 'first second' "$(old_contents | xargs)"
+
             # The directory no longer denies Bob.
             admin rm -F $TEAM/embargo/result; admin attr rm sys.acl $TEAM/embargo
-            fails 'exists with other permissions' restore $TEAM
-            with_restic eos backup restore $TEAM/embargo/result -- \
+            fails 'exists with other permissions' restore $TEAM --exact
+            with_restic eos backup restore $TEAM/embargo/result --exact -- \
               restic restore latest --target . --include $TEAM/embargo
             fails 'ermission denied' as bob cat m/teams/physics/embargo/result
             is result "$(as ann cat m/teams/physics/embargo/result)"
 
             # The home of a hard link is not restored with it.
             admin rm -rF --no-confirmation $TEAM/open
-            has "$TEAM/open/link: is now private" "$(restore $TEAM/open 2>&1)"
+            has "$TEAM/open/link: is now private" "$(restore $TEAM/open --exact 2>&1)"
             fails 'ermission denied' as bob cat m/teams/physics/open/link
             is twin "$(as bob cat m/teams/physics/open/b)"
 
             # A share that is newer than the backup does not open what returns.
             admin rm -F $ANN/project/plan; as ann eos share add $ANN/project --with bob
-            with_restic eos backup restore $ANN/project/plan -- restic restore latest --target . --include $ANN/project
+            with_restic eos backup restore $ANN/project/plan --exact -- \
+              restic restore latest --target . --include $ANN/project
             fails 'denied' as bob eos cat $ANN/project/plan
             """
         );
@@ -138,7 +150,7 @@ public sealed class BackupRehearsalTests(SiteNetwork site) : IClassFixture<SiteN
         );
         await site.FollowAsync(Guide.Backup, "Rebuild the instance from restic", Follow);
         await site.SetUpNodesAsync();
-        await RunAsync("fails 'restore its accounts' restore $TOP/teams");
+        await RunAsync("fails 'restore its accounts' restore $TOP/teams --exact");
         await site.FollowAsync(Guide.Backup, "Restore the accounts and the files", Follow);
         await RunAsync(
             """
@@ -149,7 +161,7 @@ public sealed class BackupRehearsalTests(SiteNetwork site) : IClassFixture<SiteN
             fails 'only be restored into a new one' with_restic \
               sh -c 'restic dump latest /accounts.jsonl | eos backup restore-accounts -'
             admin user add dora; has uid=7000 "$(admin user ls -m | grep dora)"
-            admin ns check
+            admin ns check; has ' uid=7000' "$(admin fileinfo $TEAM/open/link -m)"
             back_up; unmount_all
             """
         );

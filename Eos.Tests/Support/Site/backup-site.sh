@@ -27,17 +27,18 @@ populate_files() {
     mkdir embargo open vault; echo result >embargo/result; echo mine >open/private; chmod 600 open/private
     echo sealed >vault/sealed; ln vault/sealed open/link; chmod 700 vault
     echo twin >open/a; ln open/a open/b; ln -s ../embargo/result open/symbolic; mkfifo open/pipe; : >open/empty
+    : >open/empty2; ln -s empty open/symbolic2; mkdir embargo/.eos-backup
     echo listed >open/acl; setfacl -m u:70001:--- open/acl; setfattr -n user.colour -v green open/acl
     for name in .eos-backup x.eos-backup.1 "два слова" $'"'new\\nline'"' "$(printf "%0255d" 1)"; do echo "$name" >"open/$name"; done
     head -c 30M /dev/urandom >open/large; touch -d 2001-02-03 open/large
-    cd ../../home/ann; mkdir project scratch; echo plan >project/plan; echo single >single; echo junk >scratch/junk'
+    cd ../../home/ann; mkdir project scratch; echo plan >project/plan; echo single >single; echo other >other; echo junk >scratch/junk'
   for text in first second third; do echo $text | as ann eos cp - $ANN/notes.txt; done
   admin acl --sys 'u:bob=!r!w!x' $TEAM/embargo
   admin attr set sys.forced.maxsize=1000000000 $TEAM/open
   admin snapshot exclude $ANN/scratch
   admin quota set -g 99 -v 7G -p $TEAM
   as ann eos share add $ANN/project --with cem
-  as ann eos share add $ANN/single --with bob
+  for name in single other; do as ann eos share add $ANN/$name --with bob; done
   as ann eos share add $ANN/project --link | grep ^http >link.url
   as ann eos token --path $ANN/ --tree --permission rx --expires 1d >token.txt
 }
@@ -58,7 +59,7 @@ populate_buckets() {
 files_of() {
   as "$1" bash -c '
     cd m; export LC_ALL=C
-    roots=(home teams s3 home/ann/project home/ann/single)
+    roots=(home teams s3 home/ann/{project,single,other})
     find "${roots[@]}" -name scratch -prune -o -printf "%p %y %m %U:%G %n %l " \
       \( ! -type d -printf "%s %T@ " -o -true \) \( -writable -printf w -o -true \) -printf "\n" 2>&1 | sort
     find "${roots[@]}" -name scratch -prune -o -type f -exec sha256sum {} + 2>&1 | sort

@@ -58,7 +58,7 @@ public sealed partial class ExampleTests
         Assert.True(calls.Count > 60, $"{calls.Count} were found");
         var wrong =
             from call in calls
-            let args = call.Line.Split(' ')[1..]
+            let args = call.Line.Split(" -- ")[0].Split(' ')[1..]
             where !args[0].StartsWith('-') && !NotOfTheClient.Contains(args[0])
             from noun in args[0].Split('|')
             from problem in ProblemsOf(noun, args[1..])
