@@ -39,6 +39,21 @@ internal sealed class BackupRestore(
     public async Task<bool> HasBegunAsync(BackupStaging staging) =>
         await FindAsync(staging.Id, CheckedMark) is not null;
 
+    /// <summary>
+    /// Removes the hard links that an earlier run of the program has left in a staged directory. Some releases of
+    /// restic delete an existing link instead of restoring it.
+    /// </summary>
+    public async Task RemoveLinksAsync(ulong directory)
+    {
+        foreach (var item in (await reader.ListAsync(new(directory), "", BackupAncestry.None, cancel)).Items)
+        {
+            if (item.Entry.IsDirectory)
+                await RemoveLinksAsync(item.Id);
+            else if (item.Entry.Link is not null)
+                await reader.Client.RemoveAsync(item.Path!, forced: true, cancel);
+        }
+    }
+
     /// <param name="isPartial">Whether to publish although entries are missing or damaged.</param>
     /// <returns>False if nothing was published for that reason.</returns>
     public async Task<bool> PublishAsync(BackupStaging staging, bool isPartial)

@@ -61,6 +61,7 @@ internal static class BackupRestoreCommand
                             "without the program",
                             staging
                         );
+                    await restore.RemoveLinksAsync(staging.Id);
                     if (await RunProgramAsync(session, arguments, staging, cancel) is { } failure)
                         throw Unfinished(Errno.InputOutput, failure, "", staging);
                 }

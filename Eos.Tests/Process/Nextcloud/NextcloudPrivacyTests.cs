@@ -106,13 +106,13 @@ public sealed class NextcloudPrivacyTests(NextcloudSite site) : IClassFixture<Ne
     [NextcloudFact]
     public Task A_move_into_the_folder_that_never_reaches_a_node_is_undone_with_an_error_and_leaves_no_trace() =>
         InTeamAsync(
-            "ola",
-            "pia",
+            "odo",
+            "pim",
             """
             save $L/paper/draft text; save "$L/Private files/diary" secret; synced $A-1
             soon is_idle $A-1; start_proxy; touch proxy-rejects-moves
             received() { requests $A-1 | grep -v MOVE | grep -oP '(PROPFIND|PUT|POST|MKCOL|GET|DELETE).*?/dav/\S*'; }
-            synced $A-1; received >without-move
+            synced $A-1; synced $A-1; received >without-move
 
             mv $L/paper "$L/Private files"; ! try_sync $A-1 || exit 1
             rm proxy-rejects-moves
