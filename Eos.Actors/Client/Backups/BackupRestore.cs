@@ -45,13 +45,24 @@ internal sealed class BackupRestore(
     /// </summary>
     public async Task RemoveLinksAsync(ulong directory)
     {
-        foreach (var item in (await reader.ListAsync(new(directory), "", BackupAncestry.None, cancel)).Items)
+        StagedDirectory staged;
+        try
         {
-            if (item.Entry.IsDirectory)
-                await RemoveLinksAsync(item.Id);
-            else if (item.Entry.Link is not null)
-                await reader.Client.RemoveAsync(item.Path!, forced: true, cancel);
+            staged = await StagedDirectory.ReadAsync(reader, path, directory, cancel);
         }
+        catch (EosException damaged) when (damaged.Why == Errno.BadMessage)
+        {
+            return; // The program was interrupted, and will write the manifest again.
+        }
+
+        // Only the manifest knows them all: the last link to a file is an ordinary entry.
+        foreach (var entry in staged.Manifest?.Entries ?? [])
+        {
+            if (entry.Link is not null && staged.Find(entry) is { Path: { } link })
+                await reader.Client.RemoveAsync(link, forced: true, cancel);
+        }
+        foreach (var item in staged.Items.Values.Where(one => one.Entry.IsDirectory))
+            await RemoveLinksAsync(item.Id);
     }
 
     /// <param name="isPartial">Whether to publish although entries are missing or damaged.</param>
