@@ -93,8 +93,11 @@ internal static class AccountBackup
 
         return new Consult(roster =>
         {
-            var id = roster.SigningKeys!.Current.Id + 1;
-            var keys = new CapabilityKeys(new(id, CapabilityKeyText.Read(header.SigningKey!)!.Current.Secret), null);
+            // The replaced key stays valid, because requests that it has signed may be on their way.
+            var replaced = roster.SigningKeys!.Current;
+            var id = replaced.Id + 1;
+            var secret = CapabilityKeyText.Read(header.SigningKey!)!.Current.Secret;
+            var keys = new CapabilityKeys(new(id, secret), replaced);
             return Change(
                 now =>
                     Load(now, header, values, $"{header.HighestId}")
