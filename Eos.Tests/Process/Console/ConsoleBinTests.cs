@@ -83,7 +83,7 @@ public sealed class ConsoleBinTests(ConsoleInstance eos)
         await using var tab = await LogInAsync("locked");
         await tab.SeesAsync("held by snapshots", "aside");
         await tab.SeesAsync("Expiring snapshots return this space by 2", "aside");
-        await tab.SeesAsync("eos user set locked --quota SIZE", "aside");
+        await tab.SeesAsync("Ask an administrator for a larger quota.", "aside");
         await tab.SeesAsync("1 due", "aside");
         await tab.Page.SetViewportAsync(new() { Width = 1100, Height = 800 });
         await tab.CaptureAsync("locked-out");
