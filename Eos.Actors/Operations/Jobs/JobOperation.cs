@@ -35,7 +35,7 @@ internal abstract class JobOperation(SourceItem item, JobStart start)
 
     private protected override ulong Bandwidth => start.Options.Bandwidth;
 
-    /// <summary>Returns the file's current entry, or null if it was removed.</summary>
+    /// <summary>Returns the file's current entry, or null if it was removed or is between two directories.</summary>
     protected async Task<FoundFile?> FindAsync()
     {
         if (await LookupByIdAsync() is { } found)
@@ -46,6 +46,10 @@ internal abstract class JobOperation(SourceItem item, JobStart start)
         _directory = spot.Directory;
         return await LookupByIdAsync();
     }
+
+    /// <summary>Checks whether the file is gone. One that is between two directories keeps its index row.</summary>
+    protected async Task<bool> IsRemovedAsync() =>
+        await ReadSpotAsync(NamespaceIndex.Files, NamespaceIndex.Key(item.File)) is null;
 
     protected JobResult Ended(Refusal? failure = null) =>
         new(Op, failure) { Bytes = Written, WasDegraded = WasDegraded };

@@ -53,7 +53,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
         for (var steps = 0; steps < MaxSteps; steps++)
         {
             if (await FindAsync() is not { } found)
-                return Ended() with { Findings = [] };
+                return await IsRemovedAsync() ? Ended() with { Findings = [] } : Ended();
             // An update leaves each location as good or as bad as it was.
             if (
                 found.Record.Open != _checked?.Open
