@@ -152,7 +152,7 @@ public sealed class GridLoginTests(GridSites grid)
             login
         );
         var listed = await GridSites.RunCommandAsync(grid.Here, "password ls -m");
-        Assert.Matches(@"^id=\w{12} user=games made=\S+ label=laptop$", listed);
+        Assert.Matches(@"^id=\w{12} user=games made=\S+ label=laptop used=\S+ from=\S+$", listed);
         Assert.DoesNotContain(password[^40..], await GridSites.RunCommandAsync(grid.Here, "config dump"));
 
         await GridSites.RunCommandAsync(grid.Here, $"password rm {listed[3..15]}");
