@@ -93,7 +93,7 @@ internal static class AccountBackup
 
         return new Consult(roster =>
         {
-            // The replaced key stays valid, because requests that it has signed may be on their way.
+            // Requests with the replaced key may be on their way, so it stays valid until the next rotation.
             var replaced = roster.SigningKeys!.Current;
             var id = replaced.Id + 1;
             var secret = CapabilityKeyText.Read(header.SigningKey!)!.Current.Secret;

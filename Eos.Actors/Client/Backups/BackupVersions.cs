@@ -6,8 +6,9 @@ namespace Eos.Client;
 internal static class BackupVersions
 {
     /// <summary>
-    /// Gives each version a second of its own. Versions of one second are ordered by their file ids, which a restore
-    /// does not keep. The newest comes first, because a version that arrives while it is private closes older ones.
+    /// Renames versions so that no two have the same time. A version's name is <c>SECONDS.ID</c>, and versions of one
+    /// second are ordered by their file ids, which a restore does not keep. Older ones therefore get earlier seconds.
+    /// The result lists the newest version first, because restoring a private version closes all that are there.
     /// </summary>
     /// <param name="files">The files of one directory, in any order. Those that are not versions do not change.</param>
     public static List<BackupMove> KeepOrder(List<BackupMove> files)

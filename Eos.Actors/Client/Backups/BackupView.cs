@@ -23,8 +23,9 @@ internal sealed record BackupNode(BackupNode? Parent, string Name, BackupItem It
 }
 
 /// <summary>
-/// Presents an instance to a backup program as plain directories and files. Each directory has a manifest with the
-/// permissions, attributes and real names. The view records what the program has not got. Not thread-safe.
+/// Presents an instance to a backup program, such as restic, as plain directories and files. Each directory has a
+/// manifest with the permissions, attributes and real names. The view records which entries the backup program skips
+/// or fails to read, so that the command can report them. Not thread-safe.
 /// </summary>
 /// <param name="lacks">Receives the path of each entry whose contents the backup lacks, and the reason.</param>
 internal sealed class BackupView(BackupReader reader, BackupScope scope, byte[] accounts, Action<string, string> lacks)

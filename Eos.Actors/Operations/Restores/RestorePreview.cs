@@ -12,7 +12,7 @@ internal sealed record RestorePreview(string Action, string? Gains)
 {
     public bool Displaces { get; init; }
 
-    /// <summary>Whether the entry takes over the readers of a file, and does not bring back its own.</summary>
+    /// <summary>Whether the entry replaces a file, and so gets that file's readers instead of its own.</summary>
     public bool ReplacesFile { get; init; }
 
     /// <summary>Whether the entry returns private, although it was not.</summary>

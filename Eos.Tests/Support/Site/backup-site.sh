@@ -8,7 +8,8 @@ guide() {
   on host1 bash -eo pipefail -c '
     systemctl() {
       [ "$*" = "start eos-backup" ] || { test -f "/mnt/repository/deploy/${*: -1}"; return; }
-      (set -a; . /etc/eos/backup.env; eval "$(sed -n "s,/usr/bin/,,; s/^ExecStart=//p" /mnt/repository/deploy/eos-backup.service)")
+      (set -a; . /etc/eos/backup.env
+        eval "$(sed -n "s,/usr/bin/,,; s/^ExecStart=//p" /mnt/repository/deploy/eos-backup.service)")
     }
     . /mnt/lines.local'
 }
