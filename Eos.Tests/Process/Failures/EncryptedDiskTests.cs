@@ -112,7 +112,8 @@ public sealed class EncryptedDiskTests : IAsyncLifetime
         var other = Directory.CreateDirectory(_disk.Of("other")).FullName;
         (await RunAsync($"fs add node1 {other}")).MustBe(Errno.NotPermitted, "is not encrypted");
         (await RunAsync($"backup --folder {_disk.Of("backups")}")).MustBe(Errno.InputOutput, "is not encrypted");
-        Assert.False(Path.Exists(_disk.Of("other")) || Path.Exists(_disk.Of("backups")));
+        Assert.Empty(Directory.GetFileSystemEntries(other));
+        Assert.False(Path.Exists(_disk.Of("backups")));
         await MustAsync("config reset");
         await MustAsync("config load before");
 
