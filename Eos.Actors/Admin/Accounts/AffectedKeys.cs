@@ -30,6 +30,20 @@ internal static class AffectedKeys
     public static AdminVerdict OfRevokedUser(AdminFacts f, uint uid, AdminVerdict change) =>
         WithNotes(change, SeenBy(f, uid, gid: null));
 
+    /// <inheritdoc cref="OfRevokedUser"/>
+    public static AdminVerdict OfRevokedCredential(AdminFacts f, uint uid, string id, AdminVerdict change) =>
+        WithNotes(change, NameSurvivors(f, uid, id).Select(text => Mark + text));
+
+    /// <summary>Names the keys of teams that the holder of a credential may know. Only a login can show them.</summary>
+    public static IEnumerable<string> NameSurvivors(AdminFacts f, uint uid, string id)
+    {
+        string[] limited = [CredentialIds.AccessKey, CredentialIds.Token, CredentialIds.Password];
+        var ids = string.Join(", ", IdsSeenBy(f, uid, gid: null));
+        return ids.Length == 0 || limited.Any(prefix => id.StartsWith(prefix, StringComparison.Ordinal))
+            ? []
+            : [$"these keys of teams stay valid until 'eos s3 key rotate' replaces their secrets: {ids}"];
+    }
+
     public static AdminVerdict OfLeavers(AdminFacts f, IEnumerable<uint> uids, AdminVerdict change)
     {
         if (f.Users.Accounts.Team(f.Word(0)) is not { } team)
@@ -74,11 +88,14 @@ internal static class AffectedKeys
     private static IEnumerable<string> SeenBy(AdminFacts f, uint uid, uint? gid) =>
         Note(
             $"{f.Users.User(uid)} has seen these keys of teams, whose secrets 'eos s3 key rotate' replaces",
-            from row in f.Instance.Section(AccountSections.AccessKeyViewers)
-            where row.Value.Split(' ').Contains($"{uid}")
-            where StoredAccessKey.Find(f.Instance, row.Key) is { } key && key.Gid == (gid ?? key.Gid)
-            select row.Key
+            IdsSeenBy(f, uid, gid)
         );
+
+    private static IEnumerable<string> IdsSeenBy(AdminFacts f, uint uid, uint? gid) =>
+        from row in f.Instance.Section(AccountSections.AccessKeyViewers)
+        where row.Value.Split(' ').Contains($"{uid}")
+        where StoredAccessKey.Find(f.Instance, row.Key) is { } key && key.Gid == (gid ?? key.Gid)
+        select row.Key;
 
     private static IEnumerable<string> Note(string text, IEnumerable<string> ids) =>
         ids.Any() ? [$"{Mark}{text}: {string.Join(", ", ids)}"] : [];

@@ -64,11 +64,12 @@ internal static class CredentialVerbs
         );
 
     /// <summary>Names the credentials that end with the one that <c>user revoke --id</c> would revoke.</summary>
-    public static AdminVerdict PreviewRevocation(AdminFacts f) => ForUser(f, f.Word(0), (_, all) =>
+    public static AdminVerdict PreviewRevocation(AdminFacts f) => ForUser(f, f.Word(0), (uid, all) =>
         {
             var derived = NameDerived(f, all, f.Option("id"));
             string[] lines = derived.Count > 0 ? [$"this also revokes {string.Join(", ", derived)}"] : [];
-            return Rows([PreviewRecord.Of(lines, isHarmful: derived.Count > 0)], lines);
+            lines = [.. lines, .. AffectedKeys.NameSurvivors(f, uid, f.Option("id"))];
+            return Rows([PreviewRecord.Of(lines, isHarmful: lines.Length > 0)], lines);
         });
 
     /// <summary>
@@ -171,8 +172,8 @@ internal static class CredentialVerbs
                 )
             );
         var derived = NameDerived(f, all, id);
-        var named = derived.Count > 0 ? $": {string.Join(", ", derived)}" : "";
-        return Change(RevokeOne, $"success: revoked {id}, and all that was made with it{named}");
+        var named = derived.Count > 0 ? $", and with it {string.Join(", ", derived)}" : "";
+        return AffectedKeys.OfRevokedCredential(f, uid, id, Change(RevokeOne, $"success: revoked {id}{named}"));
 
         Revision RevokeOne(InstanceState now)
         {

@@ -15,7 +15,7 @@ internal static class ConsoleKeyRoutes
             new(Post, "credentials/revoke", "Revoke the credential", "user revoke", "{user?}")
             {
                 Options = "--id={credential}",
-                Warning = "It stops working, and so does everything that was created with it.",
+                Warning = "It stops working, and so does everything that was created with it, except keys of teams.",
             },
             new(Get, "credentials/revoke/preview", "Get what was created with a credential", "")
             {

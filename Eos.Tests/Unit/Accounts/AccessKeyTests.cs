@@ -19,6 +19,19 @@ public sealed class AccessKeyTests
     private readonly LabInMemory _lab = new();
 
     [Fact]
+    public void The_revocation_of_a_login_names_the_team_keys_that_survive_it()
+    {
+        _lab.Run(Ann, $"s3 key add --team=lab --id=probe {Secret}");
+        _lab.Run(Ann, $"s3 key add --id=own {Secret}");
+        var revision = AccountTable.Store(Revision.None, "pc", new StoredLogin(Ann, Ann, "", 0, uint.MaxValue, ""));
+        _lab.Eos.Instance.Answer(new InstanceProtocol.Change(_lab.Eos.HeadOfAnother().Op, _ => revision), _lab.Eos.Now);
+
+        Assert.EndsWith("secrets: probe", Assert.Single(_lab.Run(Ann, "preview revoke --id=login:pc").Lines));
+        Assert.EndsWith("secrets: probe", _lab.Run(Ann, "user revoke --id=login:pc").Lines[1]);
+        Assert.Single(_lab.Run(Ann, "user revoke --id=s3:own").Lines);
+    }
+
+    [Fact]
     public void A_team_key_is_managed_by_the_members_and_outlives_its_creator()
     {
         Assert.Equal(Errno.NotPermitted, _lab.Fails(Cem, $"s3 key add --team=lab --id=probe {Secret}"));
