@@ -143,6 +143,9 @@ public sealed partial record FileRecord(
     /// <summary>Returns the record of a file that was overwritten. Its shares pass to the new contents.</summary>
     internal FileRecord Unshared() => this with { Attributes = Attributes.Remove(AttributeKeys.ShareId) };
 
+    internal FileRecord WithShareId(ulong? id) =>
+        id is null ? Unshared() : this with { Attributes = Attributes.SetItem(AttributeKeys.ShareId, $"{id}") };
+
     /// <inheritdoc cref="Api.SetIds"/>
     [Field(40)]
     internal uint SetIds { get; init; }

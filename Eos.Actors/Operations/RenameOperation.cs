@@ -395,6 +395,6 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         var (destination, end) = await FindBinDestinationAsync(target.Path, target.Directory, file);
         if (end is not null)
             return new(end);
-        return new(new(null, new(file.Id, destination, await CreateMarksOfReplacedAsync(target.Path))), null);
+        return new(new(null, new(file.Id, destination, await CreateMarksOfReplacedAsync(target.Path, file))), null);
     }
 }

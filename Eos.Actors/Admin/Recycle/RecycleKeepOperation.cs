@@ -98,7 +98,7 @@ internal sealed class RecycleKeepOperation(AdminFacts admin, OperationFacts fact
         var attributes = file
             .Attributes.Where(one => AttributeKeys.IsPlain(one.Key) || AccessKeys.Contains(one.Key))
             .ToImmutableSortedDictionary(StringComparer.Ordinal)
-            .SetItems(await CreateMarksOfReplacedAsync(path));
+            .SetItems(await CreateMarksOfReplacedAsync(path, file));
         Func<DirectoryProtocol.Call, DirectoryProtocol.ICommand>[] steps =
         [
             call => new DirectoryProtocol.SetAttributes(id, call, staged, NoOptions, [PosixAcl.AccessKey], false),

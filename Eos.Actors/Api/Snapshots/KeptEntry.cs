@@ -33,7 +33,7 @@ internal sealed record KeptEntry(KeptIn Where, string Path = "")
             KeptIn.Bin => "in the recycle bin",
             KeptIn.Version => "as a version",
             KeptIn.Directory => Path.Length > 0 ? $"as {Path}" : "under another name",
-            KeptIn.OtherNames => "under its other names, or in the recycle bin",
+            KeptIn.OtherNames => "by the other hard links, or in the recycle bin if there are none",
             _ => "nowhere",
         };
 

@@ -203,7 +203,7 @@ public static class HandoverRules
             : null;
         var name = existing is null || becomesVersion ? c.Name : AppendFileId(c.Name, c.File.Id);
 
-        var file = new FileEntry(name, becomesVersion ? WithRightsOf(((FileEntry)existing!).File, c.File) : c.File);
+        var file = new FileEntry(name, becomesVersion ? WithRightsOf(s, ((FileEntry)existing!).File, c.File) : c.File);
         var dropped = VersionsToDrop(s, file, c.Keep, facts);
         var orders = dropped
             .Select(version => version == name ? file : (FileEntry)s.Entries.Find(version)!)
@@ -219,9 +219,9 @@ public static class HandoverRules
         return decision with { Until = leaves?.Number };
     }
 
-    /// <summary>Gives a restored version the permissions of the current file.</summary>
-    private static FileRecord WithRightsOf(FileRecord current, FileRecord version) =>
-        current.IsLink
+    /// <summary>Gives a restored version the permissions of the current file, unless that would publish it.</summary>
+    private static FileRecord WithRightsOf(DirectoryState s, FileRecord current, FileRecord version) =>
+        current.IsLink || (PrivateEntries.IsPrivate(s.Self!, version) && !PrivateEntries.IsPrivate(s.Self!, current))
             ? version
             : version with
             {

@@ -40,6 +40,9 @@ internal sealed class EntryComparison(Caller caller, OperationFacts facts) : Acc
         return policies.Any() ? names.Append("others whom the bucket policy admits") : names;
     }
 
+    public bool HasNewReaders(AccessSite restored, AccessSite earlier) =>
+        NameGains(restored, [earlier], ReadingOf(restored)).Any();
+
     /// <summary>Checks that nobody gains any kind of access.</summary>
     public bool IsNoWider(AccessSite restored, IReadOnlyList<AccessSite> earlier) =>
         !NameGains(restored, earlier, [.. ActionsOf(restored).Union(ReadingOf(restored))]).Any();
@@ -64,6 +67,14 @@ internal sealed class EntryComparison(Caller caller, OperationFacts facts) : Acc
     public static bool KeepsPrivacy(AccessSite restored, AccessSite earlier) =>
         IsPrivate(restored)
         || (!IsPrivate(earlier) && (!HasOwnPrivateWay(earlier, restored) || HasOwnPrivateWay(restored, earlier)));
+
+    /// <summary>Checks whether an entry was private, or below a private directory that no longer closes it.</summary>
+    public static bool WasClosed(AccessSite restored, AccessSite earlier) =>
+        IsPrivate(earlier)
+        || DirectoriesOf(earlier)
+            .Where(IsPrivate)
+            .ExceptBy(DirectoriesOf(restored).Where(IsPrivate).Select(IdOf), IdOf)
+            .Any();
 
     private static bool IsPrivate(DirectoryRecord one) => PrivateEntries.IsPrivate(one);
 

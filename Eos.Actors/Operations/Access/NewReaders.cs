@@ -52,10 +52,7 @@ internal sealed class NewReaders(Head head, Caller user, OperationFacts facts, I
             return new(Value: null, End: end);
         (var after, end) = await ReadSiteAsync(from, to);
         if (shareId is not null && after?.File is { } file)
-        {
-            var shared = file with { Attributes = file.Attributes.SetItem(AttributeKeys.ShareId, $"{shareId}") };
-            after = (after with { File = shared }).WithShares(Facts);
-        }
+            after = (after with { File = file.WithShareId(shareId) }).WithShares(Facts);
 
         return after is null
             ? new(Value: null, End: end)
@@ -104,6 +101,17 @@ internal sealed class NewReaders(Head head, Caller user, OperationFacts facts, I
     {
         var (site, end) = await ReadSiteAsync(recycled, original);
         return new(DescribeRestored(site, original, trace), end);
+    }
+
+    /// <summary>Names the new readers of a file from the bin that replaces today's, or returns null.</summary>
+    /// <param name="restored">The file with the permissions and shares that it gets.</param>
+    public async Task<string?> FindForReplacementAsync(EosPath path, FileRecord recycled, FileRecord restored)
+    {
+        if ((await ReadSiteAsync(path, path)).Value is not { } site)
+            return null;
+        var shared = (site with { File = EarlierStates.WithFormerShareId(recycled) }).WithShares(Facts);
+        var before = AsDeleted(shared, path, EarlierStates.TraceOf(recycled));
+        return Describe((site with { File = restored }).WithShares(Facts).WithBuckets(path), before);
     }
 
     /// <summary>Returns the warning for an entry that has come back from the bin, or an empty string.</summary>
@@ -186,20 +194,24 @@ internal sealed class NewReaders(Head head, Caller user, OperationFacts facts, I
         return false;
     }
 
-    private string? DescribeRestored(AccessSite? site, EosPath path, string trace)
+    private string? DescribeRestored(AccessSite? site, EosPath path, string trace) =>
+        site is null ? null : Describe(site.WithBuckets(path), AsDeleted(site, path, trace));
+
+    /// <summary>Returns an entry from the bin with the ancestors, shares and buckets of its deletion.</summary>
+    private AccessSite AsDeleted(AccessSite site, EosPath path, string trace)
     {
-        if (site is null)
-            return null;
-        var recorded = OpenParents.SharesIn(trace);
+        var (recorded, deleted) = (OpenParents.SharesIn(trace), RecycleBin.TimeOf(trace) ?? long.MaxValue);
         var own = site.File is null ? new SharedEntry(IsFile: false, site.Directory.Id.Value) : default;
-        var earlier = site.Shares.Where(one => one.Entry.IsFile || one.Entry == own || recorded.Contains(one.Id));
+        var earlier = site.Shares.Where(one =>
+            one.Entry.IsFile ? one.Created <= deleted : one.Entry == own || recorded.Contains(one.Id)
+        );
         var before = (PastParents.Apply(trace, site) with { Shares = [.. earlier] }).WithBuckets(path);
 
         // Buckets whose rules have changed since the deletion count as closed.
         var ancestors = site.Way.Select(step => step.Directory).Concat(site.File is null ? [] : [site.Directory]);
         if (PastParents.FormatBuckets(ancestors, Facts.Vid) != RecycleBin.Read<string>(trace, PastParents.BucketsField))
             before = before with { Buckets = [] };
-        return Describe(site.WithBuckets(path), before);
+        return before;
     }
 
     /// <summary>Names those who can read an entry, but not each of its earlier states.</summary>

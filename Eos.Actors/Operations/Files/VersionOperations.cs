@@ -151,18 +151,25 @@ public sealed class GrabVersionOperation(
             return report;
         if (kept.Entry is not FileEntry file)
             return Refuse(Errno.NoEntry, $"{path}: has no version '{version}'");
+
+        var current = (there.Entry as FileEntry)?.File;
+        var isPrivate = PrivateEntries.IsPrivate(there.Self, file.File);
         if (
-            Caller.ShareIn(kept.Directory) is not null
+            (isPrivate || Caller.ShareIn(kept.Directory) is not null)
             && Authorize(EntryAction.Inspect, real, kept.Self, file) is { } closed
         )
             return Refuse(closed, path);
+        if (isPrivate && current is not null && HasOtherReaders(current, file.File))
+            return Refuse(
+                Errno.NotPermitted,
+                $"{path}: this version is private, but the file is shared or has another owner; "
+                    + $"copy {versions.Child(version)} instead"
+            );
 
         var folder = new DirectoryId(await Context.NextNumberAsync(IdProtocol.Counter.Directory));
         var plan = new DirectoryProtocol.VersionPlan(folder, VersionRules.All);
         var place = new DirectoryProtocol.Destination(there.Directory, path.Name, plan);
-        var shares = (there.Entry as FileEntry)?.File.ShareId is { } id
-            ? NoOptions.Add(AttributeKeys.ShareId, $"{id}")
-            : NoOptions;
+        var shares = current?.ShareId is { } id ? NoOptions.Add(AttributeKeys.ShareId, $"{id}") : NoOptions;
         var done = await ChangeAtAsync(versions, path, _ => new DirectoryProtocol.HandOverFile(
             kept.Directory,
             Call,
@@ -176,8 +183,19 @@ public sealed class GrabVersionOperation(
 
         await new VersionMover(Facts, Context).ProtectAsync(there.Directory, replaced);
         var note = $"note: the replaced contents are kept as the version {HiddenNames.VersionOf(replaced.File)}";
-        return report with { Lines = report.Lines.Add(note) };
+        var lines = report.Lines.Add(note);
+        if (isPrivate && !PrivateEntries.IsPrivate(there.Self, replaced.File))
+            lines = lines.Add("warning: it comes back private, as the version was; 'eos share open' opens it");
+        return report with { Lines = lines };
     }
+
+    /// <summary>A file's owner and its own shares ignore its mode. A version has no record of its shares.</summary>
+    private bool HasOtherReaders(FileRecord current, FileRecord earlier) =>
+        current.Owner.Uid != earlier.Owner.Uid
+        || (
+            current.ShareId is { } id
+            && ShareTable.Of(Facts.Instance()).OfEntry(new(IsFile: true, id)).Any(share => !share.HasExpired(Facts.Now))
+        );
 }
 
 /// <summary>Runs <c>file touch -l</c> and <c>-u</c>, which lock or unlock a file for an application.</summary>

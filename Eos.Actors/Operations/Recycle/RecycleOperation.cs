@@ -231,10 +231,13 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
         new OpenParents(Facts, Context).AddAsync(path, Marks(OriginalOf(path)));
 
     /// <summary>Returns the attributes for a file whose name gets other contents.</summary>
-    private protected async Task<ImmutableSortedDictionary<string, string>> CreateMarksOfReplacedAsync(EosPath path)
+    private protected async Task<ImmutableSortedDictionary<string, string>> CreateMarksOfReplacedAsync(
+        EosPath path,
+        FileRecord file
+    )
     {
         var marks = await CreateMarksAsync(path);
-        return Facts.Format >= Levels.SafeDefaultsFormat ? EarlierStates.Mark(marks) : marks;
+        return Facts.Format >= Levels.SafeDefaultsFormat ? EarlierStates.Mark(marks, file) : marks;
     }
 
     protected ImmutableSortedDictionary<string, string> Marks(EosPath path)

@@ -55,7 +55,7 @@ internal sealed class RecycleOverwrittenOperation(
         (var destination, end) = await FindBinDestinationAsync(path, found.Self, file);
         if (end is not null)
             return end;
-        _bin = new(file.Id, destination, await CreateMarksOfReplacedAsync(path));
+        _bin = new(file.Id, destination, await CreateMarksOfReplacedAsync(path, file));
         return new Done(Op);
     }
 }

@@ -40,7 +40,10 @@ public sealed class RecycleRestoreOperation(
     private FoundItems? _contents;
     private RemovedTreeFinder? _finder;
 
-    private RestoreConflicts Conflicts => field ??= new(request.Head, Conflict, _lines, Who, Facts, Context);
+    private RestoreConflicts Conflicts =>
+        field ??= new(request.Head, Conflict, _lines, Who, Facts, Context) { RefusesNewReaders = RefusesNewReaders };
+
+    private bool RefusesNewReaders => request.Options.GetValueOrDefault("new-readers") == "refuse";
 
     private NameConflict Conflict =>
         request.Options.ContainsKey("replace") ? NameConflict.Replace
@@ -104,7 +107,7 @@ public sealed class RecycleRestoreOperation(
             return await Conflicts.PreviewAsync(path, recycled.Folder, recycled.Entry, readers);
         }
 
-        var keepsReaders = wanted == key && request.Options.GetValueOrDefault("new-readers") == "refuse";
+        var keepsReaders = wanted == key && RefusesNewReaders;
         if (keepsReaders && await Readers.CheckRestoreAsync(place, path, recycled.Trace) is { } widens)
             return widens;
         var (home, end) = await FindTargetDirectoryAsync(path, recycled, origin);

@@ -22,6 +22,9 @@ internal sealed class RestoreConflicts(
     /// <summary>The original path of the requested entry and the name that it gets, if that is another.</summary>
     private RenamedAside? _renamed;
 
+    /// <inheritdoc cref="NameConflictOperation.RefusesNewReaders"/>
+    public bool RefusesNewReaders { get; init; }
+
     public bool HasRenamed => _renamed is not null;
 
     /// <summary>Returns the original path if an entry has returned beside it, or else the entry's path.</summary>
@@ -63,9 +66,11 @@ internal sealed class RestoreConflicts(
             return new(end);
 
         var (real, wanted) = (parent.Path.Child(path.Name), isAsked ? choice : NameConflict.Fail);
-        var answer = await new NameConflictOperation(_head, real, wanted, folder, entry.Name, Who, Facts).RunAsync(
-            Context
-        );
+        var operation = new NameConflictOperation(_head, real, wanted, folder, entry.Name, Who, Facts)
+        {
+            RefusesNewReaders = RefusesNewReaders,
+        };
+        var answer = await operation.RunAsync(Context);
         if (answer is not Report { Records: [var record] } report)
             return new(answer);
 

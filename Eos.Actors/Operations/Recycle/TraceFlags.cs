@@ -10,10 +10,16 @@ internal static class TraceFlags
     public static ImmutableSortedDictionary<string, string> Set(
         ImmutableSortedDictionary<string, string> marks,
         string flag
+    ) => Set(marks, flag, true);
+
+    public static ImmutableSortedDictionary<string, string> Set(
+        ImmutableSortedDictionary<string, string> marks,
+        string field,
+        JsonNode value
     )
     {
         var trace = JsonNode.Parse(marks[RecycleNames.TraceKey])!;
-        trace[flag] = true;
+        trace[field] = value;
         return marks.SetItem(RecycleNames.TraceKey, trace.ToJsonString());
     }
 }

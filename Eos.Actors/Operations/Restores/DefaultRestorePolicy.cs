@@ -19,12 +19,7 @@ internal sealed record DefaultRestorePolicy(Caller Caller, ExactProperties Prope
         if (IsOtherKind(past, live))
             return Skip(Errno.Exists, "exists as another kind of entry; use --force to replace it, or --keep-both");
         if (live is not null)
-            item = item with
-            {
-                Warning = DescribeAccess(past, live) is [_, ..] differences ? $"not restored: {differences}" : "",
-                Why = !IsCopy && LocksOwnerOut(past, live) ? Errno.NotPermitted : Errno.None,
-                IsClosed = live.IsPrivate && !past.IsPrivate,
-            };
+            item = AddDifferences(item, past, live);
         if (live is not null && (past.IsDirectory || IsIntact(past.File!, live.File!)))
             return item;
         if (!EntryRoles.OfName(item.Name).IsListed())
@@ -45,6 +40,15 @@ internal sealed record DefaultRestorePolicy(Caller Caller, ExactProperties Prope
                 Warning = text,
             };
     }
+
+    /// <summary>Describes how the state that an entry has, or will have, differs from that in the snapshot.</summary>
+    public RestoreItem AddDifferences(RestoreItem item, EntryState past, EntryState state) =>
+        item with
+        {
+            Warning = DescribeAccess(past, state) is [_, ..] differences ? $"not restored: {differences}" : "",
+            Why = !IsCopy && LocksOwnerOut(past, state) ? Errno.NotPermitted : Errno.None,
+            IsClosed = state.IsPrivate && !past.IsPrivate,
+        };
 
     /// <summary>Names the permissions that differ.</summary>
     private string DescribeAccess(EntryState past, EntryState live)

@@ -42,6 +42,11 @@ internal sealed class NameConflictOperation(
     /// <summary>If set, nothing changes, and the response is a preview. This one applies if the name is free.</summary>
     public RestorePreview? Preview { get; init; }
 
+    /// <summary>Whether a file may not replace one that has readers who could not read it.</summary>
+    public bool RefusesNewReaders { get; init; }
+
+    private NewReaders Readers => new(HeadOf(Call), Caller, Facts, Context);
+
     protected override async Task<IFinal> RunStepAsync()
     {
         var target = await ReadTargetAsync(path);
@@ -63,6 +68,8 @@ internal sealed class NameConflictOperation(
         var wanted = await ChooseRightsAsync(old, target, replacesFile);
         if (Preview is not null)
             return (await DescribeAsync(target, old, wanted, replacesFile)).ToReport(Op);
+        if (replacesFile && RefusesNewReaders && await FindGainsAsync(target, old, wanted) is { } readers)
+            return Refuse(NewReaders.CreateError(path, readers));
 
         await LimitAsync(old, wanted, $"{path} has fewer readers");
         if (!replacesFile && EndsShares(old, wanted))
@@ -106,15 +113,32 @@ internal sealed class NameConflictOperation(
                 ? ChooseKeeping(path, target.Parent, target.Found.Entry!, replacesFile)
                 : KeptIn.Directory;
         var preview = RestorePreview.Displacing(path, new(where)) with { Closes = closes };
-        if (!replacesFile)
-            return preview with { Gains = Preview!.Gains };
+        if (replacesFile)
+        {
+            var (_, losses) = await Readers.CompareRestoredAsync(path, null, WithShares(wanted, target), exists: true);
+            var gains = await FindGainsAsync(target, old, wanted);
+            return preview with { Losses = losses, Gains = gains, ReplacesFile = true };
+        }
 
-        var readers = new NewReaders(HeadOf(Call), Caller, Facts, Context);
-        var shares = target.Live!.File!.Attributes.Where(one => one.Key == AttributeKeys.ShareId);
-        var shared = wanted.WithAttributes(wanted.Attributes.SetItems(shares));
-        var (_, losses) = await readers.CompareRestoredAsync(path, null, shared, exists: true);
-        return preview with { Losses = losses, ReplacesFile = true };
+        var ended = where == KeptIn.Directory ? [] : await FindSharesAsync(target);
+        return preview with
+        {
+            Gains = Preview!.Gains,
+            EndedShares = new RestoredShares(HeadOf(Call), Who, Facts, Context).NameRecipients(ended),
+        };
     }
+
+    private static EntryState WithShares(EntryState file, Target of) =>
+        file with
+        {
+            File = file.File!.WithShareId(of.Live!.File!.ShareId),
+        };
+
+    private Task<string?> FindGainsAsync(Target target, EntryState old, EntryState wanted) =>
+        Readers.FindForReplacementAsync(path, old.File!, WithShares(wanted, target).File!);
+
+    private Task<List<Share>> FindSharesAsync(Target target) =>
+        Facts.ShareLocations.FindSharesAsync(Context, target.Found.Entry!, Who.Uid, Facts);
 
     private bool EndsShares(EntryState old, EntryState wanted) =>
         old.File?.ShareId is { } id
@@ -129,7 +153,11 @@ internal sealed class NameConflictOperation(
         Demand(replacesFile ? EntryAction.Replace : EntryAction.MoveOutOf(entry), path, parent.Record, entry);
         if (replacesFile && ChooseKeeping(path, parent, entry, isReplaced: true) == KeptIn.Bin)
             Require(await FindBinDestinationAsync(path, parent.Record, target.Live!.File!));
-        if (entry is not ChildEntry || Caller.Shares.IsEmpty)
+        if (entry is not ChildEntry tree)
+            return;
+        if (choice == NameConflict.Replace && await CheckContentsAsync($"{path}", path, tree.Id) is { } denied)
+            throw new EosException(denied.Why, $"{path}: cannot be replaced: {denied.Text}; keep both instead");
+        if (Caller.Shares.IsEmpty)
             return;
         if (await new RecipientChecks(HeadOf(Call), Who, Facts, Context).CheckMoveAsync(path, path) is { } notShared)
             throw notShared.ToException();
@@ -145,7 +173,7 @@ internal sealed class NameConflictOperation(
         }
 
         var rights = await Planner.ReadRightsAsync(path, target.Parent.Record, live.File!);
-        var source = rights.SiteOf(old.File!);
+        var source = rights.SiteOfRecycled(old.File!);
         var file = replacesFile
             ? rights.ChooseForReplacement(source, rights.WithCurrentPermissions(old.File!)).Unshared()
             : rights.ChooseForCopy(source, old.File!);
@@ -168,8 +196,7 @@ internal sealed class NameConflictOperation(
 
     private async Task DisplaceAsync(Target target)
     {
-        var entry = target.Found.Entry!;
-        var isShared = await Facts.ShareLocations.IsSharedAsync(Context, entry, Who.Uid, Facts);
+        var isShared = (await FindSharesAsync(target)).Count > 0;
         var kept = choice == NameConflict.Replace ? await RemoveAsync(target) : await RenameAsync(target);
         Facts.Cache.Forget(target.Parent.Directory, path.Name);
         _lines.Add(
@@ -187,7 +214,7 @@ internal sealed class NameConflictOperation(
     private async Task<KeptEntry> RenameAsync(Target target)
     {
         var id = (target.Found.Entry as FileEntry)?.File.Id.Value ?? target.Live!.Inode;
-        var name = $"{path.Name}.{id:x16}";
+        var name = RestoredNames.OfRenamed(path.Name, id);
         await ChangeAsync(target, call => new DirectoryProtocol.Rename(
             target.Parent.Directory,
             call,

@@ -32,7 +32,9 @@ internal sealed class ReplaceByRestoredOperation(
         if (target.Live is { File: { } existing })
         {
             var rights = await Planner.ReadRightsAsync(path, target.Parent.Record, existing);
-            file = rights.ChooseForReplacement(rights.SiteOf(file), file);
+
+            // The first step has checked the file's share id, and removed it.
+            file = rights.ChooseForReplacement(rights.SiteOfRecycled(file.WithShareId(existing.ShareId)), file);
         }
 
         // Versions have the permissions of their file, so they move only once it has the right ones.

@@ -120,7 +120,11 @@ internal abstract class ReplacingOperation(Head head, VirtualIdentity who, Opera
         {
             case KeptIn.Bin:
                 var destination = Require(await FindBinDestinationAsync(path, parent.Record, file));
-                var bin = new DirectoryProtocol.BinPlan(file.Id, destination, await CreateMarksOfReplacedAsync(path));
+                var bin = new DirectoryProtocol.BinPlan(
+                    file.Id,
+                    destination,
+                    await CreateMarksOfReplacedAsync(path, file)
+                );
                 return (command with { Displaces = displaces with { Bin = bin } }, kept);
             case KeptIn.Version:
                 var versions = await PrepareVersionAsync(new(VersionRules.All));

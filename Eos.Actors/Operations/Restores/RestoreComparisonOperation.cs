@@ -73,7 +73,7 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
     {
         var live = await ReadPageAsync(target, after);
         var past = await ReadPageAsync(source, after);
-        var reader = past is null ? await OpenAboveAsync() : OpenSnapshot(source!, past.Self).Reader;
+        var reader = past is null ? await OpenAboveAsync() : Planner.OpenSnapshot(source!, past.Self).Reader;
         var last = new[] { live, past }
             .Where(page => page is { More: true })
             .Select(page => page!.Entries[^1].Name)
@@ -121,7 +121,7 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
         if (request.Options.GetValueOrDefault("above") is not { Length: > 0 } text)
             return null;
         var path = Require(await ParseAsync(text));
-        return OpenSnapshot(path, (await ReadPastAsync(path)).Directory).Reader;
+        return Planner.OpenSnapshot(path, (await ReadPastAsync(path)).Directory).Reader;
     }
 
     private static async Task<bool> IsPurgedAsync(TreeSnapshotReader reader, DirectoryRecord? past, DirectoryEntry live)
@@ -190,7 +190,7 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
         {
             item = policy.Plan(item, past!, live);
             if (live is not null && item.Action is RestoreAction.Copy or RestoreAction.Create)
-                item = await PlanReturnAsync(item, target!, source!, parent!, found.Entry!, live);
+                item = await PlanReturnAsync(item, new(target!, parent!, found, live), source!, past!);
             return [policy.IsCopy ? item : await AddSharesAsync(item, source!, past!, live)];
         }
 
@@ -235,25 +235,18 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
     }
 
     /// <summary>Completes the step of a default restore onto an existing file, or skips one that would fail.</summary>
-    private async Task<RestoreItem> PlanReturnAsync(
-        RestoreItem item,
-        EosPath target,
-        EosPath source,
-        KnownPlace parent,
-        DirectoryEntry entry,
-        EntryState live
-    )
+    private async Task<RestoreItem> PlanReturnAsync(RestoreItem item, Target target, EosPath source, EntryState past)
     {
-        if (request.Options.ContainsKey(RestoreItem.KeepBothOption))
-            return item;
-
-        item = item with { KeptIn = ChooseKeeping(target, parent, entry, isReplaced: true) };
+        var (path, parent, found, live) = target;
+        var keepsBoth = request.Options.ContainsKey(RestoreItem.KeepBothOption);
         try
         {
-            var wanted = await Planner.PlanReturnAsync($"{source}", target, parent.Record, live, keepsBoth: false);
-            return Properties.IsWider(live, wanted)
-                ? await AddReadersAsync(item, target, null, wanted, exists: true)
-                : item;
+            var wanted = await Planner.PlanReturnAsync($"{source}", path, parent.Record, live!, keepsBoth);
+            item = DefaultPolicy!.AddDifferences(item, past, wanted);
+            if (keepsBoth)
+                return item;
+            item = item with { KeptIn = ChooseKeeping(path, parent, found.Entry!, isReplaced: true) };
+            return await AddReadersAsync(item, path, source, wanted, exists: true);
         }
         catch (EosException error) when (error.Why is Errno.NotPermitted or Errno.AccessDenied)
         {
@@ -298,13 +291,15 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
         if (!MayRead(target, live))
             return new(name, RestoreAction.Skip) { Warning = "is newer, but stays because you cannot read it" };
 
+        var keptIn = ChooseKeeping(target, parent, entry, isReplaced: false);
         return new(name, RestoreAction.Remove)
         {
             Live = live.Inode,
             IsDirectory = live.IsDirectory,
             IsVersioned = parent.Bucket is not null,
             KeptSize = live.File?.Content.Size ?? 0,
-            KeptIn = ChooseKeeping(target, parent, entry, isReplaced: false),
+            KeptIn = keptIn,
+            Losses = keptIn == KeptIn.Directory ? "" : Shares.NameRecipients(live),
         };
     }
 
@@ -373,10 +368,12 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
 
         var id = past.IsDirectory
             ? TreeSnapshotIds.Real(past.Directory.Id).Value
-            : await ReadShareIdAsync(source, past);
+            : await Planner.ReadShareIdAsync(source, past.Directory);
         var then = RestoredShares.EntryOf(past, id);
         var today = RestoredShares.EntryOf(past, past.IsDirectory ? live?.Inode : live?.File?.ShareId);
         item = item with { FormerShares = then == today ? [] : await Shares.FindFormerAsync(then) };
-        return isExact ? Shares.Describe(item, then, today, OpenSnapshot(source, past.Directory).Snapshot) : item;
+        return isExact
+            ? Shares.Describe(item, then, today, Planner.OpenSnapshot(source, past.Directory).Snapshot)
+            : item;
     }
 }

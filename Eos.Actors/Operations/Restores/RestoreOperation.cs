@@ -141,7 +141,7 @@ internal abstract class RestoreOperation(Head head, VirtualIdentity who, Operati
         var found = Require(await StatEntryAsync(source));
         RequireNoLinks(source, found.Path);
         var shown = (found as FoundFile)?.Above ?? ((FoundDirectory)found).Record;
-        var reader = OpenSnapshot(source, shown).Reader;
+        var reader = Planner.OpenSnapshot(source, shown).Reader;
         if (found is FoundFile file)
             return new(shown, file.Record);
 
@@ -155,26 +155,6 @@ internal abstract class RestoreOperation(Head head, VirtualIdentity who, Operati
                 ? attributes.GetValueOrDefault(PastQuota.Key) ?? await ReadQuotaAsync(id)
                 : "",
         };
-    }
-
-    /// <summary>Returns the id by which shares named a file in a snapshot, or null if it had none.</summary>
-    protected async Task<ulong?> ReadShareIdAsync(EosPath source, EntryState past)
-    {
-        var reader = OpenSnapshot(source, past.Directory).Reader;
-        return (await reader.FindAsync(TreeSnapshotIds.Real(past.Directory.Id), source.Name) as FileEntry)
-            ?.File
-            .ShareId;
-    }
-
-    protected (TreeSnapshot Snapshot, TreeSnapshotReader Reader) OpenSnapshot(EosPath source, DirectoryRecord shown)
-    {
-        var slot = TreeSnapshotIds.SlotOf(shown.Id.Value);
-        return
-            shown.InSnapshot is { Mark: var mark }
-            && Facts.Snapshots[mark] is { } tree
-            && tree.Snapshots.FirstOrDefault(one => one.Slot == slot) is { } snapshot
-            ? (snapshot, new(mark, tree, snapshot.Epoch, Facts, Context))
-            : throw new EosException(Errno.Invalid, $"{source}: is not in a snapshot");
     }
 
     /// <summary>Creates a directory that its owner can fill, whatever its mode will be.</summary>

@@ -228,7 +228,29 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
         )
             return Refuse(denied, path);
         var way = await ReadWayAsync(file is null ? found.Path : found.Path.Parent);
-        return new AccessSite(way, directory, file?.Record).WithPastGrants(found.Path, Facts);
+        var site = new AccessSite(way, directory, file?.Record);
+        var mayBeShared = site.File is not null && !ShareTable.Of(Facts.Instance()).IsEmpty;
+        if (mayBeShared && await ReadShareIdAsync(found.Path, directory) is { } id)
+            site = site with { File = site.File!.WithShareId(id) };
+        return site.WithPastGrants(found.Path, Facts) with { File = file?.Record };
+    }
+
+    /// <summary>Returns the id by which shares named a file in a snapshot, or null if it had none.</summary>
+    public async Task<ulong?> ReadShareIdAsync(EosPath source, DirectoryRecord shown)
+    {
+        var reader = OpenSnapshot(source, shown).Reader;
+        return (await reader.FindAsync(TreeSnapshotIds.Real(shown.Id), source.Name) as FileEntry)?.File.ShareId;
+    }
+
+    public (TreeSnapshot Snapshot, TreeSnapshotReader Reader) OpenSnapshot(EosPath source, DirectoryRecord shown)
+    {
+        var slot = TreeSnapshotIds.SlotOf(shown.Id.Value);
+        return
+            shown.InSnapshot is { Mark: var mark }
+            && Facts.Snapshots[mark] is { } tree
+            && tree.Snapshots.FirstOrDefault(one => one.Slot == slot) is { } snapshot
+            ? (snapshot, new(mark, tree, snapshot.Epoch, Facts, Context))
+            : throw new EosException(Errno.Invalid, $"{source}: is not in a snapshot");
     }
 
     /// <summary>Reads the directories above one that the caller has reached.</summary>

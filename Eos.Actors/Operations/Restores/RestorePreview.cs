@@ -21,6 +21,9 @@ internal sealed record RestorePreview(string Action, string? Gains)
     /// <summary>Those who can read the replaced file, but not the restored one, or empty.</summary>
     public string Losses { get; init; } = "";
 
+    /// <summary>Those whose shares stop working because the replaced entry goes to the bin, or empty.</summary>
+    public string EndedShares { get; init; } = "";
+
     public static RestorePreview Adding(EosPath path, string? gains) => new($"this adds {path}", gains);
 
     public static RestorePreview Displacing(EosPath path, KeptEntry kept) =>
@@ -33,6 +36,7 @@ internal sealed record RestorePreview(string Action, string? Gains)
             Action,
             Closes ? "it comes back private" : "",
             Losses is "" ? "" : $"it is then no longer readable by {Losses}",
+            EndedShares is "" ? "" : $"the shares of the replaced entry stop working for {EndedShares}",
             Gains is not null && !Closes ? $"it can then also be read by {Gains}"
             : ReplacesFile ? "nobody gains access"
             : "nobody gains access who did not have it before the deletion",

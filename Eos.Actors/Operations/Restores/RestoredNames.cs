@@ -23,7 +23,14 @@ internal static class RestoredNames
         var mark = number == 1 ? " (restored)" : $" (restored {number})";
         var dot = name.LastIndexOf('.');
         var hasExtension = !isDirectory && dot > 0 && name.Length - dot <= maxExtensionLength;
-        var (stem, suffix) = hasExtension ? (name[..dot], mark + name[dot..]) : (name, mark);
+        return hasExtension ? Join(name[..dot], mark + name[dot..]) : Join(name, mark);
+    }
+
+    /// <summary>Returns the name that <c>recycle restore --force</c> gives an existing entry.</summary>
+    public static string OfRenamed(string name, ulong id) => Join(name, $".{id:x16}");
+
+    private static string Join(string stem, string suffix)
+    {
         while (EosPath.CheckName(HiddenNames.VersionsOf(stem + suffix)) is not null && stem.Length > 0)
             stem = stem[..^(char.IsLowSurrogate(stem[^1]) ? 2 : 1)];
         return stem + suffix;

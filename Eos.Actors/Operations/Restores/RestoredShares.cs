@@ -64,6 +64,22 @@ internal sealed class RestoredShares(Head head, VirtualIdentity who, OperationFa
         };
     }
 
+    /// <summary>Names those who use an entry through its own shares, or returns an empty string.</summary>
+    public string NameRecipients(EntryState live) =>
+        NameRecipients(Table.OfEntry(EntryOf(live, live.IsDirectory ? live.Inode : live.File!.ShareId)));
+
+    /// <summary>Names the recipients of shares. Only root and a share's owner may know who they are.</summary>
+    public string NameRecipients(IEnumerable<Share> shares)
+    {
+        var names = shares.Where(share => !share.HasExpired(Facts.Now)).Select(NameOne).Distinct().ToList();
+        return string.Join(", ", names.Take(MaxNamed)) + (names.Count > MaxNamed ? " and more" : "");
+
+        string NameOne(Share share) =>
+            !Caller.IsRoot && share.Owner != Who.Uid ? $"those with whom {Facts.Users().User(share.Owner)} shares it"
+            : share.Kind == ShareKind.Link ? "anyone with a link"
+            : Name(share).Recipient;
+    }
+
     private IEnumerable<Share> SharesOf(SharedEntry? entry) =>
         entry is { } known
             ? Table.OfEntry(known).Concat(Ended[known]).Where(share => Caller.IsRoot || share.Owner == Who.Uid)

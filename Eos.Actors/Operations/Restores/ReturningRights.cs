@@ -7,12 +7,14 @@ namespace Eos.Operations;
 
 /// <summary>
 /// Chooses the permissions of old contents that return to a name which a file has today. They are never more open than
-/// that file, and stay private if they were.
+/// that file. Private contents get no new reader, not even through that file's own shares, which ignore its mode.
 /// </summary>
 /// <param name="current">Today's file, with its shares and buckets.</param>
 internal sealed class ReturningRights(AccessSite current, EosPath path, Caller caller, OperationFacts facts)
 {
     private FileRecord Existing => current.File!;
+
+    private EntryComparison Comparison => new(caller, facts);
 
     /// <summary>Returns an entry that only its owner can use. The rules of administrators stay.</summary>
     public static EntryState Close(EntryState entry)
@@ -28,8 +30,16 @@ internal sealed class ReturningRights(AccessSite current, EosPath path, Caller c
             .WithAttributes(entry.IsDirectory ? attributes : attributes.SetItem(PosixRules.Key, PosixRules.Posix));
     }
 
-    /// <summary>Returns the site that a file from the recycle bin would have in place of today's.</summary>
-    public AccessSite SiteOf(FileRecord file) => (current with { File = file }).WithShares(facts).WithBuckets(path);
+    /// <summary>
+    /// Returns the site that a file from the recycle bin has in place of today's. Of its own shares, only those from
+    /// before its deletion count. One from the same second may be newer.
+    /// </summary>
+    public AccessSite SiteOfRecycled(FileRecord file)
+    {
+        var site = SiteOf(EarlierStates.WithFormerShareId(file));
+        var deleted = RecycleBin.TimeOf(EarlierStates.TraceOf(file));
+        return site with { Shares = site.Shares.RemoveAll(share => share.Entry.IsFile && !(share.Created < deleted)) };
+    }
 
     /// <summary>Returns a file with the mode and the ACLs of today's.</summary>
     public FileRecord WithCurrentPermissions(FileRecord file) =>
@@ -72,15 +82,21 @@ internal sealed class ReturningRights(AccessSite current, EosPath path, Caller c
             ?? throw CreateError("is open to others, but its earlier contents were private");
     }
 
-    /// <summary>Returns the record of a file that returns beside today's. It loses shares that would open it.</summary>
+    /// <summary>
+    /// Returns the record of a file that returns beside today's. It gets no new reader, and so may lose its shares.
+    /// </summary>
     /// <inheritdoc cref="ChooseForReplacement" path="/param"/>
     public FileRecord ChooseForCopy(AccessSite source, FileRecord preferred)
     {
         FileRecord[] candidates =
             preferred.Owner == Existing.Owner ? [preferred, WithCurrentPermissions(preferred)] : [preferred];
-        return candidates.SelectMany(one => new[] { one, one.Unshared() }).FirstOrDefault(one => IsSafe(one, source))
+        return candidates
+            .SelectMany(one => new[] { one, one.Unshared() })
+            .FirstOrDefault(one => IsSafe(one, source) && !Comparison.HasNewReaders(SiteOf(one), source))
             ?? Close(preferred.Unshared());
     }
+
+    private AccessSite SiteOf(FileRecord file) => (current with { File = file }).WithShares(facts).WithBuckets(path);
 
     private FileRecord Close(FileRecord file) => Close(new EntryState(current.Directory, file)).File!;
 
@@ -89,7 +105,8 @@ internal sealed class ReturningRights(AccessSite current, EosPath path, Caller c
         var site = SiteOf(file);
         return EntryComparison.KeepsPrivacy(site, source)
             && EntryComparison.KeepsPrivacy(site, current)
-            && new EntryComparison(caller, facts).IsNoWider(site, [current]);
+            && Comparison.IsNoWider(site, [current])
+            && !(EntryComparison.WasClosed(site, source) && Comparison.HasNewReaders(site, source));
     }
 
     private bool May(EntryAction action) =>

@@ -86,8 +86,8 @@ internal sealed class ShareLocations
         return false;
     }
 
-    /// <summary>Checks for a share of an entry, or one of a user's below it.</summary>
-    public async Task<bool> IsSharedAsync(
+    /// <summary>Returns the shares of an entry, and those of a user below it.</summary>
+    public async Task<List<Share>> FindSharesAsync(
         IOperationContext context,
         DirectoryEntry entry,
         uint uid,
@@ -97,14 +97,17 @@ internal sealed class ShareLocations
         var table = ShareTable.Of(facts.Instance());
         if (entry is not ChildEntry tree)
             return ((FileEntry)entry).File.ShareId is { } id
-                && table.OfEntry(new(IsFile: true, id)).Any(share => !share.HasExpired(facts.Now));
+                ? [.. table.OfEntry(new(IsFile: true, id)).Where(share => !share.HasExpired(facts.Now))]
+                : [];
+
+        var found = new List<Share>();
         var shares = table.OwnedBy(uid).Union(table.OfEntry(new(IsFile: false, tree.Id.Value)));
         foreach (var share in shares.Where(share => !share.HasExpired(facts.Now)))
         {
             if (await IsWithinAsync(context, share.Entry, tree.Id, facts.Now))
-                return true;
+                found.Add(share);
         }
 
-        return false;
+        return found;
     }
 }

@@ -122,7 +122,11 @@ internal sealed class RestorePlan(
         if (stays)
             directory.Item = directory.Item with { Action = RestoreAction.None };
         else if (!isVersioned)
+        {
+            var losses = directory.Walk().SelectMany(node => node.Item.Losses.Split(", ")).Except([""]);
+            directory.Item = directory.Item with { Losses = string.Join(", ", losses) };
             directory.Children.Clear();
+        }
     }
 
     private async Task<List<RestoreNode>> CompareAsync(

@@ -46,7 +46,7 @@ internal sealed class RestorePlanView(Session session, RestoreOptions options)
         }
 
         foreach (var node in steps)
-            Print(VerbOf(node.Item), node, node.Item.Changes, FateOf(node.Item));
+            Print(VerbOf(node.Item), node, node.Item.Changes, FateOf(node.Item), ReadersOf(node.Item));
         foreach (var node in wider)
             Print("widen", node, node.Item.Changes, node.Item.Gains is "" ? "" : $"new readers: {node.Item.Gains}");
         foreach (var node in steps.Where(node => node.Item.Losses.Length > 0))
@@ -126,6 +126,10 @@ internal sealed class RestorePlanView(Session session, RestoreOptions options)
 
     private static bool Displaces(RestoreItem item) =>
         item.Live != 0 && item.Action is RestoreAction.Copy or RestoreAction.Create or RestoreAction.Remove;
+
+    /// <summary>Names those who can read the current file, but could not read its earlier contents.</summary>
+    private static string ReadersOf(RestoreItem item) =>
+        item is { Widens: false, Gains.Length: > 0 } ? $"new readers of the earlier contents: {item.Gains}" : "";
 
     private string VerbOf(RestoreItem item) =>
         item.Action switch

@@ -63,7 +63,7 @@ internal sealed class RestoreSteps(
             Supersedes = RemotePath.Name(node.Target),
         };
         var anchored = client.At(node.Parent!.Anchors);
-        var file = await copier.CopyAsync(anchored, node, staged, upload, cancel);
+        var file = await StageAsync();
         try
         {
             return await SendAsync(
@@ -81,6 +81,18 @@ internal sealed class RestoreSteps(
                 Errno.Stale
             );
             throw;
+        }
+
+        async Task<FileId> StageAsync()
+        {
+            try
+            {
+                return await copier.CopyAsync(anchored, node, staged, upload, cancel);
+            }
+            catch (EosException error)
+            {
+                throw new EosException(error.Why, error.Message.Replace(staged, node.Target)) { Reason = error.Reason };
+            }
         }
     }
 

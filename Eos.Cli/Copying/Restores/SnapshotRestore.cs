@@ -176,6 +176,8 @@ internal sealed class SnapshotRestore(
         {
             lock (_lock)
                 session.Out.WriteLine(PlainText.OneLine($"note: {node.Target}: is restored as {copy}"));
+            if (node.Item.IsClosed)
+                Print(copy, ref _closed, ClosedWarning);
             return;
         }
 
@@ -197,20 +199,22 @@ internal sealed class SnapshotRestore(
     /// <summary>Names an entry whose permissions are not those of the snapshot.</summary>
     private void Warn(RestoreNode node, bool isNew)
     {
+        if (isNew && node.Item.IsClosed)
+            Print(node.Target, ref _closed, ClosedWarning);
+        if (node.Item.Warning.Length == 0 || node.Item.Action == RestoreAction.Skip)
+            return;
+
+        Print(node.Target, ref _different, node.Item.Warning);
+        lock (_lock)
+            _error = node.Item.Why == Errno.None ? _error : node.Item.Why;
+    }
+
+    private void Print(string path, ref int count, string warning)
+    {
         lock (_lock)
         {
-            if (isNew && node.Item.IsClosed)
-                Print(ref _closed, ClosedWarning);
-            if (node.Item.Warning.Length == 0 || node.Item.Action == RestoreAction.Skip)
-                return;
-            Print(ref _different, node.Item.Warning);
-            _error = node.Item.Why == Errno.None ? _error : node.Item.Why;
-        }
-
-        void Print(ref int count, string text)
-        {
             count++;
-            session.Terminal.Error.WriteLine(PlainText.OneLine($"warning: {node.Target}: {text}"));
+            session.Terminal.Error.WriteLine(PlainText.OneLine($"warning: {path}: {warning}"));
         }
     }
 

@@ -56,10 +56,12 @@ internal static class ConsoleFiles
         const int maxListed = 100;
         var plan = (await call.ReadRecordsAsync(call.Cancel)).ToLookup(step => step.GetProperty("action").GetString()!);
         var listed = plan.SelectMany(steps =>
-            steps.Where((step, index) => index < maxListed || step.GetProperty("shares").GetString() != "")
+            steps.Where((step, index) => index < maxListed || Has(step, "shares") || Has(step, "gains"))
         );
         var counts = plan.ToDictionary(steps => steps.Key, steps => steps.Count());
         await call.Http.Response.WriteAsJsonAsync(new { Records = listed, Counts = counts }, call.Cancel);
+
+        static bool Has(JsonElement step, string field) => step.GetProperty(field).GetString() != "";
     }
 
     /// <summary>Deletes a file and reports its restore key, which the command prints only for a tree.</summary>

@@ -202,7 +202,8 @@ internal static class ConsoleRoutes
             {
                 Warning =
                     "The file reverts to this version. Its current contents are kept as a new version. It keeps its "
-                    + "owner, permissions and shares, so nobody gains or loses access.",
+                    + "owner, permissions and shares, so its readers will see this version. A private version stays "
+                    + "private.",
             },
             new(Get, "files/history", "List an entry's states in snapshots", "snapshot history", "{path}"),
             new(Post, "files/revert", "Restore from the snapshot", "snapshot restore", "{path} {snapshot}")

@@ -190,6 +190,19 @@ public sealed class BinConflictTests
         Assert.Null(EosPath.CheckName(HiddenNames.VersionsOf(copy)));
     }
 
+    [Fact]
+    public void A_forced_restore_shortens_the_longest_name_of_an_existing_file()
+    {
+        var path = $"{Top}/{new string('n', 255)}";
+        Eos.Put(path, Ann, size: 1);
+        var key = _lab.Remove(Ann, path);
+        Eos.Put(path, Ann, size: 2);
+
+        _lab.Run(Ann, $"recycle restore {key} --force");
+
+        Assert.Equal([2ul, 1ul], Eos.Ls(Top).Select(name => SizeOf($"{Top}/{name}")));
+    }
+
     /// <summary>Removes a file of 2 bytes with a version of 1 byte, and returns its key.</summary>
     private string RemoveVersioned()
     {

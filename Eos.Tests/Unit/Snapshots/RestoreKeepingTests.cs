@@ -93,10 +93,9 @@ public sealed class RestoreKeepingTests
         var before = _restore.Describe(Lab);
         var dryRun = new RestoreOptions { Replaces = true, IsDryRun = true };
 
-        Assert.Contains(
-            $"narrow  {Lab}/f (no longer readable by team lab)",
-            await _restore.DefaultAsync(Ann, Lab, dryRun)
-        );
+        var plan = await _restore.DefaultAsync(Ann, Lab, dryRun);
+        Assert.Contains($"narrow  {Lab}/f (no longer readable by team lab)", plan);
+        Assert.DoesNotContain("not restored", plan);
         Assert.StartsWith(
             $"create  {Lab}/gone/\ncreate  {Lab}/gone/f\n",
             await _restore.DefaultAsync(Ann, $"{Lab}/gone/f", dryRun)

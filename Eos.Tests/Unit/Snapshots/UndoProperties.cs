@@ -12,8 +12,13 @@ namespace Eos.Tests.Unit.Snapshots;
 /// </summary>
 public sealed class UndoProperties
 {
+    private const RegexOptions Lines = RegexOptions.Multiline;
+
     private static readonly string[] Tops = [Lab, $"{Homes}/ann/top", "/eos/dev/plain"];
     private static readonly uint[] Users = [Ann, Bob, Cem];
+
+    /// <summary>Everybody who has been able to read a content.</summary>
+    private readonly HashSet<(ulong Size, uint Reader)> _seen = [];
 
     private LabInMemory _lab = null!;
     private SnapshotsInMemory _tree = null!;
@@ -37,15 +42,21 @@ public sealed class UndoProperties
                 Change(8);
                 var closed = CloseChangedFile();
                 var before = ReadFiles();
+                var seen = _seen.ToHashSet();
                 var (output, isExact) = await RestoreAsync(closed);
                 Eos.Now += TimeSpan.FromSeconds(2);
                 var after = ReadFiles();
 
                 foreach (var file in before.Where(file => file.Readers.Contains(file.Owner)))
                     Assert.True(IsAvailable(file, after), $"{file} is lost by:\n{output}");
+                foreach (var file in after.Where(_ => !Regex.IsMatch(output, "^widen |new readers|be read by", Lines)))
+                    Assert.True(
+                        file.Readers.All(uid => uid == file.Owner || seen.Contains((file.Size, uid))),
+                        $"{file} is shown to a new reader by:\n{output}"
+                    );
                 foreach (var (file, old) in PairByName(before, after))
                 {
-                    var isAnnounced = isExact && Regex.IsMatch(output, @"^widen ", RegexOptions.Multiline);
+                    var isAnnounced = isExact && Regex.IsMatch(output, "^widen ", Lines);
                     var isOtherFile = output.Contains("backup-path=") || output.Contains($"{file.Path[..^2]} is kept");
                     // A copy beside the file returns to its own owner.
                     var gained = file
@@ -70,6 +81,7 @@ public sealed class UndoProperties
     private void Begin(int seed)
     {
         (_random, _lab, _size) = (new(seed), new(), 0);
+        _seen.Clear();
         _tree = new SnapshotsInMemory(Eos, "/eos/dev").Enable();
         Eos.HasRoster = false;
         _restore = new(_tree);
@@ -100,6 +112,7 @@ public sealed class UndoProperties
             };
             if (Eos.Do(request) is Redirect opened)
                 Eos.Commit(opened, _size);
+            ReadFiles();
         }
 
         Eos.Now += TimeSpan.FromSeconds(2);
@@ -116,6 +129,7 @@ public sealed class UndoProperties
         _lab.Try(owner, $"recycle keep {path}");
         if (Eos.Do(new OpenWrite(Eos.HeadOfAnother(owner), path, ++_size, true, null)) is Redirect opened)
             Eos.Commit(opened, _size);
+        ReadFiles();
         _lab.Try(owner, $"share close {path}");
         Eos.Now += TimeSpan.FromSeconds(2);
         return path;
@@ -138,9 +152,13 @@ public sealed class UndoProperties
         var keys = items
             .Where(item => path != closed || item["restore-path"] == path)
             .Select(item => item["restore-key"]);
-        var command = $"recycle restore {Pick([.. keys, "1"])} --parents --{Pick("replace", "keep-both", "force")}";
-        var answer = _lab.Try(uid, command);
-        return ($"{command}\n{(answer is Report report ? string.Join('\n', report.Lines) : answer)}", false);
+        var command = $"restore {Pick([.. keys, "1"])} --parents --{Pick("replace", "keep-both", "force")}";
+        return ($"{command}\n{Run($"preview {command}")}\n{Run($"recycle {command}")}", false);
+
+        string Run(string line) =>
+            _lab.Try(uid, line) is var answer && answer is Report report
+                ? string.Join('\n', report.Lines)
+                : $"{answer}";
     }
 
     /// <summary>
@@ -158,7 +176,15 @@ public sealed class UndoProperties
         return listed.Any(item => lines.Any(line => line.Contains(item["restore-key"]!.Split(':')[1])));
     }
 
-    private List<Stored> ReadFiles() =>
+    /// <summary>Returns all files, and records their readers.</summary>
+    private List<Stored> ReadFiles()
+    {
+        var files = ListFiles();
+        _seen.UnionWith(files.SelectMany(file => file.Readers.Select(uid => (file.Size, uid))));
+        return files;
+    }
+
+    private List<Stored> ListFiles() =>
         [
             .. from line in Tops.SelectMany(_restore.Describe).ToList()
             let found = Regex.Match(line, @"^(.*) size=(\d+) ")

@@ -143,8 +143,8 @@ function describePlan({ records, counts }, top) {
     }
 
     /** @param {Step} step */
-    const fateOf = ({ kept, losses }) => [
-        `The current contents are kept ${kept}.`,
+    const accessOf = ({ gains, losses }) => [
+        gains && [" The earlier contents can then also be read by ", name(gains), "."],
         losses && [" It is then no longer readable by ", name(losses), "."],
     ];
 
@@ -160,11 +160,11 @@ function describePlan({ records, counts }, top) {
         .filter(Boolean);
     return [
         list("create", "Adds", () => ""),
-        list("replace", "Replaces", fateOf),
-        list("remove", "Makes room by removing", ({ kept }) => `It is kept ${kept}.`),
+        list("replace", "Replaces", (step) => [`The current contents are kept ${step.kept}.`, accessOf(step)]),
+        list("remove", "Makes room by removing", (step) => [`It is kept ${step.kept}.`, accessOf(step)]),
         list("skip", "Skips", (step) => name(step.warning)),
         counts.create || counts.replace
-            ? quiet("Nobody gains access to a file. Newer files stay.")
+            ? quiet("No file gets wider permissions or new shares. Newer files stay.")
             : quiet("There is nothing to add or replace."),
         (counts.replace || counts.remove || counts.skip) && [
             choice("files/revert", "Replace the changed files", true),
