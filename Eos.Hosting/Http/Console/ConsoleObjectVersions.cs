@@ -48,6 +48,13 @@ internal static class ConsoleObjectVersions
     public static async Task RestoreAsync(ConsoleCall call)
     {
         var source = await FindAsync(call);
+        var isPrivate = PrivateEntries.IsPrivate(source.File.Mode, source.File.Attributes);
+        if (isPrivate && await IsSharedAsync(call))
+            throw new EosException(
+                Errno.NotPermitted,
+                $"{call["path"]}: this version is private, but the file is shared; download the version instead"
+            );
+
         var bucket = await FindBucketAsync(call, source.Path);
         var rules = BucketRules.Of(bucket, SystemClock.Instance.Now);
         var attributes = NoOptions
@@ -63,7 +70,6 @@ internal static class ConsoleObjectVersions
             await call.Client.AdministerAsync("recycle", "keep", [call["path"]], [new("restore", "")], call.Cancel);
 
         // The copy is private if the version or the current file is.
-        var isPrivate = PrivateEntries.IsPrivate(source.File.Mode, source.File.Attributes);
         var query = NoOptions.Add(CopyOptions.Source, isPrivate ? source.Path : call["path"]);
         var upload = new KeyUpload(call.Client, await AddressOfAsync(call), ObjectAttributes.VersioningOf(bucket));
         await upload.JoinAsync([source], attributes, new PutOptions { Query = query }, call.Cancel);
@@ -73,6 +79,14 @@ internal static class ConsoleObjectVersions
     private static bool IsMetadata(string key) =>
         key is ObjectAttributes.Tags or ObjectAttributes.Encryption
         || key.StartsWith(ObjectAttributes.Header, StringComparison.Ordinal);
+
+    /// <summary>Checks for shares of the file itself, which ignore its mode. Only root sees all of them.</summary>
+    private static async Task<bool> IsSharedAsync(ConsoleCall call)
+    {
+        var root = CallerResolver.RootClient(call.Dependencies.Node(), ConsoleLogins.App);
+        var shares = await root.AdministerAsync("share", "ls", [call["path"]], [new("all", "")], call.Cancel);
+        return !shares.Records.IsEmpty;
+    }
 
     /// <summary>Reads the settings as root, because the recipient of a share may not see the bucket itself.</summary>
     private static async Task<DirectoryRecord> FindBucketAsync(ConsoleCall call, string path)

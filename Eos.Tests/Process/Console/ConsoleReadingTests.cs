@@ -217,6 +217,19 @@ public sealed class ConsoleReadingTests(GuideNode node) : IClassFixture<GuideNod
                 await cem.Page.EvaluateExpressionAsync<int>($"fetch('api/files/{route}').then((r) => r.status)")
             );
         Assert.Empty(ann.Faults);
+
+        await node.RunAsync($"eos share add {path} --with cem");
+        const string restorePrivate = """
+            async (path) => {
+              const api = await import('/console/api.js');
+              const { version } = (await api.read('files/object-versions', { path })).records[1];
+              return api.act('files/restore-object', { path, version }).catch((error) => error.message);
+            }
+            """;
+        Assert.Contains(
+            "this version is private, but the file is shared",
+            await ann.Page.EvaluateFunctionAsync<string>(restorePrivate, path)
+        );
     }
 
     [Fact]
